@@ -69,7 +69,7 @@ function createChain(
 
 const first = membershipOf([1, 2, 3]);
 
-test.runIf(CONTRACTS)('chain-1 configuration numbers only increase (R6)', () => {
+test.runIf(CONTRACTS)('chain-1: configuration numbers only increase (R6)', () => {
   // Adding 1 to this number does not increase it.
   const last = { ...first, number: 2 ** 53 };
   const value = createStopValue({ members: [member(1)], nextLeader: 0, cookie: undefined });
@@ -82,7 +82,7 @@ test.runIf(CONTRACTS)('chain-1 configuration numbers only increase (R6)', () => 
 });
 
 test.runIf(CONTRACTS)(
-  'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
+  'chain-2: a voter advances only by its stop or a snapshot that includes it (R2)',
   () => {
     const membership = { ...first, number: 2, firstSlot: 9 };
     const early = { kind: 'snapshot-installed', slot: 7, membership } as const;
@@ -92,7 +92,7 @@ test.runIf(CONTRACTS)(
 );
 
 test.runIf(CONTRACTS)(
-  'chain-3 dispatchedThrough never decreases across configurations (P7)',
+  'chain-3: dispatchedThrough never decreases across configurations (P7)',
   () => {
     const membership = { ...first, number: 2, firstSlot: 9 };
     const installed = { kind: 'snapshot-installed', slot: 8, membership } as const;
@@ -100,7 +100,7 @@ test.runIf(CONTRACTS)(
   },
 );
 
-test.runIf(CONTRACTS)('change-1 a stop is created only when no member is lagging (R3)', () => {
+test.runIf(CONTRACTS)('change-1: a stop is created only when no member is lagging (R3)', () => {
   const target = applyEdit(first, { add: [memberAddressOf(4)] }, limits.membersMax);
   if (isRefusal(target)) throw new Error(target.reason);
   const peers = new PeerTracker(timings);

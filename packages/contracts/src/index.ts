@@ -3,7 +3,7 @@
  * compiled out of production. Never use one to validate external input, such as a checksum, an
  * option or a frame length.
  *
- * Each contract has a description that starts with an ID, such as `peering-14 a frame is not
+ * Each contract has a description that starts with an ID, such as `peering-14: a frame is not
  * empty`. A violation prints the description, and docs/internals/contracts.md lists them all.
  *
  * This package is inlined as source into every other package, so that the bundler can remove the

@@ -79,14 +79,14 @@ export class FileLogStore implements LogStore {
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
-    requires(isRange, 'file-8 a read range has integer bounds');
+    requires(isRange, 'file-8: a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
     // The read is retried if no file descriptor is free.
     return this.#components.descriptorWaiter.run(() => this.#reader.read(from, to, bytesMax));
   }
 
   truncate(before: Slot): void {
-    requires(() => Number.isSafeInteger(before), 'file-9 a truncation point is an integer');
+    requires(() => Number.isSafeInteger(before), 'file-9: a truncation point is an integer');
     if (before <= this.#state.firstSlot) return;
     this.#state.firstSlot = before;
     this.#components.appender.scheduleTruncationWrite();

@@ -15,7 +15,7 @@ export class Backoff {
   #delayMs: number;
 
   constructor(delayMsMin: number, delayMsMax: number, random: Random) {
-    requires(() => 0 < delayMsMin && delayMsMin <= delayMsMax, 'peering-1 delay bounds are valid');
+    requires(() => 0 < delayMsMin && delayMsMin <= delayMsMax, 'peering-1: delay bounds are valid');
     this.#delayMsMin = delayMsMin;
     this.#delayMsMax = delayMsMax;
     this.#random = random;
@@ -26,7 +26,7 @@ export class Backoff {
     const half = Math.floor(this.#delayMs / 2);
     const delay = this.#delayMs - this.#random.nextInt(half + 1);
     this.#delayMs = Math.min(this.#delayMs * 2, this.#delayMsMax);
-    ensures(() => delay > 0 && delay <= this.#delayMsMax, 'peering-2 a delay is in bounds (L6)');
+    ensures(() => delay > 0 && delay <= this.#delayMsMax, 'peering-2: a delay is in bounds (L6)');
     return delay;
   }
 

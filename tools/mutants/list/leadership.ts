@@ -137,8 +137,8 @@ const stateMachines = [
       {
         name: 'skips a slot that the saved state includes',
         rule: 'P7',
-        find: 'runner.hasApplied(added)',
-        replace: 'runner.hasApplied(added + 1)',
+        find: 'runner.hasApplied(skipped)',
+        replace: 'runner.hasApplied(skipped + 1)',
       },
     ],
   ),

@@ -30,7 +30,7 @@ const rollbackDetector: readonly Mutant[] = inFile(
       rule: 'S2a',
       find:
         'if (quorum.isMetBy(new Set([...this.#confirmingVoters, ' +
-        'this.#context.self.id]))) this.#passCheck();',
+        'this.#context.self.id])))\n      this.#passCheck();',
       replace: 'this.#passCheck();',
     },
     {

@@ -7,13 +7,13 @@ import type { Contract } from './scan.ts';
 
 const contract: Contract = {
   id: 'x-1',
-  sentence: 'x-1 a | b',
+  sentence: 'x-1: a | b',
   kind: 'ensures',
   file: 'packages/core/src/paxos/x.ts',
   scope: 'X.add',
   isConditional: true,
 };
-const [sentence, otherSentence] = [contract.sentence, 'y-1 another'];
+const [sentence, otherSentence] = [contract.sentence, 'y-1: another'];
 
 const createCoverage = (file: string, title: string, ...sentences: string[]): TestCoverage => ({
   file: `packages/core/${file}`,
@@ -97,7 +97,7 @@ test('lists the property test that reaches the fewest contracts', () => {
 
 test('lists only the mutants that the contract detected first', () => {
   const mutants = groupByContract([
-    { mutant: 'vote below', contract: 'x-1 a | b' },
+    { mutant: 'vote below', contract: 'x-1: a | b' },
     { mutant: 'no raise', contract: 'x-1' },
     { mutant: 'by a test', contract: null },
   ]);

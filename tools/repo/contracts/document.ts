@@ -59,7 +59,7 @@ function renderRow(contract: Contract, evidence: ContractEvidence): string {
   const cells = [
     id,
     `\`${scope}\``,
-    sentence.slice(id.length + 1),
+    sentence.slice(`${id}: `.length),
     isConditional ? `${kind}, *when*` : kind,
     selectTest(contract, evidence),
     selectPropertyTest(contract, evidence),

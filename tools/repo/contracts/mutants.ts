@@ -19,7 +19,7 @@ export function groupByContract(
 ): ReadonlyMap<string, readonly string[]> {
   const mutantsById = new Map<string, string[]>();
   for (const { contract, mutant } of results) {
-    const id = contract?.split(' ', 1)[0];
+    const id = contract?.split(':', 1)[0];
     if (id !== undefined) mutantsById.set(id, [...(mutantsById.get(id) ?? []), mutant].toSorted());
   }
   return mutantsById;

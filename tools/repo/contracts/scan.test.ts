@@ -13,11 +13,11 @@ test('extracts the ID, sentence, kind and scope of a contract', () => {
     parse(`
       class Acceptor {
         vote() {
-          const run = () => requires(() => a > 1, 'vote-1 not too low (P1)');
-          ensures(() => a > 2, 'vote-2 kept', () => b);
+          const run = () => requires(() => a > 1, 'vote-1: not too low (P1)');
+          ensures(() => a > 2, 'vote-2: kept', () => b);
         }
       }
-      function createRoles() { invariant(() => true, 'I3 so'); }
+      function createRoles() { invariant(() => true, 'I3: so'); }
     `),
   ]);
   const common = { file: 'a.ts', isConditional: false };
@@ -27,27 +27,27 @@ test('extracts the ID, sentence, kind and scope of a contract', () => {
       {
         ...common,
         id: 'vote-1',
-        sentence: 'vote-1 not too low (P1)',
+        sentence: 'vote-1: not too low (P1)',
         kind: 'requires',
         scope: 'Acceptor.vote',
       },
       {
         ...common,
         id: 'vote-2',
-        sentence: 'vote-2 kept',
+        sentence: 'vote-2: kept',
         kind: 'ensures',
         scope: 'Acceptor.vote',
         isConditional: true,
       },
-      { ...common, id: 'I3', sentence: 'I3 so', kind: 'invariant', scope: 'createRoles' },
+      { ...common, id: 'I3', sentence: 'I3: so', kind: 'invariant', scope: 'createRoles' },
     ],
   });
 });
 
 test('takes the kind of a clause table from the call that checks it, in any file', () => {
   const table = `export const clauses = {
-    '2a-1 always': (s) => s.ok,
-    '2a-2 at times': { when: (s) => s.now, holds: (s) => s.ok },
+    '2a-1: always': (s) => s.ok,
+    '2a-2: at times': { when: (s) => s.now, holds: (s) => s.ok },
   } satisfies Clauses<Step>;`;
   const use = 'invariantAll(clauses, () => step);';
   const { contracts, problems } = scanContracts([parse(table), parse(use, 'b.ts')]);
@@ -64,15 +64,15 @@ test('requires the sentence to be a string literal that begins with an ID', () =
   expect(findProblems('requires(() => true, sentence);')).toEqual([
     'a.ts:1 the sentence is not a string literal',
   ]);
-  expect(findProblems('requires(() => true, `a-1 ${b}`);')).toEqual([
+  expect(findProblems('requires(() => true, `a-1: ${b}`);')).toEqual([
     'a.ts:1 the sentence is not a string literal',
   ]);
   for (const sentence of [
     'not too low',
     'vote-1',
-    'vote-01 so',
+    'vote-01: so',
     'Vote-1 so',
-    'I0 so',
+    'I0: so',
     'vote 1 so',
   ]) {
     expect(findProblems(`requires(() => true, '${sentence}');`)).toEqual([
@@ -82,7 +82,7 @@ test('requires the sentence to be a string literal that begins with an ID', () =
 });
 
 test('reports a duplicate ID across files', () => {
-  const text = `requires(() => a, 'x-1 so');`;
+  const text = `requires(() => a, 'x-1: so');`;
   expect(scanContracts([parse(text), parse(text, 'b.ts')]).problems).toEqual([
     'b.ts: x-1 is also in a.ts',
   ]);

@@ -22,7 +22,7 @@ export interface ScanResult {
   readonly problems: readonly string[];
 }
 
-const sentencePattern = /^(?<id>[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*) \S/;
+const sentencePattern = /^(?<id>[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*): \S/;
 
 const inlineKinds = ['requires', 'ensures', 'invariant'] as const;
 const tableKinds: Readonly<Record<string, ContractKind>> = {

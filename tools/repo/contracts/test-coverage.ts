@@ -39,7 +39,7 @@ export function readReports(folder: string): readonly ContractReport[] {
 /** Whether the test's title shows that it violates this contract on purpose. */
 export function targetsContract({ title }: TestCoverage, { id, sentence }: Contract): boolean {
   const ownTitle = title.split(' > ').at(-1) ?? '';
-  return ownTitle === sentence || ownTitle.startsWith(`${id} `);
+  return ownTitle === sentence || ownTitle.startsWith(`${id}: `);
 }
 
 /**

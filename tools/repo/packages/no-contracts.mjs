@@ -10,8 +10,8 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const contractPattern =
   /\b(requires|ensures|invariant)\d*\(|\bclass ContractViolation\b|\bCONTRACTS\b/;
 
-/** Matches a string literal that starts with a contract ID, such as `'2a-3 …'`. */
-const sentencePattern = /(['"])((?:[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*) [^'"\n]+)\1/g;
+/** Matches a string literal that starts with a contract ID, such as `'2a-3: …'`. */
+const sentencePattern = /(['"])((?:[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*): [^'"\n]+)\1/g;
 
 const problems = [];
 let checkedFiles = 0;
@@ -47,6 +47,7 @@ for (const folder of ['packages', 'apps'].flatMap(packagesIn)) {
   contractCount += sentences.length;
   checkedFiles += production.length;
 }
+if (contractCount === 0) problems.push('the search found no contract in the sources');
 for (const line of problems) console.error(line);
 console.log(
   `${checkedFiles} production files, ${contractCount} contracts, ${problems.length} problems`,

@@ -27,7 +27,10 @@ export function formatRecord(record: LogRecord): string {
       return `skipped slots: ${record.slots.join(', ') || 'none'}`;
     case 'divergence':
       if (record.difference === undefined) return 'divergence resolved';
-      return `divergence of ${record.difference.subject} at or before slot ${record.difference.slot}`;
+      return (
+        `divergence of ${record.difference.subject} ` +
+        `at or before slot ${record.difference.slot}`
+      );
     case 'migration':
       return formatMigration(record.migration);
     // In a log that several groups share, this record identifies one of the replicas that use it.

@@ -194,7 +194,7 @@ export class Keyspace {
   remove(current: ReadonlyEntry): void {
     requires(
       () => this.#index.get(current.key) === current,
-      'keyspace-1 only the current entry of a key is removed, never an older one held by a view',
+      'keyspace-1: only the current entry of a key is removed, never an older one held by a view',
     );
     this.removedKeys.add(current.key, current.version);
     this.#index.delete(current.key);

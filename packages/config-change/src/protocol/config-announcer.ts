@@ -44,7 +44,7 @@ export class ConfigAnnouncer {
     if (isCaughtUp) this.#unconfirmed.delete(from);
     ensures(
       () => !this.#unconfirmed.has(from),
-      'config-announcer-1 a member that has all earlier slots is not waited for (R5)',
+      'config-announcer-1: a member that has all earlier slots is not waited for (R5)',
       () => isCaughtUp,
     );
   }

@@ -199,10 +199,13 @@ export class ConfigurationChain implements Protocol {
     const { view } = this.#inner;
     const { executedThrough, firstSlot, promised, dispatchedThrough, isVoter: wasVoter } = view;
     const ending = this.#membership;
-    requires(() => next.number > ending.number, 'chain-1 configuration numbers only increase (R6)');
+    requires(
+      () => next.number > ending.number,
+      'chain-1: configuration numbers only increase (R6)',
+    );
     requires(
       () => stateThrough >= next.firstSlot - 1,
-      'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
+      'chain-2: a voter advances only by its stop or a snapshot that includes it (R2)',
       () => wasVoter,
     );
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
@@ -225,7 +228,7 @@ export class ConfigurationChain implements Protocol {
     for (const input of this.#earlyMessages.drain(next)) this.#stepInner(input, nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough >= dispatchedThrough,
-      'chain-3 dispatchedThrough never decreases across configurations (P7)',
+      'chain-3: dispatchedThrough never decreases across configurations (P7)',
     );
   }
 

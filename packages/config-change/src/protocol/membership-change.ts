@@ -108,7 +108,7 @@ export class MembershipChange {
   createStopValue(context: ChangeContext): Value {
     requires(
       () => this.laggingMembers(context).length === 0,
-      'change-1 a stop is created only when no member is lagging (R3)',
+      'change-1: a stop is created only when no member is lagging (R3)',
     );
     const members = this.target.members.map((member) => {
       const store = member.store === anyStore ? resolveStore(member.id, context) : member.store;

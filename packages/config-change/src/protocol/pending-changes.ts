@@ -167,7 +167,7 @@ export class PendingChanges {
       this.#changes.delete(requestId);
       if (isApplied) this.#notify({ kind: 'changed', requestId, membership, waitingFor });
       else this.#notify({ kind: 'unfinished', requestId, lagging });
-      ensures(() => !this.#changes.has(requestId), 'pending-changes-1 each call is answered once');
+      ensures(() => !this.#changes.has(requestId), 'pending-changes-1: each call is answered once');
     }
   }
 }

@@ -26,7 +26,7 @@ export class RefusalCache {
       if (this.#entries.size <= entriesMax) break;
       this.#entries.delete(oldest);
     }
-    ensures(() => this.#entries.size <= entriesMax, 'refusals-1 the refusal cache is bounded');
+    ensures(() => this.#entries.size <= entriesMax, 'refusals-1: the refusal cache is bounded');
   }
 
   get(from: ReplicaId, request: ChangeRequestKey, nowMs: number): Refusal | undefined {

@@ -85,16 +85,16 @@ export class ExecutedSlots {
   }
 
   add(entry: RetainedSlot): void {
-    requires(() => entry.slot === this.#next, 'retained-1 slots are added in order (P7)');
+    requires(() => entry.slot === this.#next, 'retained-1: slots are added in order (P7)');
     this.#slots.set(entry.slot, entry);
     this.#bytes += retainedBytesOf(entry);
     this.#next = entry.slot + 1;
     this.#evict();
     ensures(
       () => this.#bytes <= this.#limits.streamBytesMax || this.#first === entry.slot,
-      'retained-2 the byte limit holds unless only the newest slot is retained',
+      'retained-2: the byte limit holds unless only the newest slot is retained',
     );
-    ensures(() => this.#slots.size === this.#next - this.#first, 'retained-3 slots have no gaps');
+    ensures(() => this.#slots.size === this.#next - this.#first, 'retained-3: slots have no gaps');
     this.#wasLastSlotAwaited = this.#waiters.size > 0;
     this.#wake();
   }

@@ -35,7 +35,7 @@ export async function* streamExecutedSlots<C>(
       bytesSincePause = 0;
       await new Promise<void>((resolve) => clock.defer(resolve));
     } else {
-      requires(() => retained.slot === nextSlot, 'stream-1 slots are streamed once, in order');
+      requires(() => retained.slot === nextSlot, 'stream-1: slots are streamed once, in order');
       bytesSincePause += retainedBytesOf(retained);
       nextSlot += 1;
       yield decodeSlot(retained, reader, decodeMany);

@@ -26,10 +26,10 @@ export class LeadershipTracker implements LeadershipListener {
   }
 
   begin(ballot: Ballot): void {
-    requires(() => this.#current === undefined, 'leadership-1 leaderships do not overlap');
+    requires(() => this.#current === undefined, 'leadership-1: leaderships do not overlap');
     requires(
       () => compareBallots(ballot, this.#lastBallot) > 0,
-      'leadership-2 each leadership has a higher ballot and fencing token (P2)',
+      'leadership-2: each leadership has a higher ballot and fencing token (P2)',
     );
     if (CONTRACTS) this.#lastBallot = ballot;
     this.#controller = new AbortController();
@@ -46,7 +46,7 @@ export class LeadershipTracker implements LeadershipListener {
     const current = this.#current;
     requires(
       () => current !== undefined && sameBallot(current.ballot, ballot),
-      'leadership-3 recovery is for the current ballot (Q1)',
+      'leadership-3: recovery is for the current ballot (Q1)',
     );
     if (current !== undefined) this.#emit('recovered', current);
   }

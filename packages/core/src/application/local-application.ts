@@ -332,7 +332,7 @@ export class LocalApplication implements Application, ProposalSink {
   onSnapshotInstalled(slot: Slot): void {
     requires(
       () => this.#runner.executedThrough >= slot,
-      'application-1 a snapshot is loaded before the engine continues after it (R8)',
+      'application-1: a snapshot is loaded before the engine continues after it (R8)',
     );
     this.#barriers.resolveThrough(this.#runner.executedThrough);
   }

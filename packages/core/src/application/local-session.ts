@@ -147,7 +147,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     while (this.#finished.delete(this.#session.acknowledged + 1)) this.#session.acknowledged += 1;
     ensures(
       () => this.#session.acknowledged < this.#nextSequence,
-      'local-session-1 only proposed sequences are acknowledged (P9)',
+      'local-session-1: only proposed sequences are acknowledged (P9)',
     );
   }
 

@@ -79,7 +79,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   save(purpose: 'snapshot' | 'comparison' = 'snapshot'): ImageStream {
-    requires(() => this.canSave, 'image-1 all parts of an image reflect the same slot (P9)');
+    requires(() => this.canSave, 'image-1: all parts of an image reflect the same slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
     const omitsChecksums = purpose === 'comparison' || this.#isPersistent;
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
@@ -89,7 +89,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   async load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    requires(() => !this.#isLoading, 'image-2 one image is loaded at a time');
+    requires(() => !this.#isLoading, 'image-2: one image is loaded at a time');
     this.#isLoading = true;
     const image = new ImageReader(chunks);
     try {

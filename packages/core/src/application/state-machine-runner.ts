@@ -156,7 +156,7 @@ export class StateMachineRunner {
    */
   install(slot: Slot, state: SnapshotExecutionState): void {
     const { timeMs, highestBatchBallot, sessions, settings, checksums } = state;
-    requires(() => slot > this.executedThrough, 'executed-4 snapshots only move forward (P7)');
+    requires(() => slot > this.executedThrough, 'executed-4: snapshots only move forward (P7)');
     const before = old(() => ({ ms: this.sessions.leaderTimeMs, ballot: this.highestBatchBallot }));
     this.#isAwaitingSnapshot = false;
     this.executedThrough = slot;
@@ -172,7 +172,7 @@ export class StateMachineRunner {
       () =>
         this.sessions.leaderTimeMs >= before.ms &&
         compareBallots(highestBatchBallot, before.ballot) >= 0,
-      'executed-5 a snapshot never lowers the session clock or the ballot (P10)',
+      'executed-5: a snapshot never lowers the session clock or the ballot (P10)',
     );
   }
 
@@ -196,10 +196,10 @@ export class StateMachineRunner {
    * moves the group to a version that is too new. Both errors are fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
-    requires(() => slot === this.executedThrough + 1, 'executed-1 slots execute in order (P7)');
+    requires(() => slot === this.executedThrough + 1, 'executed-1: slots execute in order (P7)');
     requires(
       () => !this.#isAwaitingSnapshot,
-      'executed-6 no slot executes while a snapshot is awaited (S6)',
+      'executed-6: no slot executes while a snapshot is awaited (S6)',
     );
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
@@ -225,12 +225,12 @@ export class StateMachineRunner {
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
       () => this.timeMs >= before.timeMs,
-      'executed-2 only a reset lowers replicated time (P10)',
+      'executed-2: only a reset lowers replicated time (P10)',
       () => !isUsableBatch || !this.#plan.resetsTime,
     );
     ensures(
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
-      'executed-3 the highest ballot of any executed batch never decreases',
+      'executed-3: the highest ballot of any executed batch never decreases',
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);

@@ -226,7 +226,7 @@ export class PendingQueries {
     if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
     ensures(
       () => this.#unsent.size + this.#sent.size + this.#bySignal.size === 0,
-      'queries-1 no batch or signal is retained when no query is pending',
+      'queries-1: no batch or signal is retained when no query is pending',
       () => this.count === 0,
     );
     return true;

@@ -488,7 +488,7 @@ export class RequestDispatcher implements ProposalSink {
     const half = Math.ceil(this.#backoffMs / 2);
     this.#pausedUntilMs = nowMs + half + this.#options.random.nextInt(half);
     this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
-    requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1 a backoff ends in the future (L6)');
+    requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1: a backoff ends in the future (L6)');
   }
 }
 

@@ -139,7 +139,7 @@ export class EffectPerformer {
 
   #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
     const codec = this.#options.layers.get(channel);
-    requires(() => codec !== undefined, 'effect-1 a layer sends only on a registered channel');
+    requires(() => codec !== undefined, 'effect-1: a layer sends only on a registered channel');
     if (codec !== undefined)
       this.#components.outbound.sendLayerMessage(to, channel, codec, message);
   }

@@ -118,7 +118,7 @@ export class Forwarder {
           (frame, i) =>
             frame.number === this.#lastFrameNumber - this.#unacknowledged.length + 1 + i,
         ),
-      'forward-1 unacknowledged frames are numbered consecutively',
+      'forward-1: unacknowledged frames are numbered consecutively',
     );
     return forward;
   }
@@ -249,7 +249,7 @@ export class ForwardQueue {
     this.#bytes += segments.length;
     ensures(
       () => this.#bytes <= Math.max(forwardedBytesMax, segments.length),
-      'forward-2 the queue is bounded',
+      'forward-2: the queue is bounded',
     );
   }
 
@@ -268,7 +268,7 @@ export class ForwardQueue {
     for (const segment of taken) this.#bytes -= segment.length;
     invariant(
       () => this.#bytes === this.#segments.reduce((sum, { length }) => sum + length, 0),
-      'forward-3 the byte count matches the queued segments',
+      'forward-3: the byte count matches the queued segments',
     );
     return taken;
   }

@@ -158,14 +158,14 @@ export class GroupCommit {
       if (CONTRACTS) this.#completedAppends += 1;
       requires(
         () => this.#completedAppends === appendNumber,
-        'commit-1 appends complete in order (P2)',
+        'commit-1: appends complete in order (P2)',
       );
       requires(
         () => !this.#hasFailed,
-        'commit-2 no append succeeds after one has failed (P2, S4)',
+        'commit-2: no append succeeds after one has failed (P2, S4)',
         () => error === undefined, // Checked only if this append succeeded.
       );
-      invariant(() => this.pendingBytes >= 0, 'commit-3 pending bytes are never negative');
+      invariant(() => this.pendingBytes >= 0, 'commit-3: pending bytes are never negative');
       if (CONTRACTS && error !== undefined) this.#hasFailed = true;
       if (error !== undefined) return this.#fail(error);
       for (const send of sends) this.#deliver(send);
@@ -193,7 +193,7 @@ function queueSend(sends: Send<DurableMessage>[], send: Send<DurableMessage>): v
   sends.push(send);
   ensures(
     () => sends.filter((s) => s.to === to && s.message === message).length === 1,
-    'commit-4 a message waiting for a write is queued once (P2)',
+    'commit-4: a message waiting for a write is queued once (P2)',
   );
 }
 

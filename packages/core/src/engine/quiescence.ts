@@ -254,7 +254,7 @@ export class Quiescence {
   #quiesce(protocol: Protocol): void {
     requires(
       () => this.#canQuiesce(protocol),
-      'quiescence-1 a replica quiesces only if idle and connected to its leader or quorum (L1, L6)',
+      'quiescence-1: a quiescing replica is idle and connected to its leader or quorum (L1, L6)',
     );
     this.#isQuiescent = true;
     this.#context.onQuiesce();

@@ -227,7 +227,7 @@ export class RollbackDetector {
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });
     while (this.#versions.size > storesMax) this.#evictStore();
-    ensures(() => this.#versions.size <= storesMax, 'rollback-1 the tracked stores are bounded');
+    ensures(() => this.#versions.size <= storesMax, 'rollback-1: the tracked stores are bounded');
   }
 
   /**

@@ -123,21 +123,24 @@ export class Acceptor {
   promiseOwnBallot(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
     const { configuration, self } = this.#options;
     const { ballot, fromSlot } = message;
-    requires(() => compareBallots(ballot, this.#promised) > 0, 'campaign-1 above the promise (P1)');
-    requires(() => ballot.proposer === self, 'campaign-2 the ballot is this replica’s own');
-    requires(() => ballot.configuration === configuration, 'campaign-3 same configuration (R6)');
+    requires(
+      () => compareBallots(ballot, this.#promised) > 0,
+      'campaign-1: above the promise (P1)',
+    );
+    requires(() => ballot.proposer === self, 'campaign-2: the ballot is this replica’s own');
+    requires(() => ballot.configuration === configuration, 'campaign-3: same configuration (R6)');
     this.#promised = ballot;
     const sendsAfterWrite: Send<DurableMessage>[] = others.map((to) => ({ to, message }));
     sendsAfterWrite.push(this.#create1b(ballot, fromSlot, Infinity));
     out.persist([{ kind: 'promise', ballot }], sendsAfterWrite);
-    ensures(() => sameBallot(this.#promised, ballot), 'campaign-4 the ballot is promised (P1)');
+    ensures(() => sameBallot(this.#promised, ballot), 'campaign-4: the ballot is promised (P1)');
   }
 
   on2a(from: ReplicaId, message: Phase2a, out: Outbox): void {
     const { configuration } = this.#options;
     const { ballot, base, slot } = message;
-    requires(() => ballot.configuration === configuration, '2a-24 same configuration (R1)');
-    requires(() => slot >= base, '2a-25 the slot is not below the base (P6)');
+    requires(() => ballot.configuration === configuration, '2a-24: same configuration (R1)');
+    requires(() => slot >= base, '2a-25: the slot is not below the base (P6)');
     const before = old(() => this.#capture());
     const decided = old(() => this.#learner.decidedValue(slot));
     const outboxStart = old(() => out.length);
@@ -205,10 +208,10 @@ export class Acceptor {
   vote(ballot: Ballot, base: Slot, slot: Slot, value: Value, out: Outbox): void {
     requires(
       () => compareBallots(ballot, this.#promised) >= 0,
-      'vote-1 not below the promise (P1)',
+      'vote-1: not below the promise (P1)',
     );
-    requires(() => !this.#learner.isDecided(slot), 'vote-2 not in a decided slot (P1)');
-    requires(() => slot >= base, 'vote-3 not below the base (P6)');
+    requires(() => !this.#learner.isDecided(slot), 'vote-2: not in a decided slot (P1)');
+    requires(() => slot >= base, 'vote-3: not below the base (P6)');
     const previousVote = this.#votes.get(slot);
     if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot)) {
       if (sameValue(previousVote.value, value)) return this.acknowledge(ballot, base, out);
@@ -221,8 +224,8 @@ export class Acceptor {
     this.#votes.set(slot, vote);
     this.#lostVotes.delete(slot);
     out.persist([{ kind: 'vote', slot, vote }], [this.#create2b(ballot, base)]);
-    ensures(() => sameBallot(this.#promised, ballot), 'vote-4 a vote raises the promise (P1)');
-    ensures(() => this.#votes.get(slot)?.value === value, 'vote-5 the vote is retained');
+    ensures(() => sameBallot(this.#promised, ballot), 'vote-4: a vote raises the promise (P1)');
+    ensures(() => this.#votes.get(slot)?.value === value, 'vote-5: the vote is retained');
   }
 
   /** Answers a heartbeat or a repeated 2a with a 2b, once all earlier writes are durable. */
@@ -244,14 +247,14 @@ export class Acceptor {
     this.#lastWatermark = { ballot, base, through };
     ensures(
       () => this.#isRangeDecidedOrVoted(ballot, Math.max(base, dispatchedThrough + 1), through),
-      'watermark-1 every slot from the base on is decided or has a vote in the ballot (P6)',
+      'watermark-1: every slot from the base on is decided or has a vote in the ballot (P6)',
     );
     return through;
   }
 
   /** Drops the vote in a slot whose decided value has been written to the log. */
   forget(slot: Slot): void {
-    requires(() => this.#learner.isDecided(slot), 'forget-1 the slot is decided (P11)');
+    requires(() => this.#learner.isDecided(slot), 'forget-1: the slot is decided (P11)');
     this.#votes.delete(slot);
     this.#lostVotes.delete(slot);
   }
@@ -273,32 +276,35 @@ export class Acceptor {
     this.#forgottenThrough = through;
     ensures(
       () => [...this.#votes.keys(), ...this.#lostVotes.keys()].every((s) => s > through),
-      'forget-2 no votes remain for dispatched slots',
+      'forget-2: no votes remain for dispatched slots',
     );
   }
 
   truncate(newFirstSlot: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => newFirstSlot <= dispatchedThrough + 1, 'truncate-1 only dispatched slots (P11)');
+    requires(
+      () => newFirstSlot <= dispatchedThrough + 1,
+      'truncate-1: only dispatched slots (P11)',
+    );
     const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, newFirstSlot);
-    ensures(() => this.#firstSlot >= previous.firstSlot, 'truncate-2 firstSlot never decreases');
+    ensures(() => this.#firstSlot >= previous.firstSlot, 'truncate-2: firstSlot never decreases');
     ensures(
       () => this.#isUnchangedAbove(previous, previous.dispatchedThrough),
-      'truncate-3 the promise and the votes are unchanged (P11)',
+      'truncate-3: the promise and the votes are unchanged (P11)',
     );
   }
 
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onSnapshotInstalled(slot: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => slot <= dispatchedThrough, 'install-1 the slot counts as dispatched (R8)');
+    requires(() => slot <= dispatchedThrough, 'install-1: the slot counts as dispatched (R8)');
     const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.forgetDispatched();
     ensures(
       () => this.#isUnchangedAbove(previous, dispatchedThrough),
-      'install-2 the promise and later votes are unchanged (P11)',
+      'install-2: the promise and later votes are unchanged (P11)',
     );
   }
 

@@ -46,8 +46,8 @@ export class Executor {
 
   /** Dispatches the next slot. The caller must know that `value` is decided there. */
   dispatch(slot: Slot, value: Value, out: Outbox): void {
-    requires(() => slot === this.#dispatchedThrough + 1, 'execute-1 slots are in order (P7)');
-    requires(() => this.#stoppedAt === undefined, 'execute-2 nothing runs after a stop (R9)');
+    requires(() => slot === this.#dispatchedThrough + 1, 'execute-1: slots are in order (P7)');
+    requires(() => this.#stoppedAt === undefined, 'execute-2: nothing runs after a stop (R9)');
     this.#dispatchedThrough = slot;
     out.add({ kind: 'execute', slot, value, membership: this.#membership });
     // A member that is catching up also dispatches the stops of earlier configurations. Those do
@@ -59,10 +59,10 @@ export class Executor {
   }
 
   onExecuted(through: Slot): void {
-    requires(() => through <= this.#dispatchedThrough, 'execute-3 the slots were dispatched (P7)');
+    requires(() => through <= this.#dispatchedThrough, 'execute-3: the slots were dispatched (P7)');
     const before = old(() => this.#executedThrough);
     this.#executedThrough = Math.max(this.#executedThrough, through);
-    ensures(() => this.#executedThrough >= before, 'execute-4 progress is never undone (P7)');
+    ensures(() => this.#executedThrough >= before, 'execute-4: progress is never undone (P7)');
   }
 
   /** Ends this configuration if `next`, the configuration of an installed snapshot, is newer. */
@@ -78,6 +78,6 @@ export class Executor {
     const before = old(() => this.#executedThrough);
     this.#dispatchedThrough = slot;
     this.#executedThrough = slot;
-    ensures(() => this.#executedThrough > before, 'install-3 a snapshot only moves forward (P7)');
+    ensures(() => this.#executedThrough > before, 'install-3: a snapshot only moves forward (P7)');
   }
 }

@@ -91,14 +91,14 @@ export class FollowerProgress implements FollowerView {
     this.#window.acknowledge(through - this.acceptedThrough, nowMs);
     this.acceptedThrough = through;
     this.acceptedAtMs = nowMs;
-    ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
+    ensures(() => this.acceptedThrough > before, 'progress-5: the watermark only increases (P6)');
     this.nextSlot = Math.max(this.nextSlot, through + 1);
     this.#resendCount = 0;
     this.#resendTimer.start(nowMs, this.sentAtMs);
     this.#outstandingSinceMs = this.nextSlot === through + 1 ? undefined : nowMs;
     ensures(
       () => this.nextSlot > this.acceptedThrough,
-      'progress-1 acknowledged slots are not sent again',
+      'progress-1: acknowledged slots are not sent again',
     );
   }
 
@@ -117,7 +117,7 @@ export class FollowerProgress implements FollowerView {
   }
 
   markSent(slot: Slot, nowMs: number, bytes = 0): void {
-    requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
+    requires(() => slot === this.nextSlot, 'progress-2: slots are sent in order (P6)');
     if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimer.start(nowMs);
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
@@ -144,7 +144,7 @@ export class FollowerProgress implements FollowerView {
     if (this.executedThrough > this.acceptedThrough) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
     if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;
-    ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
+    ensures(() => this.hasReplied, 'progress-3: nothing is resent before the first reply (L6)');
     this.#window.onResend(nowMs);
     this.nextSlot = this.acceptedThrough + 1;
     this.#resendCount = this.#resendCount + 1;

@@ -48,6 +48,6 @@ export class IdleCheck {
     const { election, proposer } = this.#context;
     election.onLeaderContact(nowMs);
     proposer.reads?.onWoken(nowMs);
-    ensures(() => !election.isDue(nowMs), 'woken-3 waking does not trigger an election (L1)');
+    ensures(() => !election.isDue(nowMs), 'woken-3: waking does not trigger an election (L1)');
   }
 }

@@ -90,12 +90,12 @@ export class Learner {
     const knownValue = this.decidedValue(slot);
     requires(
       () => knownValue === undefined || sameValue(knownValue, value),
-      'decide-1 a slot has one decided value (P5)',
+      'decide-1: a slot has one decided value (P5)',
     );
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     if (slot > this.dispatchedThrough && knownValue === undefined) this.#decided.set(slot, value);
-    ensures(() => this.isDecided(slot), 'decide-2 a decided slot stays decided');
-    ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
+    ensures(() => this.isDecided(slot), 'decide-2: a decided slot stays decided');
+    ensures(() => this.#knownThrough >= slot, 'decide-3: knownThrough covers the slot (L6)');
   }
 
   /**
@@ -121,11 +121,11 @@ export class Learner {
     this.#announcement = { ballot, base: lowestBase, through };
     ensures(
       () => compareBallots(this.#announcement.ballot, before.ballot) >= 0,
-      'announce-1 an older ballot’s announcement never replaces a newer one (P8)',
+      'announce-1: an older ballot’s announcement never replaces a newer one (P8)',
     );
     ensures(
       () => this.#announcement.through >= before.through,
-      'announce-2 the announced slot never decreases within a ballot (P8)',
+      'announce-2: the announced slot never decreases within a ballot (P8)',
       () => sameBallot(this.#announcement.ballot, before.ballot),
     );
   }
@@ -134,7 +134,7 @@ export class Learner {
   noteDecidedThrough(through: Slot): void {
     const before = old(() => this.#knownThrough);
     this.#knownThrough = Math.max(this.#knownThrough, through);
-    ensures(() => this.#knownThrough >= before, 'announce-3 knownThrough never decreases (L6)');
+    ensures(() => this.#knownThrough >= before, 'announce-3: knownThrough never decreases (L6)');
   }
 
   /**
@@ -148,7 +148,7 @@ export class Learner {
       if (value === undefined) return;
       requires(
         () => this.#isVoteAnnounced(slot, votes.get(slot)),
-        'dispatch-1 a vote proves a decision only in the announced ballot and range (P8)',
+        'dispatch-1: a vote proves a decision only in the announced ballot and range (P8)',
         () => !this.#decided.has(slot),
       );
       this.#decided.delete(slot);
@@ -160,7 +160,10 @@ export class Learner {
 
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onSnapshotInstalled(slot: Slot): void {
-    requires(() => this.dispatchedThrough === slot, 'install-4 the slot counts as dispatched (R8)');
+    requires(
+      () => this.dispatchedThrough === slot,
+      'install-4: the slot counts as dispatched (R8)',
+    );
     const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
     this.#backlog.deleteThrough(slot);
@@ -168,7 +171,7 @@ export class Learner {
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     ensures(
       () => laterSlots.every((s) => this.#decided.has(s)),
-      'install-5 decisions after the snapshot are retained (P11)',
+      'install-5: decisions after the snapshot are retained (P11)',
     );
   }
 

@@ -170,10 +170,10 @@ export class Proposer implements LeaderState {
     const cookie = settings.userData?.leaderCookie;
     const request = { ballot, fromSlot, bytesMax, cookie, releasedLeaseBallot };
     this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#peers }, out);
-    ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
+    ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5: the ballot is new (P1)');
     ensures(
       () => !this.isLeading && this.#proposed.size === 0 && this.#followers.count === 0,
-      'campaign-6 no state from an earlier ballot carries over (P5)',
+      'campaign-6: no state from an earlier ballot carries over (P5)',
     );
   }
 
@@ -216,13 +216,16 @@ export class Proposer implements LeaderState {
   /** Proposes `value` in the next slot. The leader writes its own vote while it sends the 2a. */
   propose(value: Value, nowMs: number, out: Outbox): void {
     const { acceptor, learner } = this.#options;
-    requires(() => this.#nextSlot > learner.dispatchedThrough, 'propose-1 not yet dispatched (P8)');
+    requires(
+      () => this.#nextSlot > learner.dispatchedThrough,
+      'propose-1: not yet dispatched (P8)',
+    );
     requires(
       () => sameValue(learner.decidedValue(this.#nextSlot) ?? value, value),
-      'propose-2 the value does not conflict with a known decision (P8)',
+      'propose-2: the value does not conflict with a known decision (P8)',
     );
-    requires(() => this.isLeading, 'propose-3 only after phase 1 (P4)');
-    requires(() => !this.#stopProposed, 'propose-4 not past a stop (R9)');
+    requires(() => this.isLeading, 'propose-3: only after phase 1 (P4)');
+    requires(() => !this.#stopProposed, 'propose-4: not past a stop (R9)');
     const slot = this.#nextSlot;
     if (this.#ownWatermark === slot - 1) this.#ownProgressAtMs = nowMs;
     this.#nextSlot = slot + 1;
@@ -237,10 +240,10 @@ export class Proposer implements LeaderState {
     this.#followers.replicateToAll(nowMs, out);
     if (learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
     else acceptor.vote(this.#ballot, this.#base, slot, value, out);
-    ensures(() => this.#nextSlot === slot + 1, 'propose-5 each slot is proposed once (P3)');
+    ensures(() => this.#nextSlot === slot + 1, 'propose-5: each slot is proposed once (P3)');
     ensures(
       () => valueKindOf(value) !== 'stop' || this.freeSlots === 0,
-      'propose-6 no slot is free after a stop (R9)',
+      'propose-6: no slot is free after a stop (R9)',
     );
   }
 
@@ -253,7 +256,7 @@ export class Proposer implements LeaderState {
       this.#ownWatermark = Math.max(this.#ownWatermark, through);
       ensures(
         () => through < this.#nextSlot || this.#options.learner.isDecided(through),
-        'count-2 the leader’s own watermark covers only proposed or decided slots (P5)',
+        'count-2: the leader’s own watermark covers only proposed or decided slots (P5)',
       );
     } else {
       const progress = this.#followers.get(from);
@@ -267,12 +270,12 @@ export class Proposer implements LeaderState {
 
   /** Decides every slot up to the highest watermark that a quorum has reached. */
   countVotes(): void {
-    requires(() => this.isLeading, 'count-3 only a leader counts votes (P5)');
+    requires(() => this.isLeading, 'count-3: only a leader counts votes (P5)');
     const { learner, quorum } = this.#options;
     const through = quorum.highestReached((m) => this.#watermarkOf(m));
     ensures(
       () => this.#countVotersAt(through) >= quorum.size,
-      'count-1 every decided slot is durable on a quorum of distinct voters (P5)',
+      'count-1: every decided slot is durable on a quorum of distinct voters (P5)',
       () => through >= this.#base,
     );
     for (const [slot, value] of this.#proposed) {
@@ -283,7 +286,7 @@ export class Proposer implements LeaderState {
     }
     ensures(
       () => [...this.#proposed.keys()].every((slot) => slot > through),
-      'count-4 every slot that a quorum holds is decided immediately (P5)',
+      'count-4: every slot that a quorum holds is decided immediately (P5)',
     );
   }
 
@@ -408,7 +411,7 @@ export class Proposer implements LeaderState {
   }
 
   sendHeartbeat(nowMs: number, out: Outbox): void {
-    requires(() => this.isLeading, 'heartbeat-1 only a leader sends heartbeats (P6)');
+    requires(() => this.isLeading, 'heartbeat-1: only a leader sends heartbeats (P6)');
     const message: Heartbeat = {
       kind: 'heartbeat',
       ballot: this.#ballot,
@@ -476,7 +479,7 @@ export class Proposer implements LeaderState {
   #startPhase2(adoption: Adoption, nowMs: number, out: Outbox): void {
     const { base, values, decided, reportedThrough } = adoption;
     const { learner, quorum, settings } = this.#options;
-    requires(() => this.isCandidate, 'lead-7 only a candidate becomes leader (P4)');
+    requires(() => this.isCandidate, 'lead-7: only a candidate becomes leader (P4)');
     this.#candidacy = undefined;
     this.#reads = new LeaderReads(settings.self, quorum, nowMs, settings.lease);
     this.#base = base;

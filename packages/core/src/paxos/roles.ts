@@ -54,9 +54,9 @@ export function createRoles(
   const { decidedThrough, firstSlot, promised, votes, lost } = restored;
   requires(
     () => !restored.isAwaitingSnapshot,
-    'start-2 the replica is not waiting for a snapshot (S6)',
+    'start-2: the replica is not waiting for a snapshot (S6)',
   );
-  requires(() => decidedThrough + 1 >= firstSlot, 'start-1 no undecided slot is truncated (P11)');
+  requires(() => decidedThrough + 1 >= firstSlot, 'start-1: no undecided slot is truncated (P11)');
   const { self, limits, timings, random } = settings;
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
   const quorum = new Quorum(membership);

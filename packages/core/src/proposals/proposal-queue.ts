@@ -207,7 +207,7 @@ export class ProposalQueue {
    * header carries `placement` to the leader.
    */
   setPlacement(sequence: number, placement: Placement): void {
-    requires(() => this.isUnsent(sequence), 'proposals-6 the command has not been sent yet');
+    requires(() => this.isUnsent(sequence), 'proposals-6: the command has not been sent yet');
     this.#placements.set(sequence, placement);
   }
 
@@ -259,7 +259,7 @@ export class ProposalQueue {
     );
     this.#queuedCount -= this.#cursor - from;
     this.#addSentRange(ballot, from, this.#cursor);
-    ensures(() => this.#cursor > from, 'proposals-1 a segment has at least one command');
+    ensures(() => this.#cursor > from, 'proposals-1: a segment has at least one command');
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
   }
 
@@ -365,7 +365,7 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     requires(
       () => this.#ring.states[index] !== stateQueued,
-      'proposals-2 only a sent command has a result',
+      'proposals-2: only a sent command has a result',
     );
     if (isQueued(this.#ring.states[index])) this.#queuedCount -= 1;
     const call = this.#ring.callOf(sequence);
@@ -491,7 +491,7 @@ export class ProposalQueue {
     if (this.#ring.states[index] !== stateSent) return;
     requires(
       () => state === stateQueued || this.#ring.callOf(sequence).session !== undefined,
-      'proposals-5 a command that may have executed is resent only under a session (P9)',
+      'proposals-5: a command that may have executed is resent only under a session (P9)',
     );
     if (state === stateResend) this.#possiblyExecuted.add(sequence);
     this.#ring.states[index] = this.#possiblyExecuted.has(sequence) ? stateResend : stateQueued;
@@ -586,11 +586,11 @@ export class ProposalQueue {
       this.#sentRanges.shift();
     ensures(
       () => this.#pendingCount >= 0 && this.#pendingBytes >= 0,
-      'proposals-3 each command finishes once',
+      'proposals-3: each command finishes once',
     );
     ensures(
       () => this.#pendingBytes === 0,
-      'proposals-4 no bytes are pending when no commands are',
+      'proposals-4: no bytes are pending when no commands are',
       () => this.#pendingCount === 0,
     );
   }

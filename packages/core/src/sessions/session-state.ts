@@ -100,7 +100,7 @@ export class SessionState implements SessionKey {
    * if 5 arrives after 7, then 6 may already have executed.
    */
   begin(sequence: number, countMax = 1): number {
-    requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
+    requires(() => this.statusOf(sequence) === 'new', 'session-1: a command executes once (P9)');
     const windowRemaining = this.acknowledged + sessionWindowMax - sequence + 1;
     const count = sequence > this.#highestSequence ? Math.min(countMax, windowRemaining) : 1;
     this.#markExecuting(sequence, count);
@@ -131,7 +131,7 @@ export class SessionState implements SessionKey {
     // An acknowledgement in the same slot may have arrived since `begin`.
     if (sequence <= this.acknowledged) return 0;
     const index = this.#indexOf(sequence);
-    requires(() => this.#states[index] === stateExecuting, 'session-2 finish follows begin (P9)');
+    requires(() => this.#states[index] === stateExecuting, 'session-2: finish follows begin (P9)');
     this.#states[index] = result === undefined ? stateGone : stateExecuted;
     this.#results[index] = result;
     this.#starts[index] = start;
@@ -152,7 +152,7 @@ export class SessionState implements SessionKey {
     const mask = states.length - 1;
     for (let i = 0, start = 0; i < packedEnds.length; i += 1) {
       const index = (from + i) & mask;
-      requires(() => states[index] === stateExecuting, 'session-6 finishAll follows begin (P9)');
+      requires(() => states[index] === stateExecuting, 'session-6: finishAll follows begin (P9)');
       states[index] = stateExecuted;
       results[index] = bytes;
       starts[index] = start;
@@ -200,10 +200,10 @@ export class SessionState implements SessionKey {
     const isOversized =
       this.#states.length > Math.max(keptCapacity, keptCapacityPerCommand * incoming);
     if (this.acknowledged === this.#highestSequence && isOversized) this.#shrink();
-    ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
+    ensures(() => this.acknowledged >= through, 'session-3: an acknowledgement is final (P9)');
     invariant(
       () => this.bytes === 0,
-      'session-4 a fully acknowledged session retains no bytes',
+      'session-4: a fully acknowledged session retains no bytes',
       /* when */ () => this.acknowledged === this.#highestSequence,
     );
     return before - this.bytes;
@@ -215,7 +215,7 @@ export class SessionState implements SessionKey {
     for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       if (this.#states[this.#indexOf(s)] === stateExecuted) this.#dropResult(s, stateGone);
     }
-    ensures(() => this.bytes === 0, 'session-5 eviction frees all bytes');
+    ensures(() => this.bytes === 0, 'session-5: eviction frees all bytes');
     return before;
   }
 

@@ -28,7 +28,7 @@ export class SessionTable {
   }
 
   advanceTime(ms: number): void {
-    requires(() => ms >= 0, 'sessions-1 leader time never decreases (P10)');
+    requires(() => ms >= 0, 'sessions-1: leader time never decreases (P10)');
     this.leaderTimeMs += ms;
   }
 
@@ -37,7 +37,7 @@ export class SessionTable {
    * sessions are open.
    */
   open(key: SessionKey, ttlMs: number, lastUsedMs = this.leaderTimeMs): SessionState | undefined {
-    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2 a session is opened once (P9)');
+    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2: a session is opened once (P9)');
     if (this.#byId.size >= sessionsMax) return undefined;
     const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
     const session = new SessionState(key, clampedMs, lastUsedMs);
@@ -91,7 +91,10 @@ export class SessionTable {
     if (bytesBefore === 0 && session.bytes > 0) this.#withResults.set(session.id, session);
     if (session.bytes > sessionResultBytesMax) this.#evict(session);
     while (this.bytes > resultBytesMax) this.#evictOldest();
-    invariant(() => this.#bytesAddUp(), 'sessions-3 bytes is the total of the open sessions');
+    invariant(
+      () => this.#bytesAddUp(),
+      'sessions-3: the byte count is the sum over all open sessions',
+    );
   }
 
   /** Like `finish`, for consecutive sequence numbers. Stores them in bulk if they all fit. */
@@ -102,7 +105,7 @@ export class SessionTable {
       if (session.bytes === 0) this.#withResults.set(session.id, session);
       session.finishAll(firstSequence, packed);
       this.bytes += addedBytes;
-      invariant(() => this.#bytesAddUp(), 'sessions-6 bytes stays correct after finishAll');
+      invariant(() => this.#bytesAddUp(), 'sessions-6: bytes stays correct after finishAll');
       return;
     }
     const { bytes, ends } = packed;
@@ -131,7 +134,7 @@ export class SessionTable {
     }
     ensures(
       () => [...this.#byId.values()].every(({ expiresAtMs }) => expiresAtMs >= this.leaderTimeMs),
-      'sessions-4 no session outlives its TTL (P9)',
+      'sessions-4: no session outlives its TTL (P9)',
     );
     return expired;
   }
@@ -174,7 +177,7 @@ export class SessionTable {
 
   /** Registers results loaded from a snapshot. Call in order, least recently used session first. */
   trackResults(session: SessionState): void {
-    requires(() => session.bytes > 0, 'sessions-5 a tracked session has results');
+    requires(() => session.bytes > 0, 'sessions-5: a tracked session has results');
     this.#withResults.set(session.id, session);
     this.bytes += session.bytes;
   }

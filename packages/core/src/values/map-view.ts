@@ -86,7 +86,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     if (next === undefined) {
       ensures(
         () => this.#takenCount === this.size || this.#isClosed,
-        'snapshot-map-3 a view has as many entries as the map had',
+        'snapshot-map-3: a view has as many entries as the map had',
       );
       this.close();
       return undefined;

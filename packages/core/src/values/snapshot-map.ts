@@ -269,11 +269,11 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     this.#directory.fill(low, start, start + half).fill(high, start + half, start + 2 * half);
     ensures(
       () => this.#shardAt(hash) === (hash & bit ? high : low),
-      'snapshot-map-1 the directory leads to the new shards',
+      'snapshot-map-1: the directory leads to the new shards',
     );
     ensures(
       () => low.entries.size + high.entries.size === entries.size,
-      'snapshot-map-2 a split loses no entries',
+      'snapshot-map-2: a split loses no entries',
     );
   }
 

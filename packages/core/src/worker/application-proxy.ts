@@ -187,11 +187,11 @@ export class ApplicationProxy implements Application {
     const { sentThrough } = slotFeed();
     requires(
       () => progress.executedThrough >= before,
-      'remote-1 executedThrough never decreases (P7)',
+      'remote-1: executedThrough never decreases (P7)',
     );
     requires(
       () => progress.executedThrough <= sentThrough,
-      'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
+      'remote-2: only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers, // The condition under which this check applies.
     );
     // A loaded snapshot can put the application ahead of the sent slots. Report no more than

@@ -50,7 +50,7 @@ class Ring {
   /** Bytes written and not yet read, headers and padding included. */
   get usedBytes(): number {
     const used = (Atomics.load(this.control, wordIndex.tail) - this.loadHead()) >>> 0;
-    ensures(() => used <= this.capacity, 'ring-1 unread records are never overwritten');
+    ensures(() => used <= this.capacity, 'ring-1: unread records are never overwritten');
     return used;
   }
 
@@ -85,7 +85,7 @@ export class RingWriter extends Ring {
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
     requires(
       () => kind > paddingKind && kind < moreFragmentsFlag,
-      'ring-2 record kinds are 1 to 255',
+      'ring-2: record kinds are 1 to 255',
     );
     if (!this.flush()) return false;
     const length = parts.reduce((sum, part) => sum + part.length, 0);

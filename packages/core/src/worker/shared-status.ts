@@ -117,7 +117,7 @@ export class SharedStatusWriter extends SharedStatus {
   /** Returns false if the reader holds the lock; try again later. */
   tryWriteStatus(update: StatusUpdate): boolean {
     const bytes = serialize(update);
-    requires(() => bytes.length <= this.bytes.length, 'shared-status-1 a status fits its buffer');
+    requires(() => bytes.length <= this.bytes.length, 'shared-status-1: a status fits its buffer');
     if (!this.tryLock()) return false;
     this.bytes.set(bytes);
     this.store('length', bytes.length);

@@ -59,7 +59,7 @@ export class SlotFeed {
   dispatch(slot: Slot, value: Value): void {
     requires(
       () => slot === this.#dispatchedThrough + 1,
-      'feed-1 slots are dispatched in order, each once (P7)',
+      'feed-1: slots are dispatched in order, each once (P7)',
     );
     const canSendNow = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;
     this.#dispatchedThrough = slot;
@@ -68,7 +68,7 @@ export class SlotFeed {
 
   /** Skips the slots covered by a snapshot that the application has loaded. */
   skipThrough(slot: Slot): void {
-    requires(() => slot >= this.#dispatchedThrough, 'feed-3 the feed only skips forward (P7)');
+    requires(() => slot >= this.#dispatchedThrough, 'feed-3: the feed only skips forward (P7)');
     this.#sentThrough = slot;
     this.#dispatchedThrough = slot;
     this.#skipCount += 1;
@@ -124,7 +124,7 @@ export class SlotFeed {
   #send(slot: Slot, value: Value): boolean {
     const record = encodeSlotRecord({ slot, live: slot > this.#replayThrough, value });
     if (this.#isStopped || !this.#options.ring.tryWrite(slotRecordKind, record)) return false;
-    ensures(() => slot === this.#sentThrough + 1, 'feed-2 no slot is omitted or sent twice (P7)');
+    ensures(() => slot === this.#sentThrough + 1, 'feed-2: no slot is omitted or sent twice (P7)');
     this.#sentThrough = slot;
     return true;
   }

@@ -61,7 +61,7 @@ export class StagedSegments implements CommandSource {
     const taken = this.#segments.splice(0, count);
     ensures(
       () => taken.every((segment) => sameBallot(segment.ballot, ballot)),
-      'staged-1 commands go only to the leader that they were staged for',
+      'staged-1: commands go only to the leader that they were staged for',
     );
     this.#release(taken);
     return taken.map((segment) => segment.bytes);

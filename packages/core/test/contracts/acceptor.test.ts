@@ -8,43 +8,43 @@ import { createAcceptorFixture } from './fixture.ts';
 
 const value = batch('x');
 
-testViolation('campaign-1 above the promise (P1)', () => {
+testViolation('campaign-1: above the promise (P1)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.promiseOwnBallot(phase1a(ballot(3, 2)), [], out);
 });
 
-testViolation('campaign-2 the ballot is this replica’s own', () => {
+testViolation('campaign-2: the ballot is this replica’s own', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.promiseOwnBallot(phase1a(ballot(4, 1)), [], out);
 });
 
-testViolation('campaign-3 same configuration (R6)', () => {
+testViolation('campaign-3: same configuration (R6)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.promiseOwnBallot(phase1a(ballot(4, 2, 2)), [], out);
 });
 
-testViolation('2a-24 same configuration (R1)', () => {
+testViolation('2a-24: same configuration (R1)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.on2a(1, phase2a(ballot(4, 1, 2), 1, value), out);
 });
 
-testViolation('2a-25 the slot is not below the base (P6)', () => {
+testViolation('2a-25: the slot is not below the base (P6)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.on2a(1, phase2a(ballot(4, 1), 1, value, { base: 2 }), out);
 });
 
-testViolation('vote-1 not below the promise (P1)', () => {
+testViolation('vote-1: not below the promise (P1)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.vote(ballot(2, 1), 1, 1, value, out);
 });
 
-testViolation('vote-2 not in a decided slot (P1)', () => {
+testViolation('vote-2: not in a decided slot (P1)', () => {
   const { acceptor, learner, out } = createAcceptorFixture();
   learner.decide(1, value);
   acceptor.vote(ballot(3, 3), 1, 1, value, out);
 });
 
-testViolation('vote-3 not below the base (P6)', () => {
+testViolation('vote-3: not below the base (P6)', () => {
   const { acceptor, out } = createAcceptorFixture();
   acceptor.vote(ballot(3, 3), 2, 1, value, out);
 });
@@ -59,7 +59,7 @@ class ForgetfulLearner extends Learner {
 }
 
 testViolation(
-  'watermark-1 every slot from the base on is decided or has a vote in the ballot (P6)',
+  'watermark-1: every slot from the base on is decided or has a vote in the ballot (P6)',
   () => {
     const learner = new ForgetfulLearner(new Executor(group(3), 0), new Map([[1, value]]), 1_000);
     const { acceptor } = createAcceptorFixture(learner);
@@ -69,10 +69,10 @@ testViolation(
   },
 );
 
-testViolation('forget-1 the slot is decided (P11)', () => {
+testViolation('forget-1: the slot is decided (P11)', () => {
   createAcceptorFixture().acceptor.forget(1);
 });
 
-testViolation('truncate-1 only dispatched slots (P11)', () => {
+testViolation('truncate-1: only dispatched slots (P11)', () => {
   createAcceptorFixture().acceptor.truncate(2);
 });

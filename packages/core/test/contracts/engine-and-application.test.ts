@@ -43,12 +43,12 @@ function startAppends(count: number): readonly AppendCallback[] {
   return callbacks;
 }
 
-testViolation('commit-1 appends complete in order (P2)', () => {
+testViolation('commit-1: appends complete in order (P2)', () => {
   const [, second] = startAppends(2);
   second?.();
 });
 
-testViolation('commit-2 no append succeeds after one has failed (P2, S4)', () => {
+testViolation('commit-2: no append succeeds after one has failed (P2, S4)', () => {
   const [first, second] = startAppends(2);
   first?.(new StorageError('RSL_STORAGE_FAILED', 'injected disk failure'));
   second?.();
@@ -58,24 +58,24 @@ const createQueue = (): ProposalQueue =>
   new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
 const ignoreResults: ResultListener = { result: () => undefined, error: () => undefined };
 
-testViolation('proposals-1 a segment has at least one command', () => {
+testViolation('proposals-1: a segment has at least one command', () => {
   const queue = createQueue();
   queue.add([new Uint8Array(8)], ignoreResults, 100);
   queue.takeSegment(ballot(1, 1), 0, 1_000);
 });
 
-testViolation('proposals-2 only a sent command has a result', () => {
+testViolation('proposals-2: only a sent command has a result', () => {
   const queue = createQueue();
   const sequence = queue.add([new Uint8Array(8)], ignoreResults, 100);
   queue.resolve(sequence, new Uint8Array(0));
 });
 
-testViolation('executed-1 slots execute in order (P7)', () => {
+testViolation('executed-1: slots execute in order (P7)', () => {
   const machine = new DigestMachine(() => undefined);
   new StateMachineRunner(machine, 1, createQueue()).execute(2, noOp, true);
 });
 
-testViolation('executed-6 no slot executes while a snapshot is awaited (S6)', () => {
+testViolation('executed-6: no slot executes while a snapshot is awaited (S6)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.awaitSnapshot(5);
   runner.execute(1, noOp, true);
@@ -88,25 +88,25 @@ function snapshotState(leaderTimeMs: number, round: number) {
   return { ...state, highestBatchBallot: ballot(round, 1), sessions };
 }
 
-testViolation('executed-4 snapshots only move forward (P7)', () => {
+testViolation('executed-4: snapshots only move forward (P7)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.install(5, snapshotState(10, 1));
   runner.install(5, snapshotState(10, 1));
 });
 
-testViolation('executed-5 a snapshot never lowers the session clock or the ballot (P10)', () => {
+testViolation('executed-5: a snapshot never lowers the session clock or the ballot (P10)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.install(5, snapshotState(10, 1));
   runner.install(6, snapshotState(9, 1));
 });
 
-testViolation('image-1 all parts of an image reflect the same slot (P9)', () => {
+testViolation('image-1: all parts of an image reflect the same slot (P9)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.begin(0, 7);
   new LocalReplicatedState(runner, new DigestMachine()).save();
 });
 
-test.runIf(CONTRACTS)('image-2 one image is loaded at a time', async () => {
+test.runIf(CONTRACTS)('image-2: one image is loaded at a time', async () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   const state = new LocalReplicatedState(runner, new DigestMachine());
   const endlessImage: AsyncIterable<Uint8Array> = {
@@ -114,7 +114,7 @@ test.runIf(CONTRACTS)('image-2 one image is loaded at a time', async () => {
   };
   void state.load(1, endlessImage);
   await expect(state.load(1, endlessImage)).rejects.toThrow(
-    'image-2 one image is loaded at a time',
+    'image-2: one image is loaded at a time',
   );
 });
 
@@ -125,11 +125,11 @@ const executedSlot = (slot: number) => ({
   positions: undefined,
 });
 
-testViolation('retained-1 slots are added in order (P7)', () => {
+testViolation('retained-1: slots are added in order (P7)', () => {
   new ExecutedSlots(defaultLimits).add(executedSlot(2));
 });
 
-test.runIf(CONTRACTS)('stream-1 slots are streamed once, in order', async () => {
+test.runIf(CONTRACTS)('stream-1: slots are streamed once, in order', async () => {
   const wrongSlots = { at: () => executedSlot(7) } as Partial<ExecutedSlots> as ExecutedSlots;
   const options = { clock: systemClock, decode: String, from: 1, signal: undefined };
   const stream = streamExecutedSlots(wrongSlots, options);
@@ -138,32 +138,32 @@ test.runIf(CONTRACTS)('stream-1 slots are streamed once, in order', async () => 
   });
 });
 
-testViolation('leadership-1 leaderships do not overlap', () => {
+testViolation('leadership-1: leaderships do not overlap', () => {
   const tracker = new LeadershipTracker(() => undefined);
   tracker.begin(ballot(1, 1));
   tracker.begin(ballot(2, 1));
 });
 
-testViolation('leadership-2 each leadership has a higher ballot and fencing token (P2)', () => {
+testViolation('leadership-2: each leadership has a higher ballot and fencing token (P2)', () => {
   const tracker = new LeadershipTracker(() => undefined);
   tracker.begin(ballot(2, 1));
   tracker.end();
   tracker.begin(ballot(2, 1));
 });
 
-testViolation('leadership-3 recovery is for the current ballot (Q1)', () => {
+testViolation('leadership-3: recovery is for the current ballot (Q1)', () => {
   const tracker = new LeadershipTracker(() => undefined);
   tracker.begin(ballot(2, 1));
   tracker.markRecovered(ballot(1, 1));
 });
 
-testViolation('disk-1 isExhausted implies isLow (S5)', () => {
+testViolation('disk-1: isExhausted implies isLow (S5)', () => {
   // A negative reserve inverts the order of the two thresholds.
   new DiskSpaceMonitor(-100).update(-60);
 });
 
 testViolation(
-  'quiescence-1 a replica quiesces only if idle and connected to its leader or quorum (L1, L6)',
+  'quiescence-1: a quiescing replica is idle and connected to its leader or quorum (L1, L6)',
   () => {
     // The fake `isIdle` turns false between the decision to quiesce and the contract's check.
     let idleChecks = 0;

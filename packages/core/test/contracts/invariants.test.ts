@@ -71,22 +71,22 @@ function withVoteAbovePromise(): PaxosComponents {
 const replicaAtSlot7 = () => createReplica({ firstSlot: 5, decidedThrough: 7 });
 
 const brokenStates = {
-  'I1 no vote exceeds the promise': withVoteAbovePromise,
-  'I2 log pointers are in order': () =>
+  'I1: no vote exceeds the promise': withVoteAbovePromise,
+  'I2: log pointers are in order': () =>
     withComponents(createReplica(), { acceptor: replicaAtSlot7().acceptor }),
-  'I3 votes are retained only for undispatched slots': () =>
+  'I3: votes are retained only for undispatched slots': () =>
     withComponents(replicaWithVote(), { executor: replicaAtSlot7().executor }),
-  'I4 the next slot is dispatched once its decided value is known': replicaWithUndispatchedSlot,
-  'I5 votes belong to this configuration': () =>
+  'I4: the next slot is dispatched once its decided value is known': replicaWithUndispatchedSlot,
+  'I5: votes belong to this configuration': () =>
     withComponents(replicaWithVote(), { membership: { ...group(3), number: 2 } }),
-  'I6 a leader or candidate has promised at least its own ballot': () =>
+  'I6: a leader or candidate has promised at least its own ballot': () =>
     withComponents(leader(), { acceptor: createReplica().acceptor }),
-  'I7 only a voter leads or campaigns': () =>
+  'I7: only a voter leads or campaigns': () =>
     withComponents(leader(), { view: { ...leader().view, isVoter: false } }),
-  'I8 a leader proposes nothing below its base': () => leaderWithProposer({ base: 3, barrier: 2 }),
-  'I9 a leader’s barrier is between its base and its last proposal': () =>
+  'I8: a leader proposes nothing below its base': () => leaderWithProposer({ base: 3, barrier: 2 }),
+  'I9: a leader’s barrier is between its base and its last proposal': () =>
     leaderWithProposer({ barrier: 1 }),
-  'I10 nothing is dispatched after a stop': replicaPastStop,
+  'I10: nothing is dispatched after a stop': replicaPastStop,
 } satisfies Record<keyof typeof stateInvariants, () => PaxosComponents>;
 
 /** The name of the first clause that does not hold, which is the one that a failure reports. */
@@ -113,17 +113,17 @@ const transition = (
 };
 
 const brokenSteps = {
-  'I11 the promise never decreases': transition({ promised: ballot(9, 1) }),
-  'I12 firstSlot never decreases': transition({ firstSlot: 9 }),
-  'I13 the dispatched prefix never shrinks': transition({ dispatchedThrough: 9 }),
-  'I14 the executed prefix never shrinks': transition({ executedThrough: 9 }),
-  'I15 a leader’s base and barrier are fixed within a ballot': transition({ base: 9 }),
-  'I16 a leader never retracts a proposal': transition({ proposedThrough: 9 }),
-  'I17 a vote is replaced only by a higher ballot or a decision': transition(
+  'I11: the promise never decreases': transition({ promised: ballot(9, 1) }),
+  'I12: firstSlot never decreases': transition({ firstSlot: 9 }),
+  'I13: the dispatched prefix never shrinks': transition({ dispatchedThrough: 9 }),
+  'I14: the executed prefix never shrinks': transition({ executedThrough: 9 }),
+  'I15: a leader’s base and barrier are fixed within a ballot': transition({ base: 9 }),
+  'I16: a leader never retracts a proposal': transition({ proposedThrough: 9 }),
+  'I17: a vote is replaced only by a higher ballot or a decision': transition(
     { votes: votes('x') },
     { votes: votes('y') },
   ),
-  'I18 the ballot and recorded duration of granted leases never decrease': transition({
+  'I18: the ballot and recorded duration of granted leases never decrease': transition({
     lease: { ballot: firstBallot, untilMs: 0, persistedLeaseMs: 250 },
   }),
 } satisfies Record<keyof typeof stepInvariants, StateTransition>;

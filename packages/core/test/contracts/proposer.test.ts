@@ -20,33 +20,33 @@ const value = batch('x');
 const create2b = (through: number) =>
   ({ kind: '2b', ballot: ballot(1, 1), through, payload: 0n }) as const;
 
-testViolation('propose-1 not yet dispatched (P8)', () => {
+testViolation('propose-1: not yet dispatched (P8)', () => {
   const { proposer, learner, out } = createLeaderFixture();
   learner.decide(1, value);
   learner.dispatchDecided(new Map(), out);
   proposer.propose(value, 0, out);
 });
 
-testViolation('propose-2 the value does not conflict with a known decision (P8)', () => {
+testViolation('propose-2: the value does not conflict with a known decision (P8)', () => {
   const { proposer, learner, out } = createLeaderFixture();
   learner.decide(1, batch('theirs'));
   proposer.propose(value, 0, out);
 });
 
-testViolation('propose-3 only after phase 1 (P4)', () => {
+testViolation('propose-3: only after phase 1 (P4)', () => {
   const { proposer, out } = createLeaderFixture();
   proposer.stepDown();
   proposer.propose(value, 0, out);
 });
 
-testViolation('propose-4 not past a stop (R9)', () => {
+testViolation('propose-4: not past a stop (R9)', () => {
   const { proposer, out } = createLeaderFixture();
   proposer.propose(stop, 0, out);
   proposer.propose(value, 0, out);
 });
 
 testViolation(
-  'count-2 the leader’s own watermark covers only proposed or decided slots (P5)',
+  'count-2: the leader’s own watermark covers only proposed or decided slots (P5)',
   () => {
     const { proposer, out } = createLeaderFixture();
     proposer.propose(value, 0, out);
@@ -54,37 +54,37 @@ testViolation(
   },
 );
 
-testViolation('count-1 every decided slot is durable on a quorum of distinct voters (P5)', () => {
+testViolation('count-1: every decided slot is durable on a quorum of distinct voters (P5)', () => {
   const { proposer, out } = createLeaderFixture(createAlwaysReachedQuorum());
   proposer.propose(value, 0, out);
   proposer.countVotes();
 });
 
-testViolation('heartbeat-1 only a leader sends heartbeats (P6)', () => {
+testViolation('heartbeat-1: only a leader sends heartbeats (P6)', () => {
   const { proposer, out } = createProposerFixture();
   proposer.sendHeartbeat(0, out);
 });
 
-testViolation('campaign-7 the promise is durable first (P2)', () => {
+testViolation('campaign-7: the promise is durable first (P2)', () => {
   const { proposer, out } = createProposerFixture();
   proposer.startPhase1(9, 0, out);
   proposer.resend1a(out);
 });
 
-testViolation('promise-1 the ballot matches (P4)', () => {
+testViolation('promise-1: the ballot matches (P4)', () => {
   new Phase1(ballot(4, 1), new Quorum(group(3)), 1).on1b(2, phase1b(ballot(5, 1)));
 });
 
-testViolation('progress-2 slots are sent in order (P6)', () => {
+testViolation('progress-2: slots are sent in order (P6)', () => {
   new FollowerProgress(2, 1, 100).markSent(2, 0);
 });
 
-testViolation('read-1 a reply is for a round that was sent (Q1)', () => {
+testViolation('read-1: a reply is for a round that was sent (Q1)', () => {
   new LeaderReads(1, new Quorum(group(3)), 0).onHeartbeatReply(2, 1);
 });
 
 testViolation(
-  'read-3 a quorum of distinct voters has replied to this round or a later one (Q1)',
+  'read-3: a quorum of distinct voters has replied to this round or a later one (Q1)',
   () => {
     const reads = new LeaderReads(1, createAlwaysReachedQuorum(), 0);
     reads.enqueue({ from: 2, number: 1 });
@@ -93,7 +93,7 @@ testViolation(
   },
 );
 
-testViolation('read-4 a read’s target is not below the leader’s barrier (Q1)', () => {
+testViolation('read-4: a read’s target is not below the leader’s barrier (Q1)', () => {
   const reads = {
     isIdle: false,
     startRound: () => false,
@@ -104,11 +104,11 @@ testViolation('read-4 a read’s target is not below the leader’s barrier (Q1)
   readIndex.advance(undefined, 0, new Outbox());
 });
 
-testViolation('lease-1 a grant is for a round that was sent (Q2)', () => {
+testViolation('lease-1: a grant is for a round that was sent (Q2)', () => {
   new LeaderReads(1, new Quorum(group(3)), 0, { durationMs: 250, drift: 0.001 }).onLeaseGrant(2, 1);
 });
 
-testViolation('lease-2 a late grant does not override a newer one (Q2)', () => {
+testViolation('lease-2: a late grant does not override a newer one (Q2)', () => {
   const lease = new Lease(1, new Quorum(group(3)), { durationMs: 250, drift: 0.001 });
   lease.onGrant(2, 1_000);
   lease.onGrant(2, Number.NaN);

@@ -11,22 +11,22 @@ const key = { slot: 4, offset: 2 };
 const createSession = (): SessionState => new SessionState(key, 1_000, 0);
 const bytes = new Uint8Array(8);
 
-testViolation('session-1 a command executes once (P9)', () => {
+testViolation('session-1: a command executes once (P9)', () => {
   const session = createSession();
   session.begin(1);
   session.finish(1, bytes);
   session.begin(1);
 });
 
-testViolation('session-2 finish follows begin (P9)', () => {
+testViolation('session-2: finish follows begin (P9)', () => {
   createSession().finish(1, bytes);
 });
 
-testViolation('session-3 an acknowledgement is final (P9)', () => {
+testViolation('session-3: an acknowledgement is final (P9)', () => {
   createSession().acknowledge(Number.NaN);
 });
 
-testViolation('session-4 a fully acknowledged session retains no bytes', () => {
+testViolation('session-4: a fully acknowledged session retains no bytes', () => {
   const session = createSession();
   session.begin(1);
   session.finish(1, bytes);
@@ -34,7 +34,7 @@ testViolation('session-4 a fully acknowledged session retains no bytes', () => {
   session.acknowledge(1);
 });
 
-testViolation('session-5 eviction frees all bytes', () => {
+testViolation('session-5: eviction frees all bytes', () => {
   const session = createSession();
   session.begin(1);
   session.finish(1, bytes);
@@ -48,23 +48,23 @@ function openSession(sessions: SessionTable, slot: number, ttlMs: number): Sessi
   return session;
 }
 
-testViolation('session-6 finishAll follows begin (P9)', () => {
+testViolation('session-6: finishAll follows begin (P9)', () => {
   const session = createSession();
   session.begin(1);
   session.finishAll(1, { bytes, ends: Uint32Array.of(4, 8) });
 });
 
-testViolation('sessions-1 leader time never decreases (P10)', () => {
+testViolation('sessions-1: leader time never decreases (P10)', () => {
   new SessionTable().advanceTime(-1);
 });
 
-testViolation('sessions-2 a session is opened once (P9)', () => {
+testViolation('sessions-2: a session is opened once (P9)', () => {
   const sessions = new SessionTable();
   openSession(sessions, 1, 1_000);
   openSession(sessions, 1, 1_000);
 });
 
-testViolation('sessions-3 bytes is the total of the open sessions', () => {
+testViolation('sessions-3: the byte count is the sum over all open sessions', () => {
   // The result is stored in a session that was closed while its command executed.
   const sessions = new SessionTable();
   const session = openSession(sessions, 1, 1_000);
@@ -73,7 +73,7 @@ testViolation('sessions-3 bytes is the total of the open sessions', () => {
   sessions.finish(session, 1, bytes);
 });
 
-testViolation('sessions-4 no session outlives its TTL (P9)', () => {
+testViolation('sessions-4: no session outlives its TTL (P9)', () => {
   // Moves the session's last use backward, which the expiry queue does not expect.
   const sessions = new SessionTable();
   openSession(sessions, 1, 1_000);
@@ -82,18 +82,18 @@ testViolation('sessions-4 no session outlives its TTL (P9)', () => {
   sessions.expire();
 });
 
-testViolation('sessions-5 a tracked session has results', () => {
+testViolation('sessions-5: a tracked session has results', () => {
   const sessions = new SessionTable();
   sessions.trackResults(openSession(sessions, 1, 1_000));
 });
 
-testViolation('sessions-6 bytes stays correct after finishAll', () => {
+testViolation('sessions-6: bytes stays correct after finishAll', () => {
   const untracked = createSession();
   untracked.begin(1);
   new SessionTable().finishAll(untracked, 1, { bytes, ends: Uint32Array.of(8) });
 });
 
-testViolation('local-session-1 only proposed sequences are acknowledged (P9)', () => {
+testViolation('local-session-1: only proposed sequences are acknowledged (P9)', () => {
   // The fake delivers two results for one command.
   let sink: ResultListener | undefined;
   const fakeApi = {

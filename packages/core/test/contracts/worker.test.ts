@@ -17,23 +17,23 @@ import { testViolation } from './test-violation.ts';
 
 const noop = (): void => undefined;
 
-testViolation('ring-1 unread records are never overwritten', () => {
+testViolation('ring-1: unread records are never overwritten', () => {
   const memory = allocateRing(4_096);
   // Move the read position past the write position.
   new Int32Array(memory)[0] = 8;
   new RingWriter(memory, noop).tryWrite(1, []);
 });
 
-testViolation('ring-2 record kinds are 1 to 255', () => {
+testViolation('ring-2: record kinds are 1 to 255', () => {
   new RingWriter(allocateRing(4_096), noop).tryWrite(256, []);
 });
 
-testViolation('shared-status-1 a status fits its buffer', () => {
+testViolation('shared-status-1: a status fits its buffer', () => {
   const update = { status: { reason: 'x'.repeat(200_000) } } as unknown as StatusUpdate;
   new SharedStatusWriter(allocateSharedStatus(1)).tryWriteStatus(update);
 });
 
-testViolation('staged-1 commands go only to the leader that they were staged for', () => {
+testViolation('staged-1: commands go only to the leader that they were staged for', () => {
   const staged = new StagedSegments(7, new SharedArrayBuffer(4));
   staged.add({ configuration: 1, round: 1, proposer: 1 }, new Uint8Array(8));
   let roundReads = 0;
@@ -70,13 +70,13 @@ function createFeed(
   });
 }
 
-testViolation('feed-1 slots are dispatched in order, each once (P7)', () => {
+testViolation('feed-1: slots are dispatched in order, each once (P7)', () => {
   const feed = createFeed();
   feed.start(0, 0);
   feed.dispatch(2, noOp);
 });
 
-testViolation('feed-2 no slot is omitted or sent twice (P7)', () => {
+testViolation('feed-2: no slot is omitted or sent twice (P7)', () => {
   createFeed().start(0, 3);
 });
 
@@ -108,8 +108,8 @@ function reportProgress(...executedThrough: readonly number[]): void {
   application.drainRing();
 }
 
-testViolation('remote-1 executedThrough never decreases (P7)', () => reportProgress(5, 4));
+testViolation('remote-1: executedThrough never decreases (P7)', () => reportProgress(5, 4));
 
-testViolation('remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)', () =>
+testViolation('remote-2: only sent slots are executed, unless a layer loads a snapshot (P7)', () =>
   reportProgress(6),
 );

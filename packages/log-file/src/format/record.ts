@@ -210,7 +210,7 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
       slot = record.slot;
       break;
     case 'start':
-      requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2 a nonce fits 48 bits');
+      requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2: a nonce fits 48 bits');
       view.setUint32(at + 4, record.nonce % twoTo32, true);
       view.setUint32(at + 8, Math.floor(record.nonce / twoTo32), true);
       slot = record.count;
@@ -221,7 +221,7 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
     default:
       checksum = crc32(value);
   }
-  requires(() => Number.isSafeInteger(slot) && slot >= 0, 'file-3 a slot is a natural number');
+  requires(() => Number.isSafeInteger(slot) && slot >= 0, 'file-3: a slot is a natural number');
   view.setUint32(at + 16, checksum, true);
   setUint53(view, at + 24, slot);
 }
@@ -229,7 +229,7 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
 function setBallot(view: DataView, at: number, ballot: Ballot): void {
   requires(
     () => ballot.configuration < twoTo32 && ballot.round < twoTo32 && ballot.proposer < 65_536,
-    'file-4 a ballot fits its header fields',
+    'file-4: a ballot fits its header fields',
   );
   view.setUint16(at + 2, ballot.proposer, true);
   view.setUint32(at + 4, ballot.configuration, true);

@@ -239,7 +239,7 @@ export class Compactor {
     });
     requires(
       () => copies.every(({ owner, record, from }) => !from || !isLiveAt(owner, record.slot, from)),
-      'file-11 a copied value is no longer live at its old location',
+      'file-11: a copied value is no longer live at its old location',
     );
   }
 

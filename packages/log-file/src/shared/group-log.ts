@@ -85,7 +85,7 @@ export class GroupLog implements LogStore {
     pendingAppends.push(records);
     this.#storage.append(writeGroup, (error) => {
       const completed = pendingAppends.shift();
-      requires(() => completed === records, "file-13 a replica's appends complete in call order");
+      requires(() => completed === records, "file-13: a replica's appends complete in call order");
       // If the append failed, so did its truncation. Include the truncation again when the replica
       // retries.
       if (includesTruncation && error !== undefined) this.#isTruncationPending = true;
@@ -107,7 +107,7 @@ export class GroupLog implements LogStore {
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
-    requires(isRange, 'file-14 a read range has integer bounds');
+    requires(isRange, 'file-14: a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
     const { requestedFirstSlot } = this.#owner;
     if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
@@ -139,7 +139,7 @@ export class GroupLog implements LogStore {
   }
 
   truncate(before: Slot): void {
-    requires(() => Number.isSafeInteger(before), 'file-15 a truncation point is an integer');
+    requires(() => Number.isSafeInteger(before), 'file-15: a truncation point is an integer');
     if (before <= this.#owner.requestedFirstSlot) return;
     this.#isTruncationPending = true;
     this.#storage.truncate(this.#owner, before);

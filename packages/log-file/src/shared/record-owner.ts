@@ -136,7 +136,7 @@ export class RecordOwner {
     const previous = this.index.find(slot);
     requires(
       () => !relocated || mayRelocateOver(previous?.ballot, ballot) || previous === undefined,
-      'file-10 compaction copies only the current value of a slot',
+      'file-10: compaction copies only the current value of a slot',
     );
     // A vote never replaces a decided value, which has no ballot.
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;

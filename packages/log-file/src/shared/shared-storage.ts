@@ -218,7 +218,7 @@ export class SharedStorage {
       this.#pendingOwnerCount -= 1;
     }
     const owner = this.state.owners.get(id);
-    ensures(() => owner !== undefined, 'file-12 a created owner is registered');
+    ensures(() => owner !== undefined, 'file-12: a created owner is registered');
     return owner as RecordOwner;
   }
 

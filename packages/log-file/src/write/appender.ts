@@ -348,7 +348,7 @@ export class Appender {
 
   #rotate(bytes: number): void {
     const isIdle = () => this.#inFlight === undefined && this.#filling.usedBytes === 0;
-    requires(isIdle, 'file-1 a segment is fully durable before rotation');
+    requires(isIdle, 'file-1: a segment is fully durable before rotation');
     if (!this.#context.pool.hasSpare) {
       // No preallocated file is ready, and the disk may be full, so try to recycle an old segment.
       this.#reclaimer.reclaimNext();

@@ -56,7 +56,7 @@ export class WriteBuffer {
   }
 
   reset(segment: Segment, start: number): void {
-    requires(() => start % blockBytes === 0, 'file-5 a write starts on a block boundary');
+    requires(() => start % blockBytes === 0, 'file-5: a write starts on a block boundary');
     this.segment = segment;
     this.start = start;
     this.usedBytes = 0;
@@ -80,7 +80,7 @@ export class WriteBuffer {
   }
 
   grow(bytes: number): void {
-    requires(() => this.usedBytes === 0, 'file-6 only an empty buffer grows');
+    requires(() => this.usedBytes === 0, 'file-6: only an empty buffer grows');
     this.sharedBuffer = allocateAlignedBuffer(roundUp(bytes, blockBytes));
     this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.sharedBuffer.byteLength));
   }
@@ -89,7 +89,7 @@ export class WriteBuffer {
     writeGroup: WriteGroup,
     fields: Omit<WriteGroupFields, 'offset' | 'syncedSegment' | 'syncedOffset'>,
   ): void {
-    requires(() => this.fits(writeGroup.bytes), 'file-7 an added group fits the buffer');
+    requires(() => this.fits(writeGroup.bytes), 'file-7: an added group fits the buffer');
     this.#sealLastGroup(this.usedBytes);
     encodeWriteGroup(this.memory, this.usedBytes, writeGroup, {
       number: fields.number,

@@ -132,7 +132,7 @@ export class ChunkQueue {
     }
     if (takenBytes < bytes || this.#chunks[count - 1]?.endsFrame !== true) return this.takeAll();
     this.#bytes -= takenBytes;
-    invariant(() => this.#bytes >= 0, 'peering-10 queued bytes are counted once');
+    invariant(() => this.#bytes >= 0, 'peering-10: queued bytes are counted once');
     return this.#chunks.splice(0, count);
   }
 

@@ -132,7 +132,7 @@ export class Connection<Hello = Handshake> {
     peerFrameBytesMax: number,
     channels?: Pick<SplitterEvents, 'control' | 'offset' | 'acceptsLargeFrame'>,
   ): void {
-    requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
+    requires(() => this.#splitter === undefined, 'peering-13: framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
     const { counters } = this.#context;
     this.#splitter = new FrameSplitter(this.#limits.frameBytesMax, {

@@ -84,7 +84,7 @@ export function writeEnvelope(
 ): void {
   requires(
     () => channel <= channelMax && offset + envelopeBytes <= target.length,
-    'peering-8 an envelope fits in the buffer and its channel fits in 24 bits',
+    'peering-8: an envelope fits in the buffer and its channel fits in 24 bits',
   );
   writeU32(target, offset, length);
   target[offset + 4] = type;
@@ -214,7 +214,7 @@ export class FrameSplitter {
     this.#append(chunk.subarray(consumed, consumed + copiedBytes), totalBytes);
     invariant(
       () => this.#assembledBytes <= totalBytes,
-      'peering-9 assembly stops at the end of the frame',
+      'peering-9: assembly stops at the end of the frame',
     );
     if (this.#assembledBytes === totalBytes) {
       const frame = this.#assembly;

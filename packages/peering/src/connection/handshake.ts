@@ -105,7 +105,7 @@ export function processIdOf(secret: string): string {
 export function encodeHandshake(handshake: Handshake): Buffer {
   requires(
     () => processIdPattern.test(handshake.processId),
-    'peering-7 a process ID is well formed',
+    'peering-7: a process ID is well formed',
   );
   const length = fixedBytes + crcBytes;
   const bytes = Buffer.alloc(length);

@@ -79,7 +79,7 @@ export class SendQueue {
   send(parts: readonly Uint8Array[]): boolean {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
-    requires(() => bytes > 0, 'peering-14 a frame is not empty');
+    requires(() => bytes > 0, 'peering-14: a frame is not empty');
     if (this.#hasGuestLimits && bytes > guestFrameBytesMax) {
       this.#isBlockedByGuestLimits = true;
       return false;
@@ -136,7 +136,10 @@ export class SendQueue {
     this.#waitingBytes -= movedBytes;
     this.#writingBytes += movedBytes;
     this.#scheduler.waitingBytes -= movedBytes;
-    invariant(() => this.#waitingBytes >= 0, 'peering-11 only queued bytes are moved into a write');
+    invariant(
+      () => this.#waitingBytes >= 0,
+      'peering-11: only queued bytes are moved into a write',
+    );
     nextWrite.pushChunks(chunks);
   }
 
@@ -259,7 +262,7 @@ export class WriteScheduler {
     pongNumber: number | undefined,
     pingNumber: number | undefined,
   ): WriteBatch | undefined {
-    requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
+    requires(() => !this.isWriting, 'peering-15: only one write is in progress at a time');
     const { nextWrite } = this;
     if (pongNumber !== undefined) nextWrite.pushNumber('pong', pongNumber);
     if (pingNumber !== undefined) nextWrite.pushNumber('ping', pingNumber);

@@ -135,7 +135,7 @@ export class Channel {
   markUp(nowMs: number, peer: JoinIdentity): void {
     requires(
       () => this.#phase === 'joining' || this.#phase === 'accepted',
-      'peering-4 a channel comes up only once',
+      'peering-4: a channel comes up only once',
     );
     this.#peer = peer;
     this.#phase = 'up';

@@ -163,7 +163,10 @@ export class Dialer implements ConnectionOwner {
     const linkNumber = context.nextLinkNumber();
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
     const connection = dialLane(this.address, 'votes', linkNumber, this.#owner.linkDeps, this);
-    invariant(() => this.#attempt === undefined, 'peering-12 a dialer makes one attempt at a time');
+    invariant(
+      () => this.#attempt === undefined,
+      'peering-12: a dialer makes one attempt at a time',
+    );
     this.#attempt = { linkNumber, connection, deadlineMs };
     context.counters.increment('dials');
   }

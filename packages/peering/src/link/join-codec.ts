@@ -31,13 +31,16 @@ export function isStoreId(text: string): boolean {
 /** Encodes a `join` request: a `JoinIdentity` followed by the group name. */
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
-  requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
+  requires(
+    () => 0 < group.length && group.length <= groupBytesMax,
+    'peering-16: a group name fits',
+  );
   return Buffer.concat([encodeJoinIdentity(local, targetId), group]);
 }
 
 /** Encodes a `JoinIdentity`, which is the start of a `join` and the whole of a `joined` reply. */
 export function encodeJoinIdentity(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
-  requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
+  requires(() => isStoreId(local.store), 'peering-17: a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
   bytes.writeUInt16LE(local.id, 0);
   bytes.writeUInt16LE(targetId, 2);

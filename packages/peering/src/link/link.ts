@@ -121,7 +121,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   }
 
   attachBulk(bulk: Connection): void {
-    invariant(() => this.#bulk === undefined, 'peering-3 a link has one connection for each lane');
+    invariant(() => this.#bulk === undefined, 'peering-3: a link has one connection for each lane');
     this.#bulk = bulk;
     bulk.paceWith(this.votesLane);
     this.#adopt(bulk);
@@ -162,7 +162,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   markUp(): void {
     invariant(
       () => this.#bulk !== undefined && this.#upSinceMs === undefined,
-      'peering-18 a link comes up only once, and with both lanes',
+      'peering-18: a link comes up only once, and with both lanes',
     );
     this.#upSinceMs = this.#owner.context.time.nowMs;
     this.#owner.onLinkUp(this);

@@ -185,7 +185,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   }
 
   #createLink(direction: 'outbound' | 'inbound', votes: Connection, number: number): Link {
-    invariant(() => this.#link === undefined, 'peering-6 there is at most one link to a process');
+    invariant(() => this.#link === undefined, 'peering-6: there is at most one link to a process');
     const link = new Link(direction, votes, number, this);
     this.#link = link;
     return link;

@@ -84,7 +84,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #closed = false;
 
   constructor(id: ReplicaId, owner: PeerOwner) {
-    requires(() => id !== owner.local.id, 'peering-5 a replica is not its own peer');
+    requires(() => id !== owner.local.id, 'peering-5: a replica is not its own peer');
     this.id = id;
     this.#owner = owner;
     const { settings, random } = owner.context;
@@ -245,7 +245,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     if (this.#claimantLinks?.delete(link) === true) this.#switchToLink(link);
     if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
-    invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
+    invariant(() => link.isUp, 'peering-19: a join is sent only on a link that is up');
     const { context, local } = this.#owner;
     // Check the certificate first. While our join waits for an impostor's answer, we might hold the
     // real peer's join (rule 2).
@@ -403,7 +403,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   #accept(join: IncomingJoin): void {
-    invariant(() => this.#channel === undefined, 'peering-20 a peer has one channel at a time');
+    invariant(() => this.#channel === undefined, 'peering-20: a peer has one channel at a time');
     if (this.#closed) {
       this.#refuse(join, 'no-such-group');
       return;

@@ -103,7 +103,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     const { firstSlot } = this.#context.restored;
     requires(
       () => slot >= firstSlot - 1,
-      'awaiting-snapshot-2 no slot is missing between the snapshot and the log (S6)',
+      'awaiting-snapshot-2: no slot is missing between the snapshot and the log (S6)',
     );
     this.#stage = 'installed';
     // The inner protocol started at slot `firstSlot - 1`, and emits `installed` only for a later

@@ -42,7 +42,7 @@ export class ChunkWindow {
     offset: number,
     sizes: { chunkBytes: number; windowChunks: number },
   ) {
-    requires(() => offset <= totalBytes, 'fetch-1 a download resumes within the snapshot');
+    requires(() => offset <= totalBytes, 'fetch-1: a download resumes within the snapshot');
     this.totalBytes = totalBytes;
     this.#chunkBytes = sizes.chunkBytes;
     this.#windowBytes = sizes.chunkBytes * sizes.windowChunks;
@@ -86,7 +86,7 @@ export class ChunkWindow {
     }
     invariant(
       () => this.unwrittenBytes <= this.#windowBytes,
-      'fetch-2 bytes requested but not yet written fit in the window',
+      'fetch-2: bytes requested but not yet written fit in the window',
     );
     return ranges;
   }
@@ -150,7 +150,7 @@ export class ChunkWindow {
     }
     ensures(
       () => this.#drained === before + chunks.reduce((sum, { length }) => sum + length, 0),
-      'fetch-3 a download is written in order, without a gap',
+      'fetch-3: a download is written in order, without a gap',
     );
     return chunks;
   }
@@ -159,7 +159,7 @@ export class ChunkWindow {
   onWritten(bytes: number): void {
     requires(
       () => bytes >= this.#written && bytes <= this.#drained,
-      'fetch-4 only drained bytes are reported as written',
+      'fetch-4: only drained bytes are reported as written',
     );
     this.#written = bytes;
   }

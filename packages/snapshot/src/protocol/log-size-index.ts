@@ -32,7 +32,7 @@ export class LogSizeIndex {
     const last = this.#samples.at(-1);
     requires(
       () => last === undefined || slot > last.slot,
-      'snap-1 bytes are counted in slot order',
+      'snap-1: bytes are counted in slot order',
     );
     this.#totalBytes += bytes;
     if (last !== undefined && this.#totalBytes - last.bytes < this.#intervalBytes) return;

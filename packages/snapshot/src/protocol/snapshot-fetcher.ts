@@ -317,7 +317,7 @@ export class SnapshotFetcher {
   #install(meta: SnapshotMeta, out: SnapshotOutbox): void {
     requires(
       () => meta.slot > this.#context.dispatchedThrough(),
-      'fetch-5 a snapshot only moves the state machine forward (P7)',
+      'fetch-5: a snapshot only moves the state machine forward (P7)',
     );
     this.#state = { kind: 'installing', meta };
     out.sendToApplication({ kind: 'install', meta });
@@ -327,9 +327,9 @@ export class SnapshotFetcher {
   onInstalled(slot: Slot): boolean {
     if (this.#state.kind !== 'installing') return false;
     const { meta } = this.#state;
-    requires(() => slot === meta.slot, 'fetch-6 the installed snapshot is the one requested (R8)');
+    requires(() => slot === meta.slot, 'fetch-6: the installed snapshot is the one requested (R8)');
     this.#reset();
-    ensures(() => !this.isInstalling, 'fetch-7 an install is answered once');
+    ensures(() => !this.isInstalling, 'fetch-7: an install is answered once');
     return true;
   }
 

@@ -112,12 +112,12 @@ export class SnapshotLayer implements Protocol {
     this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
-      'snap-4 no slot is sent for execution during a snapshot install (R8)',
+      'snap-4: no slot is sent for execution during a snapshot install (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
       () => this.#fetcher.isInstalling || this.#bufferedInputs.size === 0,
-      'snap-5 inputs are buffered only during a snapshot install',
+      'snap-5: inputs are buffered only during a snapshot install',
     );
     return this.#out.drain();
   }
@@ -317,7 +317,7 @@ export class SnapshotLayer implements Protocol {
     this.#stepInner({ kind: 'snapshot-installed', slot, membership }, nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough >= slot,
-      'snap-6 the protocol continues after the installed snapshot (R8)',
+      'snap-6: the protocol continues after the installed snapshot (R8)',
     );
     this.#divergence.onInstalled(nowMs, this.#out);
     this.#flushBuffered(nowMs);

@@ -66,7 +66,10 @@ export class SnapshotPins {
       download.expiresAtMs = nowMs + this.#pinMs;
     }
     pin.isOpen = true;
-    ensures(() => this.#pins.size <= this.#pinsMax, 'serve-1 at most pinsMax snapshots are pinned');
+    ensures(
+      () => this.#pins.size <= this.#pinsMax,
+      'serve-1: at most pinsMax snapshots are pinned',
+    );
     return true;
   }
 

@@ -176,7 +176,7 @@ export class SnapshotServer {
     if (response.kind === 'snapshots') this.#snapshots = response.snapshots;
     if (response.kind !== 'read' && response.kind !== 'read-failed') return;
     const request = this.#reads.get(response.requestId);
-    requires(() => request !== undefined, 'serve-2 a read is answered once');
+    requires(() => request !== undefined, 'serve-2: a read is answered once');
     if (request === undefined) return;
     this.#reads.delete(response.requestId);
     const isCancelled = this.#cancelled.delete(response.requestId);
@@ -216,7 +216,7 @@ export class SnapshotServer {
     }
     ensures(
       () => this.#reads.size <= this.#options.readsMax,
-      'serve-3 at most readsMax chunks are read at a time',
+      'serve-3: at most readsMax chunks are read at a time',
     );
   }
 

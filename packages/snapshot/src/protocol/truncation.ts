@@ -46,7 +46,7 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
   const firstWanted = Math.min(firstIgnoringPins, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(firstWanted, firstWithinCap, 0), newest + 1, executedThrough + 1);
-  ensures(() => first <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
-  ensures(() => first <= executedThrough + 1, 'snap-3 only executed slots are truncated');
+  ensures(() => first <= newest + 1, 'snap-2: the newest snapshot covers every truncated slot');
+  ensures(() => first <= executedThrough + 1, 'snap-3: only executed slots are truncated');
   return first;
 }

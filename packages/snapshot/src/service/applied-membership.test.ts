@@ -62,7 +62,7 @@ test('ignores a late notification for a slot that the loaded snapshot covers', (
   expect(applied.membership).toBe(first);
 });
 
-test.runIf(CONTRACTS)('applied-membership-1 notifications arrive in slot order (R8)', () => {
+test.runIf(CONTRACTS)('applied-membership-1: notifications arrive in slot order (R8)', () => {
   const applied = new AppliedMembership();
   applied.onMembershipChanged({ fromSlot: 9, membership: first });
   expect(() => applied.onMembershipChanged({ fromSlot: 8, membership: second })).toThrow(

@@ -37,7 +37,7 @@ export class AppliedMembership {
   onMembershipChanged(notification: Notification): void {
     requires(
       () => notification.fromSlot >= (this.#pending.at(-1)?.fromSlot ?? 0),
-      'applied-membership-1 notifications arrive in slot order (R8)',
+      'applied-membership-1: notifications arrive in slot order (R8)',
     );
     // Ignore a notification that is older than the loaded snapshot or the last executed stop.
     if (notification.fromSlot <= Math.max(this.#loadedSlot, this.#stopSlot)) return;

@@ -24,7 +24,7 @@ export class ReaderPool {
    */
   async read(request: SnapshotRequest & { kind: 'read' }): Promise<Uint8Array> {
     const { bytesMax, digest, offset } = request;
-    requires(() => bytesMax <= readBytesMax, 'reader-1 the size of a read is bounded');
+    requires(() => bytesMax <= readBytesMax, 'reader-1: the size of a read is bounded');
     const reader = this.#readers.get(digest) ?? (await this.#openReader(digest));
     const length = Math.max(0, Math.min(bytesMax, reader.meta.bytes - offset));
     const firstPart = await reader.read(offset, length);

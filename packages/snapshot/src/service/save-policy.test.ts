@@ -128,6 +128,6 @@ describe('staggering', () => {
   });
 });
 
-test.runIf(CONTRACTS)('policy-1 the member index is within the member count', () => {
+test.runIf(CONTRACTS)('policy-1: the member index is within the member count', () => {
   expect(() => createPolicy({}).stagger(3, 3)).toThrow('policy-1');
 });

@@ -80,7 +80,7 @@ export class SavePolicy {
   stagger(index: number, memberCount: number): void {
     requires(
       () => index >= 0 && index < memberCount,
-      'policy-1 the member index is within the member count',
+      'policy-1: the member index is within the member count',
     );
     this.#memberIndex = index;
     this.#memberCount = memberCount;
@@ -118,7 +118,7 @@ export class SavePolicy {
     this.#isSnapshotMissing = false;
     this.#isNeededByPeer = false;
     this.#isSpaceNeeded = false;
-    ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
+    ensures(() => !this.isDue, 'policy-2: nothing is due right after a save');
   }
 
   /**

@@ -77,7 +77,8 @@ export class SnapshotAlarms {
     }
     if (this.#bytesFree < alarmHeadroomSnapshots * bytes) {
       const message =
-        `the snapshot store has ${this.#bytesFree} bytes free, too few for ${alarmHeadroomSnapshots} ` +
+        `the snapshot store has ${this.#bytesFree} bytes free, ` +
+        `too few for ${alarmHeadroomSnapshots} ` +
         `more snapshots of ${bytes} bytes; free some space, because the log cannot be ` +
         'truncated without new snapshots';
       alarms.push({ kind: 'snapshot-space', member, message });

@@ -293,7 +293,7 @@ export class SnapshotSaver {
     const descriptor = { slot, membership, layout: imageLayout };
     requires(
       () => image !== undefined || state.executedThrough === slot,
-      'save-1 a snapshot holds the state immediately after its slot (P9)',
+      'save-1: a snapshot holds the state immediately after its slot (P9)',
     );
     const chunks = image ?? state.save();
     const throttle = new WriteThrottle(saveBytesPerSecondMax);

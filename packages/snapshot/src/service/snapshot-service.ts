@@ -148,7 +148,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#queueLength += 1;
     invariant(
       () => this.#queueLength <= queuedRequestsMax,
-      'snapshot-service-1 the request queue is bounded',
+      'snapshot-service-1: the request queue is bounded',
     );
     this.#queue = this.#queue
       .then(() => (this.#closing === undefined ? task() : undefined))

@@ -67,7 +67,10 @@ export function encodeHeader(header: SnapshotHeader): Uint8Array {
   const json =
     compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
   const text = Buffer.from(JSON.stringify(json), 'utf8');
-  requires(() => text.length <= headerJsonBytesMax, 'snapshot-file-1 a header fits the size limit');
+  requires(
+    () => text.length <= headerJsonBytesMax,
+    'snapshot-file-1: a header fits the size limit',
+  );
   const bytes = Buffer.alloc(paddedHeaderLength(text.length));
   headerMagic.copy(bytes, 0);
   bytes.writeUInt32LE(text.length, 8);

@@ -244,7 +244,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const strideBytes = chunkPrefixBytes + this.#offsets.chunkBytes;
     requires(
       () => this.#tailBytes > 0 && this.#batchBytes % strideBytes === 0,
-      'snapshot-writer-1 every chunk but the last is full, and none is empty',
+      'snapshot-writer-1: every chunk but the last is full, and none is empty',
     );
     const start = this.#batchBytes + chunkPrefixBytes;
     const content = this.#batch.subarray(start, start + this.#tailBytes);
@@ -281,7 +281,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
       this.#syncing = withStorageErrors(file, () => this.#sync());
       this.#syncing.catch(() => (this.#hasSyncFailed = true));
     }
-    ensures(() => this.#unsyncedBytes < bytesMax, 'snapshot-writer-2 unsynced bytes are bounded');
+    ensures(() => this.#unsyncedBytes < bytesMax, 'snapshot-writer-2: unsynced bytes are bounded');
   }
 
   async #sync(): Promise<void> {

@@ -91,7 +91,7 @@ test('resumes execution after the install, and then delivers buffered inputs in 
 });
 
 test.runIf(CONTRACTS)(
-  'awaiting-snapshot-2 no slot is missing between the snapshot and the log (S6)',
+  'awaiting-snapshot-2: no slot is missing between the snapshot and the log (S6)',
   () => {
     expect(() => createFixture().install(18)).toThrow('awaiting-snapshot-2');
   },

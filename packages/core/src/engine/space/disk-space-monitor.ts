@@ -52,7 +52,7 @@ export class DiskSpaceMonitor {
     this.isLow = bytesFree < (wasLow ? 1.25 * reserve : reserve);
     const halfReserve = reserve / 2;
     this.isExhausted = bytesFree < (this.isExhausted ? 1.25 * halfReserve : halfReserve);
-    ensures(() => this.isLow || !this.isExhausted, 'disk-1 isExhausted implies isLow (S5)');
+    ensures(() => this.isLow || !this.isExhausted, 'disk-1: isExhausted implies isLow (S5)');
     return this.isLow !== wasLow;
   }
 }

@@ -55,28 +55,31 @@ const conflicting = new Map([
 ]);
 
 const broken = {
-  'adopt-1 a quorum has sent complete promises (P4)': step({}, { quorumSize: 3 }),
-  'adopt-2 the base is above every slot reported as truncated or dispatched (R7)': step(
+  'adopt-1: a quorum has sent complete promises (P4)': step({}, { quorumSize: 3 }),
+  'adopt-2: the base is above every slot reported as truncated or dispatched (R7)': step(
     {},
     { knownDecidedThrough: 1 },
   ),
-  'adopt-3 the base is above the locally dispatched slots (P8)': step({}, { dispatchedThrough: 1 }),
-  'adopt-4 every reported slot gets a value (P4)': step({
+  'adopt-3: the base is above the locally dispatched slots (P8)': step(
+    {},
+    { dispatchedThrough: 1 },
+  ),
+  'adopt-4: every reported slot gets a value (P4)': step({
     values: [y, noOp, z],
   }),
-  'adopt-5 nothing is adopted above the highest reported slot (P4)': step({
+  'adopt-5: nothing is adopted above the highest reported slot (P4)': step({
     values: [y, noOp, z, z, noOp],
   }),
-  'adopt-6 a decided value outranks any vote (P4)': step({ values: [y, noOp, x, z] }),
-  'adopt-7 the vote with the highest ballot is adopted (P4)': step({
+  'adopt-6: a decided value outranks any vote (P4)': step({ values: [y, noOp, x, z] }),
+  'adopt-7: the vote with the highest ballot is adopted (P4)': step({
     values: [x, noOp, z, z],
   }),
-  'adopt-8 all votes for a slot in one ballot agree (P3)': step(
+  'adopt-8: all votes for a slot in one ballot agree (P3)': step(
     { values: [x], decided: new Map() },
     { promises: conflicting },
   ),
-  'adopt-9 a gap is filled with a no-op (P4)': step({ values: [y, x, z, z] }),
-  'adopt-10 a promise with a lost vote counts only if that vote is covered (S3)': step(
+  'adopt-9: a gap is filled with a no-op (P4)': step({ values: [y, x, z, z] }),
+  'adopt-10: a promise with a lost vote counts only if that vote is covered (S3)': step(
     { values: [noOp], decided: new Map() },
     {
       promises: new Map([
@@ -85,7 +88,7 @@ const broken = {
       ]),
     },
   ),
-  'adopt-11 only slots reported as decided are marked as decided': step({
+  'adopt-11: only slots reported as decided are marked as decided': step({
     decided: new Map([
       [1, y],
       [3, z],

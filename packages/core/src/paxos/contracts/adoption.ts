@@ -71,21 +71,21 @@ const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
   ).length;
 
 export const adoptionClauses = {
-  'adopt-1 a quorum has sent complete promises (P4)': ({ promises, quorumSize }) =>
+  'adopt-1: a quorum has sent complete promises (P4)': ({ promises, quorumSize }) =>
     promises.size >= quorumSize,
-  'adopt-2 the base is above every slot reported as truncated or dispatched (R7)': (step) =>
+  'adopt-2: the base is above every slot reported as truncated or dispatched (R7)': (step) =>
     step.adoption.base > step.knownDecidedThrough,
-  'adopt-3 the base is above the locally dispatched slots (P8)': (step) =>
+  'adopt-3: the base is above the locally dispatched slots (P8)': (step) =>
     step.adoption.base > step.dispatchedThrough,
-  'adopt-4 every reported slot gets a value (P4)': (step) =>
+  'adopt-4: every reported slot gets a value (P4)': (step) =>
     reportsOf(step).every(({ slot }) => adoptedAt(step, slot) !== undefined),
-  'adopt-5 nothing is adopted above the highest reported slot (P4)': (step) =>
+  'adopt-5: nothing is adopted above the highest reported slot (P4)': (step) =>
     step.adoption.values.length === 0 ||
     isPartial(step.adoption) ||
     reportsOf(step).some(
       ({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1,
     ),
-  'adopt-6 a decided value outranks any vote (P4)': {
+  'adopt-6: a decided value outranks any vote (P4)': {
     when: (step) => reportsInState(step, 'decided').length > 0,
     holds: (step) =>
       reportsInState(step, 'decided').every(({ slot, value }) => {
@@ -95,7 +95,7 @@ export const adoptionClauses = {
         );
       }),
   },
-  'adopt-7 the vote with the highest ballot is adopted (P4)': {
+  'adopt-7: the vote with the highest ballot is adopted (P4)': {
     when: (step) => reportsInState(step, 'voted').length > 0,
     holds: (step) =>
       reportsInState(step, 'voted').every((report) => {
@@ -106,7 +106,7 @@ export const adoptionClauses = {
         return proposal !== undefined && sameValue(proposal, report.value);
       }),
   },
-  'adopt-8 all votes for a slot in one ballot agree (P3)': {
+  'adopt-8: all votes for a slot in one ballot agree (P3)': {
     when: (step) => reportsInState(step, 'voted').length > 1,
     holds: (step) =>
       reportsInState(step, 'voted').every((a) =>
@@ -116,7 +116,7 @@ export const adoptionClauses = {
         ),
       ),
   },
-  'adopt-9 a gap is filled with a no-op (P4)': {
+  'adopt-9: a gap is filled with a no-op (P4)': {
     when: (step) =>
       adoptedSlotsOf(step).some((slot) => !reportsOf(step).some((report) => report.slot === slot)),
     holds: (step) =>
@@ -128,11 +128,11 @@ export const adoptionClauses = {
         return hasValue || (proposal !== undefined && valueKindOf(proposal) === 'no-op');
       }),
   },
-  'adopt-10 a promise with a lost vote counts only if that vote is covered (S3)': {
+  'adopt-10: a promise with a lost vote counts only if that vote is covered (S3)': {
     when: (step) => reportsInState(step, 'lost').length > 0,
     holds: (step) =>
       adoptedSlotsOf(step).every((slot) => countPromisesFor(step, slot) >= step.quorumSize),
   },
-  'adopt-11 only slots reported as decided are marked as decided': (step) =>
+  'adopt-11: only slots reported as decided are marked as decided': (step) =>
     [...step.adoption.decided.keys()].every((slot) => isDecided(step, slot)),
 } satisfies Clauses<AdoptionStep>;

@@ -70,7 +70,7 @@ test('a decided value may wait forever after a stop, but must not be dispatched'
   paxos.learner.decide(2, batch('void'));
   expect(firstViolation(paxos, capturePaxosState(paxos))).toBeUndefined();
   paxos.executor.onSnapshotInstalled(2);
-  expect(firstViolation(paxos, capturePaxosState(paxos))).toMatch(/^I10 /);
+  expect(firstViolation(paxos, capturePaxosState(paxos))).toMatch(/^I10: /);
 });
 
 test('mismatched components violate the corresponding invariant', () => {
@@ -78,22 +78,22 @@ test('mismatched components violate the corresponding invariant', () => {
   undispatched.learner.decide(1, batch('x'));
   const other = { ...group(3), number: 2 };
   const cases: readonly (readonly [keyof typeof stateInvariants, PaxosComponents])[] = [
-    ['I2 log pointers are in order', mixed(replica(), { acceptor: ahead().acceptor })],
+    ['I2: log pointers are in order', mixed(replica(), { acceptor: ahead().acceptor })],
     [
-      'I3 votes are retained only for undispatched slots',
+      'I3: votes are retained only for undispatched slots',
       mixed(voting(), { executor: ahead().executor }),
     ],
     [
-      'I4 the next slot is dispatched once its decided value is known',
+      'I4: the next slot is dispatched once its decided value is known',
       mixed(replica(), { learner: undispatched.learner }),
     ],
-    ['I5 votes belong to this configuration', mixed(voting(), { membership: other })],
+    ['I5: votes belong to this configuration', mixed(voting(), { membership: other })],
     [
-      'I6 a leader or candidate has promised at least its own ballot',
+      'I6: a leader or candidate has promised at least its own ballot',
       mixed(leader(), { acceptor: replica().acceptor }),
     ],
     [
-      'I7 only a voter leads or campaigns',
+      'I7: only a voter leads or campaigns',
       mixed(leader(), { view: { ...replica().view, isVoter: false } }),
     ],
   ];
@@ -115,7 +115,7 @@ test('a value that moves backward violates the corresponding invariant', () => {
     ['I16', { proposedThrough: 9 }],
   ];
   for (const [name, before] of cases) {
-    expect(firstViolation(paxos, { ...current, ...before })).toMatch(new RegExp(`^${name} `));
+    expect(firstViolation(paxos, { ...current, ...before })).toMatch(new RegExp(`^${name}: `));
   }
   const otherBallot = { leading: ballot(0, 1), base: 9, proposedThrough: 9 };
   expect(firstViolation(paxos, { ...current, ...otherBallot })).toBeUndefined();

@@ -77,32 +77,32 @@ const isLeading = ({ proposer }: PaxosComponents): boolean => proposer.isLeading
 const hasStopped = ({ executor }: PaxosComponents): boolean => executor.stoppedAt !== undefined;
 
 export const stateInvariants = {
-  'I1 no vote exceeds the promise': ({ acceptor }) =>
+  'I1: no vote exceeds the promise': ({ acceptor }) =>
     all(acceptor.votes.values(), (v) => compareBallots(v.ballot, acceptor.promised) <= 0),
-  'I2 log pointers are in order': ({ acceptor, executor }) =>
+  'I2: log pointers are in order': ({ acceptor, executor }) =>
     acceptor.firstSlot <= executor.executedThrough + 1 &&
     executor.executedThrough <= executor.dispatchedThrough,
-  'I3 votes are retained only for undispatched slots': ({ acceptor, executor }) =>
+  'I3: votes are retained only for undispatched slots': ({ acceptor, executor }) =>
     all(acceptor.votes.keys(), (slot) => slot > executor.dispatchedThrough),
-  'I4 the next slot is dispatched once its decided value is known': {
+  'I4: the next slot is dispatched once its decided value is known': {
     when: ({ executor }) => executor.stoppedAt === undefined && !executor.isPaused,
     holds: ({ learner, executor }) => !learner.undispatched.has(executor.dispatchedThrough + 1),
   },
-  'I5 votes belong to this configuration': ({ acceptor, membership }) =>
+  'I5: votes belong to this configuration': ({ acceptor, membership }) =>
     all(acceptor.votes.values(), (v) => v.ballot.configuration === membership.number),
-  'I6 a leader or candidate has promised at least its own ballot': {
+  'I6: a leader or candidate has promised at least its own ballot': {
     when: isLeaderOrCandidate,
     holds: ({ acceptor, proposer }) => compareBallots(acceptor.promised, proposer.ballot) >= 0,
   },
-  'I7 only a voter leads or campaigns': {
+  'I7: only a voter leads or campaigns': {
     when: isLeaderOrCandidate,
     holds: ({ view }) => view.isVoter,
   },
-  'I8 a leader proposes nothing below its base': {
+  'I8: a leader proposes nothing below its base': {
     when: isLeading,
     holds: ({ proposer }) => proposer.proposedThrough >= proposer.base - 1,
   },
-  'I9 a leader’s barrier is between its base and its last proposal': {
+  'I9: a leader’s barrier is between its base and its last proposal': {
     when: isLeading,
     holds: ({ proposer }) =>
       // The barrier is `base - 1` if phase 1 found nothing to propose again.
@@ -111,29 +111,29 @@ export const stateInvariants = {
       // its value.
       (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
-  'I10 nothing is dispatched after a stop': {
+  'I10: nothing is dispatched after a stop': {
     when: hasStopped,
     holds: ({ executor }) => executor.dispatchedThrough === executor.stoppedAt,
   },
 } satisfies Clauses<PaxosComponents>;
 
 export const stepInvariants = {
-  'I11 the promise never decreases': ({ before, after }) =>
+  'I11: the promise never decreases': ({ before, after }) =>
     compareBallots(before.promised, after.promised) <= 0,
-  'I12 firstSlot never decreases': ({ before, after }) => before.firstSlot <= after.firstSlot,
-  'I13 the dispatched prefix never shrinks': ({ before, after }) =>
+  'I12: firstSlot never decreases': ({ before, after }) => before.firstSlot <= after.firstSlot,
+  'I13: the dispatched prefix never shrinks': ({ before, after }) =>
     before.dispatchedThrough <= after.dispatchedThrough,
-  'I14 the executed prefix never shrinks': ({ before, after }) =>
+  'I14: the executed prefix never shrinks': ({ before, after }) =>
     before.executedThrough <= after.executedThrough,
-  'I15 a leader’s base and barrier are fixed within a ballot': {
+  'I15: a leader’s base and barrier are fixed within a ballot': {
     when: sameLeader,
     holds: ({ before, after }) => before.base === after.base && before.barrier === after.barrier,
   },
-  'I16 a leader never retracts a proposal': {
+  'I16: a leader never retracts a proposal': {
     when: sameLeader,
     holds: ({ before, after }) => before.proposedThrough <= after.proposedThrough,
   },
-  'I17 a vote is replaced only by a higher ballot or a decision': {
+  'I17: a vote is replaced only by a higher ballot or a decision': {
     when: ({ before }) => before.votes.size > 0,
     holds: ({ before, after }) =>
       all(before.votes, ([slot, { ballot, value }]) => {
@@ -143,7 +143,7 @@ export const stepInvariants = {
         return order > 0 || (order === 0 && current.value === value);
       }),
   },
-  'I18 the ballot and recorded duration of granted leases never decrease': (step) =>
+  'I18: the ballot and recorded duration of granted leases never decrease': (step) =>
     compareBallots(step.before.lease.ballot, step.after.lease.ballot) <= 0 &&
     step.before.lease.persistedLeaseMs <= step.after.lease.persistedLeaseMs,
 } satisfies Clauses<StateTransition>;

@@ -27,14 +27,14 @@ test('a valid start of leadership satisfies every clause', () => {
 });
 
 const broken = {
-  'lead-1 no dispatched slot is proposed again (P8)': step({ dispatchedThrough: 5 }),
-  'lead-2 only adopted values are proposed at first (P4)': step({ nextSlot: 8 }),
-  'lead-3 every adopted value up to a stop is proposed (P4, R9)': step({
+  'lead-1: no dispatched slot is proposed again (P8)': step({ dispatchedThrough: 5 }),
+  'lead-2: only adopted values are proposed at first (P4)': step({ nextSlot: 8 }),
+  'lead-3: every adopted value up to a stop is proposed (P4, R9)': step({
     nextSlot: 6,
   }),
-  'lead-4 the barrier is the last inherited slot (Q1)': step({ barrier: 4 }),
-  'lead-5 all adopted values are in flight (P4)': step({ inFlight: 1 }),
-  'lead-6 follower watermarks start just below the base (P6)': step({
+  'lead-4: the barrier is the last inherited slot (Q1)': step({ barrier: 4 }),
+  'lead-5: all adopted values are in flight (P4)': step({ inFlight: 1 }),
+  'lead-6: follower watermarks start just below the base (P6)': step({
     followerWatermarks: [4, 5],
   }),
 } satisfies Record<keyof typeof leadClauses, NewLeaderState>;

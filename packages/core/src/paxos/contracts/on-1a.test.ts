@@ -74,43 +74,45 @@ test('valid 1a steps satisfy every clause', () => {
 });
 
 const broken = {
-  '1a-1 the promise never decreases (P1)': step({ after: state({ promised: ballot(2, 1) }) }),
-  '1a-2 a ballot below the promise gets a nack and changes nothing (P1)': below({
+  '1a-1: the promise never decreases (P1)': step({ after: state({ promised: ballot(2, 1) }) }),
+  '1a-2: a ballot below the promise gets a nack and changes nothing (P1)': below({
     effects: [reply({})],
   }),
-  '1a-3 a higher ballot becomes the promise (P1)': step({ after: state() }),
-  '1a-4 a new promise writes one log record, and the 1b waits for that write (P2)': step({
+  '1a-3: a higher ballot becomes the promise (P1)': step({ after: state() }),
+  '1a-4: a new promise writes one log record, and the 1b waits for that write (P2)': step({
     effects: [{ ...reply({}), records: [] } as Effect],
   }),
-  '1a-5 a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': repeated({
+  '1a-5: a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': repeated({
     effects: [],
   }),
-  '1a-6 a promise changes neither the votes nor firstSlot': step({
+  '1a-6: a promise changes neither the votes nor firstSlot': step({
     after: { ...promised, votes: new Map() },
   }),
-  '1a-7 only a nack is sent without waiting for the log (P2)': step({
+  '1a-7: only a nack is sent without waiting for the log (P2)': step({
     effects: [{ kind: 'send', to: 2, message: phase1b(newBallot) as never }],
   }),
-  '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': step({
+  '1a-8: a 1b carries the 1a’s ballot and goes to its proposer': step({
     effects: [reply({}, ballot(4, 3))],
   }),
-  '1a-9 a 1b reports each undispatched vote or decision in its range once (P4)': reporting([
+  '1a-9: a 1b reports each undispatched vote or decision in its range once (P4)': reporting([
     votedReport,
     decidedReport,
   ]),
-  '1a-10 a report gives the decision, or else the highest vote, even if lost (P4, S3)': reporting([
+  '1a-10: a report gives the decision, or else the highest vote, even if lost (P4, S3)': reporting([
     votedReport,
     lostReport,
     { slot: 3, state: 'voted', ballot: oldBallot, value },
   ]),
-  '1a-11 a lost vote is never omitted (S3)': reporting([votedReport, decidedReport]),
-  '1a-12 each 1b carries the current firstSlot and decidedThrough (R7)': step({
+  '1a-11: a lost vote is never omitted (S3)': reporting([votedReport, decidedReport]),
+  '1a-12: each 1b carries the current firstSlot and decidedThrough (R7)': step({
     effects: [reply({ firstSlot: 9 })],
   }),
-  '1a-13 exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': step({
-    effects: [reply({ fromSlot: 2 })],
-  }),
-  '1a-14 nextSlot is the first known slot that the 1b omits, if any (P4)': reporting([
+  '1a-13: exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': step(
+    {
+      effects: [reply({ fromSlot: 2 })],
+    },
+  ),
+  '1a-14: nextSlot is the first known slot that the 1b omits, if any (P4)': reporting([
     votedReport,
     lostReport,
   ]),

@@ -70,9 +70,9 @@ function isAccurate(report: SlotReport, { backlog, decided, lost, votes }: Accep
 }
 
 export const on1aClauses = {
-  '1a-1 the promise never decreases (P1)': ({ before, after }) =>
+  '1a-1: the promise never decreases (P1)': ({ before, after }) =>
     compareBallots(after.promised, before.promised) >= 0,
-  '1a-2 a ballot below the promise gets a nack and changes nothing (P1)': {
+  '1a-2: a ballot below the promise gets a nack and changes nothing (P1)': {
     when: isBelowPromise,
     holds: ({ after, before, effects }) => {
       const [nack] = immediateSendsIn(effects);
@@ -82,11 +82,11 @@ export const on1aClauses = {
       );
     },
   },
-  '1a-3 a higher ballot becomes the promise (P1)': {
+  '1a-3: a higher ballot becomes the promise (P1)': {
     when: isAbovePromise,
     holds: ({ after, message }) => sameBallot(after.promised, message.ballot),
   },
-  '1a-4 a new promise writes one log record, and the 1b waits for that write (P2)': {
+  '1a-4: a new promise writes one log record, and the 1b waits for that write (P2)': {
     when: isAbovePromise,
     holds: ({ effects, message }) => {
       const [persist] = persistEffectsIn(effects);
@@ -95,16 +95,16 @@ export const on1aClauses = {
       return record?.kind === 'promise' && sameBallot(record.ballot, message.ballot);
     },
   },
-  '1a-5 a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': {
+  '1a-5: a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': {
     when: isRepeated,
     holds: ({ effects }) =>
       effects.length === 1 && persistEffectsIn(effects)[0]?.records.length === 0,
   },
-  '1a-6 a promise changes neither the votes nor firstSlot': ({ before, after }) =>
+  '1a-6: a promise changes neither the votes nor firstSlot': ({ before, after }) =>
     sameVotes(before, after) && before.firstSlot === after.firstSlot,
-  '1a-7 only a nack is sent without waiting for the log (P2)': ({ effects }) =>
+  '1a-7: only a nack is sent without waiting for the log (P2)': ({ effects }) =>
     immediateSendsIn(effects).every(({ kind }) => kind === 'nack'),
-  '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': {
+  '1a-8: a 1b carries the 1a’s ballot and goes to its proposer': {
     when: isAtOrAbovePromise,
     holds: ({ effects, message }) =>
       durableSendsIn(effects).every(
@@ -112,7 +112,7 @@ export const on1aClauses = {
           send.to === message.ballot.proposer && sameBallot(send.message.ballot, message.ballot),
       ),
   },
-  '1a-9 a 1b reports each undispatched vote or decision in its range once (P4)': {
+  '1a-9: a 1b reports each undispatched vote or decision in its range once (P4)': {
     when: isAtOrAbovePromise,
     holds: (step) => {
       const expected = slotsToReport(step).filter((slot) => isCoveredBy1b(step, slot));
@@ -120,11 +120,11 @@ export const on1aClauses = {
       return slots.join() === expected.join();
     },
   },
-  '1a-10 a report gives the decision, or else the highest vote, even if lost (P4, S3)': {
+  '1a-10: a report gives the decision, or else the highest vote, even if lost (P4, S3)': {
     when: (step) => reportsIn(step).length > 0,
     holds: (step) => reportsIn(step).every((report) => isAccurate(report, step.before)),
   },
-  '1a-11 a lost vote is never omitted (S3)': {
+  '1a-11: a lost vote is never omitted (S3)': {
     when: (step) => step.before.lost.size > 0 && isAtOrAbovePromise(step),
     holds: (step) =>
       [...step.before.lost.keys()].every(
@@ -136,7 +136,7 @@ export const on1aClauses = {
           reportsIn(step).some((report) => report.slot === slot),
       ),
   },
-  '1a-12 each 1b carries the current firstSlot and decidedThrough (R7)': {
+  '1a-12: each 1b carries the current firstSlot and decidedThrough (R7)': {
     when: isAtOrAbovePromise,
     holds: ({ before, effects }) =>
       promisesIn(effects).every(
@@ -144,7 +144,7 @@ export const on1aClauses = {
           firstSlot === before.firstSlot && decidedThrough === before.dispatchedThrough,
       ),
   },
-  '1a-13 exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': {
+  '1a-13: exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': {
     when: isAtOrAbovePromise,
     holds: (step) => {
       const [promise, ...more] = promisesIn(step.effects);
@@ -153,7 +153,7 @@ export const on1aClauses = {
       return promise.reports.length > 0 || slotsToReport(step).length === 0;
     },
   },
-  '1a-14 nextSlot is the first known slot that the 1b omits, if any (P4)': {
+  '1a-14: nextSlot is the first known slot that the 1b omits, if any (P4)': {
     when: isAtOrAbovePromise,
     holds: (step) => nextSlotOf(step) === slotsToReport(step)[reportsIn(step).length],
   },

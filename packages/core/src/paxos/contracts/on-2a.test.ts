@@ -97,67 +97,69 @@ test('valid 2a steps satisfy every clause', () => {
 });
 
 const broken = {
-  '2a-1 the promise never decreases (P1)': step({ after: state({ promised: ballot(2, 1) }) }),
-  '2a-2 a ballot below the promise changes nothing (P1)': below({ after: voted }),
-  '2a-3 a ballot below the promise gets only a nack (P1)': below({
+  '2a-1: the promise never decreases (P1)': step({ after: state({ promised: ballot(2, 1) }) }),
+  '2a-2: a ballot below the promise changes nothing (P1)': below({ after: voted }),
+  '2a-3: a ballot below the promise gets only a nack (P1)': below({
     effects: [nack, ack(1)],
   }),
-  '2a-4 a vote raises the promise to its ballot (P1)': step({
+  '2a-4: a vote raises the promise to its ballot (P1)': step({
     after: { ...voted, promised: oldBallot },
   }),
-  '2a-5 a vote is for the proposed value in the proposed ballot': step({
+  '2a-5: a vote is for the proposed value in the proposed ballot': step({
     after: state({
       promised: newBallot,
       votes: new Map([[1, { ballot: newBallot, value: batch('y') }]]),
     }),
   }),
-  '2a-6 a vote is one record, which is durable before the 2b is sent (P2)': step({
+  '2a-6: a vote is one record, which is durable before the 2b is sent (P2)': step({
     effects: [{ kind: 'persist', records: [{ kind: 'vote', slot: 1, vote }], then: [] }, ack(1)],
   }),
-  '2a-7 a vote is acknowledged once': step({ effects: [written, ack(1)] }),
-  '2a-8 a repeated 2a writes nothing (P3)': repeated({
+  '2a-7: a vote is acknowledged once': step({ effects: [written, ack(1)] }),
+  '2a-8: a repeated 2a writes nothing (P3)': repeated({
     effects: [written],
   }),
-  '2a-9 a repeated 2a is acknowledged again, once earlier writes are durable (P2, P3)': repeated({
+  '2a-9: a repeated 2a is acknowledged again, once earlier writes are durable (P2, P3)': repeated({
     effects: [],
   }),
-  '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)':
+  '2a-10: a second value in the same ballot changes nothing and is not acknowledged (P3)':
     secondValue({
       effects: [alarm, ack(1)],
     }),
-  '2a-11 a second value in the same ballot raises an alarm (P3)': secondValue({ effects: [] }),
-  '2a-12 no vote is recorded in a decided slot (P1)': decided({
+  '2a-11: a second value in the same ballot raises an alarm (P3)': secondValue({ effects: [] }),
+  '2a-12: no vote is recorded in a decided slot (P1)': decided({
     after: { ...dispatched, votes: new Map([[1, vote]]) },
   }),
-  '2a-13 a 2a with the decided value is acknowledged once earlier writes are durable (P1, P6)':
+  '2a-13: a 2a with the decided value is acknowledged once earlier writes are durable (P1, P6)':
     decided({
       effects: [],
     }),
-  '2a-14 the only reply to a 2a that conflicts with a decision is the decided value (P1)': decided({
-    message: other,
-  }),
-  '2a-15 a 2a too far ahead is ignored': step({ slotMax: 0 }),
-  '2a-16 votes in other slots are unchanged': step({
+  '2a-14: the only reply to a 2a that conflicts with a decision is the decided value (P1)': decided(
+    {
+      message: other,
+    },
+  ),
+  '2a-15: a 2a too far ahead is ignored': step({ slotMax: 0 }),
+  '2a-16: votes in other slots are unchanged': step({
     before: state({ votes: new Map([[2, { ballot: oldBallot, value: batch('z') }]]) }),
   }),
-  '2a-17 no message reveals a vote before it is durable (P2)': step({
+  '2a-17: no message reveals a vote before it is durable (P2)': step({
     effects: [written, { kind: 'send', to: 2, message: phase2b(newBallot, 1) as never }],
   }),
-  '2a-18 a 2b carries the 2a’s ballot and goes to its proposer (P6)': repeated({
+  '2a-18: a 2b carries the 2a’s ballot and goes to its proposer (P6)': repeated({
     effects: [ack(1, newBallot, 3)],
   }),
-  '2a-19 every slot that a 2b covers is decided or has a vote in its ballot (P6)': repeated({
+  '2a-19: every slot that a 2b covers is decided or has a vote in its ballot (P6)': repeated({
     effects: [ack(2)],
   }),
-  '2a-20 a 2b covers as many slots as possible (P6)': repeated({ effects: [ack(0)] }),
-  '2a-21 a new vote replaces a lost vote in its slot (S3)': step({
+  '2a-20: a 2b covers as many slots as possible (P6)': repeated({ effects: [ack(0)] }),
+  '2a-21: a new vote replaces a lost vote in its slot (S3)': step({
     before: lost,
     after: { ...voted, lost: lost.lost },
   }),
-  '2a-22 a new vote is never below a lost vote in its slot (S3)': step({
+  '2a-22: a new vote is never below a lost vote in its slot (S3)': step({
     before: state({ lost: new Map([[1, ballot(9, 3)]]) }),
   }),
-  '2a-23 a vote neither decides nor truncates any slot': step({
+  '2a-23: a vote neither decides nor truncates any slot': step({
     after: { ...voted, firstSlot: 2 },
   }),
 } satisfies Record<keyof typeof on2aClauses, Step2a>;

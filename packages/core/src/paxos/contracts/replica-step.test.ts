@@ -63,36 +63,36 @@ test('valid steps satisfy every clause', () => {
 });
 
 const broken = {
-  'step-1 slots are dispatched in order, each once (P7)': step([executing(7)]),
-  'step-2 every dispatched slot has an execute effect (P7)': step([executing(5)], {
+  'step-1: slots are dispatched in order, each once (P7)': step([executing(7)]),
+  'step-2: every dispatched slot has an execute effect (P7)': step([executing(5)], {
     dispatchedThrough: 3,
   }),
-  'step-3 a vote is written only in a ballot at or above the promise (P1)': step([voting(3)]),
-  'step-4 a promise is written only above the previous one (P1)': step([
+  'step-3: a vote is written only in a ballot at or above the promise (P1)': step([voting(3)]),
+  'step-4: a promise is written only above the previous one (P1)': step([
     writing({ kind: 'promise', ballot: ballot(4, 2) }),
   ]),
-  'step-5 a raised promise is written in the same step (P2)': step([], {
+  'step-5: a raised promise is written in the same step (P2)': step([], {
     promised: ballot(3, 1),
   }),
-  'step-6 decided-through never exceeds the dispatched prefix (P11)': step([
+  'step-6: decided-through never exceeds the dispatched prefix (P11)': step([
     writing({ kind: 'decided-through', slot: 6 }),
   ]),
-  'step-7 a decided record is written only for a decided slot (P11)': step([
+  'step-7: a decided record is written only for a decided slot (P11)': step([
     writing({ kind: 'decided', slot: 6, value }),
   ]),
-  'step-8 no message announces a decision beyond the dispatched prefix (P8)': step([
+  'step-8: no message announces a decision beyond the dispatched prefix (P8)': step([
     sending(heartbeat(ballot(4, 2), { decidedThrough: 6 })),
   ]),
-  'step-9 values are proposed only by a leader, in its ballot, from its base on (P4)': step([
+  'step-9: values are proposed only by a leader, in its ballot, from its base on (P4)': step([
     sending(phase2a(ballot(4, 2), 6, 'x')),
   ]),
-  'step-10 a non-voter sends no message reserved for voters (S2)': step(
+  'step-10: a non-voter sends no message reserved for voters (S2)': step(
     [sending(heartbeat(ballot(4, 1)))],
     {},
     nonMember,
   ),
-  'step-11 a non-voter writes no promise or vote (S2)': step([voting(4)], {}, nonMember),
-  'step-12 only decided, untruncated slots are served (R1)': step([
+  'step-11: a non-voter writes no promise or vote (S2)': step([voting(4)], {}, nonMember),
+  'step-12: only decided, untruncated slots are served (R1)': step([
     {
       kind: 'serve',
       to: 2,
@@ -103,19 +103,19 @@ const broken = {
       decidedThrough: 5,
     },
   ]),
-  'step-13 only executed slots are truncated': step([{ kind: 'truncate-log', before: 7 }]),
-  'step-14 a `leading` effect carries the proposer’s ballot': step([
+  'step-13: only executed slots are truncated': step([{ kind: 'truncate-log', before: 7 }]),
+  'step-14: a `leading` effect carries the proposer’s ballot': step([
     { kind: 'leading', ballot: ballot(4, 1) },
   ]),
-  'step-15 `recovered` is emitted only after the barrier is executed (Q1)': step(
+  'step-15: `recovered` is emitted only after the barrier is executed (Q1)': step(
     [{ kind: 'recovered', ballot: ballot(4, 1) }],
     {},
     createUnrecoveredLeader(),
   ),
-  'step-16 nothing is proposed or voted for after a stop is dispatched (R9)': step([voting(4)], {
+  'step-16: nothing is proposed or voted for after a stop is dispatched (R9)': step([voting(4)], {
     stoppedAt: 5,
   }),
-  'step-17 a heartbeat is answered only if no higher ballot is promised (Q1)': step([
+  'step-17: a heartbeat is answered only if no higher ballot is promised (Q1)': step([
     sending({
       kind: 'heartbeat-reply',
       ballot: ballot(4, 1),
@@ -124,26 +124,26 @@ const broken = {
       isDiskFull: false,
     }),
   ]),
-  'step-18 a nack carries a promise above the rejected ballot (P1)': step([
+  'step-18: a nack carries a promise above the rejected ballot (P1)': step([
     sending({ kind: 'nack', ballot: ballot(4, 2), promised: ballot(4, 2) }),
   ]),
-  'step-19 only a leader grants a read, at or after its barrier (Q1)': step([
+  'step-19: only a leader grants a read, at or after its barrier (Q1)': step([
     sending({ kind: 'read-reply', number: 1, slot: 5 }),
   ]),
-  'step-20 a step sends each slot to each follower at most once (P3)': step([
+  'step-20: a step sends each slot to each follower at most once (P3)': step([
     sending(phase2a(ballot(4, 2), 6, 'x')),
     sending(phase2a(ballot(4, 2), 6, 'x')),
   ]),
-  'step-21 `recovered` is emitted once, by the ballot’s leader (Q1)': step([
+  'step-21: `recovered` is emitted once, by the ballot’s leader (Q1)': step([
     { kind: 'recovered', ballot: ballot(4, 2) },
   ]),
-  'step-22 while a lease is granted, only its holder gets promises (Q2)': step(
+  'step-22: while a lease is granted, only its holder gets promises (Q2)': step(
     [writing({ kind: 'promise', ballot: ballot(5, 3) })],
     granted(1),
     createGrantor(),
   ),
-  'step-23 a lease is granted only if no higher ballot is promised (Q2)': step([granting(3)]),
-  'step-24 a new maximum lease duration is written before it is granted (Q2, P2)': step(
+  'step-23: a lease is granted only if no higher ballot is promised (Q2)': step([granting(3)]),
+  'step-24: a new maximum lease duration is written before it is granted (Q2, P2)': step(
     [granting(4)],
     granted(-Infinity, 0),
     createGrantor(),

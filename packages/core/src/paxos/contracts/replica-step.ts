@@ -81,35 +81,35 @@ const voterMessages = new Set([
 ]);
 
 export const stepClauses = {
-  'step-1 slots are dispatched in order, each once (P7)': {
+  'step-1: slots are dispatched in order, each once (P7)': {
     when: (step) => emitted(step, 'execute').length > 0,
     holds: (step) => {
       const from = dispatchedBefore(step);
       return emitted(step, 'execute').every(({ slot }, i) => slot === from + 1 + i);
     },
   },
-  'step-2 every dispatched slot has an execute effect (P7)': {
+  'step-2: every dispatched slot has an execute effect (P7)': {
     when: ({ before, after }) => after.executor.dispatchedThrough > before.dispatchedThrough,
     holds: (step) => {
       const dispatched = step.after.executor.dispatchedThrough - dispatchedBefore(step);
       return emitted(step, 'execute').length === dispatched;
     },
   },
-  'step-3 a vote is written only in a ballot at or above the promise (P1)': {
+  'step-3: a vote is written only in a ballot at or above the promise (P1)': {
     when: (step) => recorded(step, 'vote').length > 0,
     holds: (step) =>
       recorded(step, 'vote').every(
         ({ vote }) => compareBallots(vote.ballot, step.before.promised) >= 0,
       ),
   },
-  'step-4 a promise is written only above the previous one (P1)': {
+  'step-4: a promise is written only above the previous one (P1)': {
     when: (step) => recorded(step, 'promise').length > 0,
     holds: (step) =>
       recorded(step, 'promise').every(
         ({ ballot }) => compareBallots(ballot, step.before.promised) > 0,
       ),
   },
-  'step-5 a raised promise is written in the same step (P2)': {
+  'step-5: a raised promise is written in the same step (P2)': {
     when: ({ before, after }) => !sameBallot(before.promised, after.acceptor.promised),
     holds: (step) => {
       const ballots = [
@@ -119,25 +119,25 @@ export const stepClauses = {
       return ballots.some((ballot) => sameBallot(ballot, step.after.acceptor.promised));
     },
   },
-  'step-6 decided-through never exceeds the dispatched prefix (P11)': {
+  'step-6: decided-through never exceeds the dispatched prefix (P11)': {
     when: (step) => recorded(step, 'decided-through').length > 0,
     holds: (step) =>
       recorded(step, 'decided-through').every(
         ({ slot }) => slot <= step.after.executor.dispatchedThrough,
       ),
   },
-  'step-7 a decided record is written only for a decided slot (P11)': {
+  'step-7: a decided record is written only for a decided slot (P11)': {
     when: (step) => recorded(step, 'decided').length > 0,
     holds: (step) =>
       recorded(step, 'decided').every(({ slot }) => step.after.learner.isDecided(slot)),
   },
-  'step-8 no message announces a decision beyond the dispatched prefix (P8)': (step) =>
+  'step-8: no message announces a decision beyond the dispatched prefix (P8)': (step) =>
     messagesOf(step).every(
       (message) =>
         !('decidedThrough' in message) ||
         message.decidedThrough <= step.after.executor.dispatchedThrough,
     ),
-  'step-9 values are proposed only by a leader, in its ballot, from its base on (P4)': {
+  'step-9: values are proposed only by a leader, in its ballot, from its base on (P4)': {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
       const { executor, proposer } = step.after;
@@ -152,15 +152,15 @@ export const stepClauses = {
       );
     },
   },
-  'step-10 a non-voter sends no message reserved for voters (S2)': {
+  'step-10: a non-voter sends no message reserved for voters (S2)': {
     when: ({ after }) => !after.view.isVoter,
     holds: (step) => messagesOf(step).every(({ kind }) => !voterMessages.has(kind)),
   },
-  'step-11 a non-voter writes no promise or vote (S2)': {
+  'step-11: a non-voter writes no promise or vote (S2)': {
     when: ({ after }) => !after.view.isVoter,
     holds: (step) => recordsOf(step).every(({ kind }) => kind !== 'promise' && kind !== 'vote'),
   },
-  'step-12 only decided, untruncated slots are served (R1)': {
+  'step-12: only decided, untruncated slots are served (R1)': {
     when: (step) => emitted(step, 'serve').length > 0,
     // `backlog` holds ranges of slots that are decided but not yet dispatched.
     holds: (step) =>
@@ -170,41 +170,41 @@ export const stepClauses = {
         return fromSlot >= acceptor.firstSlot && through <= lastDecided;
       }),
   },
-  'step-13 only executed slots are truncated': {
+  'step-13: only executed slots are truncated': {
     when: (step) => emitted(step, 'truncate-log').length > 0,
     holds: (step) =>
       emitted(step, 'truncate-log').every(
         ({ before }) => before <= step.after.executor.executedThrough + 1,
       ),
   },
-  'step-14 a `leading` effect carries the proposer’s ballot': {
+  'step-14: a `leading` effect carries the proposer’s ballot': {
     when: (step) => emitted(step, 'leading').length > 0,
     holds: (step) =>
       emitted(step, 'leading').every(({ ballot }) =>
         sameBallot(ballot, step.after.proposer.ballot),
       ),
   },
-  'step-15 `recovered` is emitted only after the barrier is executed (Q1)': {
+  'step-15: `recovered` is emitted only after the barrier is executed (Q1)': {
     when: (step) => emitted(step, 'recovered').length > 0,
     holds: ({ after }) => after.executor.executedThrough >= after.proposer.barrier,
   },
-  'step-16 nothing is proposed or voted for after a stop is dispatched (R9)': {
+  'step-16: nothing is proposed or voted for after a stop is dispatched (R9)': {
     when: ({ before }) => before.stoppedAt !== undefined,
     holds: (step) => sent(step, '2a').length === 0 && recorded(step, 'vote').length === 0,
   },
-  'step-17 a heartbeat is answered only if no higher ballot is promised (Q1)': {
+  'step-17: a heartbeat is answered only if no higher ballot is promised (Q1)': {
     when: (step) => sent(step, 'heartbeat-reply').length > 0,
     holds: (step) =>
       sent(step, 'heartbeat-reply').every(
         ({ ballot }) => compareBallots(ballot, step.after.acceptor.promised) >= 0,
       ),
   },
-  'step-18 a nack carries a promise above the rejected ballot (P1)': {
+  'step-18: a nack carries a promise above the rejected ballot (P1)': {
     when: (step) => sent(step, 'nack').length > 0,
     holds: (step) =>
       sent(step, 'nack').every(({ ballot, promised }) => compareBallots(promised, ballot) > 0),
   },
-  'step-19 only a leader grants a read, at or after its barrier (Q1)': {
+  'step-19: only a leader grants a read, at or after its barrier (Q1)': {
     when: (step) => sent(step, 'read-reply').some(({ slot }) => slot !== undefined),
     holds: (step) =>
       sent(step, 'read-reply').every(
@@ -213,7 +213,7 @@ export const stepClauses = {
           (step.after.proposer.isLeading && slot >= step.after.proposer.barrier),
       ),
   },
-  'step-20 a step sends each slot to each follower at most once (P3)': {
+  'step-20: a step sends each slot to each follower at most once (P3)': {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
       const deliveries = step.effects.flatMap((effect) =>
@@ -224,7 +224,7 @@ export const stepClauses = {
       return new Set(deliveries).size === deliveries.length;
     },
   },
-  'step-21 `recovered` is emitted once, by the ballot’s leader (Q1)': {
+  'step-21: `recovered` is emitted once, by the ballot’s leader (Q1)': {
     when: (step) => emitted(step, 'recovered').length > 0,
     holds: (step) =>
       emitted(step, 'recovered').length === 1 &&
@@ -233,7 +233,7 @@ export const stepClauses = {
         sameBallot(ballot, step.after.proposer.ballot),
       ),
   },
-  'step-22 while a lease is granted, only its holder gets promises (Q2)': {
+  'step-22: while a lease is granted, only its holder gets promises (Q2)': {
     when: ({ before, nowMs }) => nowMs < before.lease.untilMs,
     holds: (step) => {
       const { ballot: granted } = step.before.lease;
@@ -242,14 +242,14 @@ export const stepClauses = {
       return isReleased || promises.every(({ ballot }) => ballot.proposer === granted.proposer);
     },
   },
-  'step-23 a lease is granted only if no higher ballot is promised (Q2)': {
+  'step-23: a lease is granted only if no higher ballot is promised (Q2)': {
     when: (step) => sent(step, 'lease-grant').length > 0,
     holds: (step) =>
       sent(step, 'lease-grant').every(
         ({ ballot }) => compareBallots(ballot, step.after.acceptor.promised) >= 0,
       ),
   },
-  'step-24 a new maximum lease duration is written before it is granted (Q2, P2)': {
+  'step-24: a new maximum lease duration is written before it is granted (Q2, P2)': {
     when: ({ before, after }) =>
       after.leaseGrantor.persistedLeaseMs !== before.lease.persistedLeaseMs,
     holds: (step) =>

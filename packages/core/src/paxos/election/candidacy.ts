@@ -66,7 +66,7 @@ export class Candidacy {
    * Returns false and sends nothing if no peer has sent a part since the last call.
    */
   resend1a(out: Outbox): boolean {
-    requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');
+    requires(() => !this.isPersistingPromise, 'campaign-7: the promise is durable first (P2)');
     if (!this.#hasNewPartFromPeer) return false;
     this.#hasNewPartFromPeer = false;
     for (const to of this.#options.others) this.#requestNextPart(to, out);

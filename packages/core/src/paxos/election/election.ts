@@ -37,15 +37,15 @@ export class Election {
    * does not compete with the candidate.
    */
   onLeaderContact(nowMs: number): void {
-    requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
+    requires(() => nowMs >= this.#leaderContactMs, 'elect-4: time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
     this.#campaigns = 0;
     const { electionTimeoutMsMin } = this.#options.timings;
     this.#deadlineMs = nowMs + this.#randomTimeout(electionTimeoutMsMin);
-    ensures(() => !this.wouldGrantPreVote(nowMs), 'elect-1 leader contact blocks pre-votes (L1)');
+    ensures(() => !this.wouldGrantPreVote(nowMs), 'elect-1: leader contact blocks pre-votes (L1)');
     ensures(
       () => this.#deadlineMs >= nowMs + electionTimeoutMsMin,
-      'elect-2 no campaign starts within the election timeout after leader contact (L1)',
+      'elect-2: no campaign starts within the election timeout after leader contact (L1)',
     );
   }
 
@@ -57,7 +57,7 @@ export class Election {
   /** Retries a rejected campaign after 10 to 50 ms, unless a new leader makes contact first. */
   onNack(nowMs: number): void {
     this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
-    ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
+    ensures(() => !this.isDue(nowMs), 'elect-7: a nack is not retried immediately (L6)');
   }
 
   /**
@@ -81,9 +81,9 @@ export class Election {
     this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.candidateTimeoutMsMin);
     ensures(
       () => this.#grants.size === 1 && this.#grants.has(self),
-      'elect-5 a pre-vote starts with only this replica’s own grant (L1)',
+      'elect-5: a pre-vote starts with only this replica’s own grant (L1)',
     );
-    ensures(() => !this.isDue(nowMs), 'elect-6 a pre-vote is not retried immediately (L6)');
+    ensures(() => !this.isDue(nowMs), 'elect-6: a pre-vote is not retried immediately (L6)');
   }
 
   /**
@@ -94,7 +94,7 @@ export class Election {
     this.#campaigns = Math.min(backoffCampaignsMax, this.#campaigns + 1);
     this.extendCampaignDeadline(nowMs);
     const waitMsMax = 2 ** backoffCampaignsMax * this.#options.timings.electionTimeoutMsMin;
-    ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3 the backoff is bounded (L6)');
+    ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3: the backoff is bounded (L6)');
   }
 
   /** Restarts the wait for promises, for example because a 1b has arrived. */

@@ -238,7 +238,7 @@ export class LeadershipTransfer {
   ): void {
     requires(
       () => this.#running?.attempt.pausesProposals !== true,
-      'transfer-1 one transfer runs at a time (L6)',
+      'transfer-1: one transfer runs at a time (L6)',
     );
     const attempt = new TransferAttempt(this.#attemptContext, candidates, nowMs, out);
     this.#running = { attempt, to, requesters: new Set() };
@@ -252,7 +252,7 @@ export class LeadershipTransfer {
     for (const requester of requesters) this.#reply(requester, to, failure, out);
     ensures(
       () => !this.pausesProposals || this.#isBallotEnded,
-      'transfer-3 after a failed transfer the leader resumes or starts a new ballot (L4)',
+      'transfer-3: after a failed transfer the leader resumes or starts a new ballot (L4)',
     );
   }
 

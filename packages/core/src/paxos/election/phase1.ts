@@ -56,7 +56,7 @@ export class Phase1 {
    * message's `decidedThrough` includes them.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
-    requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
+    requires(() => sameBallot(message.ballot, this.ballot), 'promise-1: the ballot matches (P4)');
     // Ignore a duplicate part, or one that follows a gap.
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
     const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
@@ -71,11 +71,11 @@ export class Phase1 {
     if (promise.nextSlot === undefined) this.#promisers.add(from);
     ensures(
       () => this.#promisers.has(from) === (message.nextSlot === undefined),
-      'promise-2 a promise counts only when it is complete (P4)',
+      'promise-2: a promise counts only when it is complete (P4)',
     );
     ensures(
       () => promise.reports.every(({ slot }, i, all) => i === 0 || slot > (all[i - 1]?.slot ?? 0)),
-      'promise-3 each slot is reported once, in order (P4)',
+      'promise-3: each slot is reported once, in order (P4)',
     );
     return true;
   }

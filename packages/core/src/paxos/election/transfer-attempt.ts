@@ -185,7 +185,7 @@ export class TransferAttempt {
     this.#hasRelinquishedLease = true;
     ensures(
       () => proposer.reads?.lease.requestedMs === 0,
-      'transfer-2 the lease is relinquished before timeout-now is sent (L4)',
+      'transfer-2: the lease is relinquished before timeout-now is sent (L4)',
     );
   }
 }

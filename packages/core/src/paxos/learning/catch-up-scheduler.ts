@@ -70,7 +70,7 @@ export class CatchUpScheduler {
     this.#replyTimer.start(nowMs);
     ensures(
       () => replaced === undefined || nowMs - replaced.atMs >= this.#retryMs,
-      'catch-up-2 a pending request is replaced only after it times out (L6)',
+      'catch-up-2: a pending request is replaced only after it times out (L6)',
     );
     return next;
   }

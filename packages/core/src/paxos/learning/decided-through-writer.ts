@@ -40,7 +40,7 @@ export class DecidedThroughWriter {
     const before = old(() => this.#writtenThrough);
     this.#writtenThrough = slot;
     this.#writtenAtMs = nowMs;
-    ensures(() => this.#writtenThrough > before, 'record-1 decided-through only increases (P11)');
+    ensures(() => this.#writtenThrough > before, 'record-1: decided-through only increases (P11)');
     out.persist([{ kind: 'decided-through', slot }]);
   }
 

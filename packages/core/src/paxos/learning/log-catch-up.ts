@@ -65,7 +65,7 @@ export class LogCatchUp {
     this.#sources.add(from);
     ensures(
       () => this.#sources.size <= this.#memberCount + extraSourcesMax,
-      'learn-6 the number of non-member sources is bounded',
+      'learn-6: the number of non-member sources is bounded',
     );
   }
 
@@ -119,11 +119,11 @@ export class LogCatchUp {
     }
     ensures(
       () => values.length === 0 || fromSlot >= firstSlot,
-      'learn-1 truncated slots are not served (R1)',
+      'learn-1: truncated slots are not served (R1)',
     );
     ensures(
       () => fromSlot + values.length - 1 <= decidedThrough,
-      'learn-2 only dispatched slots are served (R1)',
+      'learn-2: only dispatched slots are served (R1)',
     );
     this.#context.proposer.onServedCatchUp(from, fromSlot, values, nowMs);
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
@@ -152,7 +152,7 @@ export class LogCatchUp {
     out: Outbox,
   ): void {
     const { acceptor, learner } = this.#context;
-    requires(() => !this.contradictsProposals(reply), 'learn-3 a deposed leader steps down (P8)');
+    requires(() => !this.contradictsProposals(reply), 'learn-3: a deposed leader steps down (P8)');
     const neededSlot = learner.dispatchedThrough + 1;
     const isFromSelf = from === this.#settings.self;
     if (isFromSelf && reply.values.length === 0) {
@@ -198,11 +198,11 @@ export class LogCatchUp {
         persistEffectsIn(out.since(outboxStart)).some(({ records }) =>
           isDecidedRecord(records[0], slot, value),
         ),
-      'learn-4 a learned value is written as a decided record (P11)',
+      'learn-4: a learned value is written as a decided record (P11)',
     );
     ensures(
       () => !acceptor.votes.has(slot) && !acceptor.lostVotes.has(slot),
-      'learn-5 a learned slot retains no vote',
+      'learn-5: a learned slot retains no vote',
     );
     proposer.onLearned(nowMs);
   }

@@ -39,18 +39,18 @@ export class ValueCache {
   }
 
   add(slot: Slot, value: Value): void {
-    requires(() => slot === this.#nextSlot, 'cache-1 slots are consecutive');
+    requires(() => slot === this.#nextSlot, 'cache-1: slots are consecutive');
     this.#values.set(slot, value);
     this.#bytes += value.bytes.length;
     this.#nextSlot = slot + 1;
     this.#evict();
     ensures(
       () => this.#bytes <= this.#bytesMax || this.#firstSlot === slot,
-      'cache-2 only a single large value may exceed the byte limit',
+      'cache-2: only a single large value may exceed the byte limit',
     );
     ensures(
       () => this.#values.size === this.#nextSlot - this.#firstSlot,
-      'cache-3 there are no gaps',
+      'cache-3: there are no gaps',
     );
   }
 

@@ -85,7 +85,7 @@ export class SendWindow {
     const firstMs = Math.max(msMin, Math.min(resendMsMax, 2 * this.#roundTripMs));
     if (resendCount === 0) return firstMs;
     const timeoutMs = Math.min(resendMsMax, firstMs * 2 ** Math.min(resendCount, 16));
-    ensures(() => timeoutMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
+    ensures(() => timeoutMs <= resendMsMax, 'progress-4: the backoff is bounded (L6)');
     return timeoutMs;
   }
 

@@ -105,5 +105,5 @@ test('drains each unanswered request once', () => {
 });
 
 test.runIf(CONTRACTS)('requires a reply to be for a round that was sent', () => {
-  expect(() => createReads().onHeartbeatReply(2, 1)).toThrow('read-1 a reply is for a round');
+  expect(() => createReads().onHeartbeatReply(2, 1)).toThrow('read-1: a reply is for a round');
 });

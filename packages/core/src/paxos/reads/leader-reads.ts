@@ -71,8 +71,8 @@ export class LeaderReads {
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
     for (const voter of this.#quorum.voters) this.#lastContactMs.set(voter, nowMs);
-    ensures(() => this.quorumContactMs() >= nowMs, 'woken-1 the quorum timer restarts (L2)');
-    ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2 waking renews no lease (Q2)');
+    ensures(() => this.quorumContactMs() >= nowMs, 'woken-1: the quorum timer restarts (L2)');
+    ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2: waking renews no lease (Q2)');
   }
 
   enqueue(read: ReadIndexRequest): void {
@@ -90,31 +90,31 @@ export class LeaderReads {
     this.#runningRound = { number: this.#round + 1, requests: this.#waitingReads, readIndex };
     this.#waitingReads = [];
     const { number } = this.#runningRound;
-    ensures(() => number > this.#round, 'read-2 a round needs a new heartbeat (Q1)');
+    ensures(() => number > this.#round, 'read-2: a round needs a new heartbeat (Q1)');
     ensures(
       () => this.#waitingReads.length === 0 && this.#runningRound?.requests === waiting,
-      'read-5 a round covers exactly the reads that were waiting when it started (Q1)',
+      'read-5: a round covers exactly the reads that were waiting when it started (Q1)',
     );
     return true;
   }
 
   /** Records contact with `from` as of the heartbeat's send time, however late the reply is. */
   onHeartbeatReply(from: ReplicaId, round: number): void {
-    requires(() => round <= this.#round, 'read-1 a reply is for a round that was sent (Q1)');
-    requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
+    requires(() => round <= this.#round, 'read-1: a reply is for a round that was sent (Q1)');
+    requires(() => from !== this.#self, 'read-6: the leader does not reply to itself (P5)');
     const before = old(() => this.#lastRepliedRound.get(from) ?? 0);
     const sentAtMs = this.#sentAtMsByRound.get(round) ?? -Infinity;
     this.#lastContactMs.set(from, Math.max(this.#lastContactMs.get(from) ?? -Infinity, sentAtMs));
     this.#lastRepliedRound.set(from, Math.max(this.#lastRepliedRound.get(from) ?? 0, round));
     ensures(
       () => (this.#lastRepliedRound.get(from) ?? -1) >= before,
-      'read-7 a late reply does not override a newer one (Q1)',
+      'read-7: a late reply does not override a newer one (Q1)',
     );
   }
 
   /** Records a lease grant, which is measured from the time at which heartbeat `round` was sent. */
   onLeaseGrant(from: ReplicaId, round: number): void {
-    requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
+    requires(() => round <= this.#round, 'lease-1: a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMsByRound.get(round) ?? -Infinity);
   }
 
@@ -127,7 +127,7 @@ export class LeaderReads {
     if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;
     ensures(
       () => this.#countReplies(running.number) >= this.#quorum.size,
-      'read-3 a quorum of distinct voters has replied to this round or a later one (Q1)',
+      'read-3: a quorum of distinct voters has replied to this round or a later one (Q1)',
     );
     this.#runningRound = undefined;
     return running;

@@ -67,7 +67,7 @@ export class Lease {
     this.#grantStartMs.set(from, Math.max(this.#grantStartMs.get(from) ?? -Infinity, sentAtMs));
     ensures(
       () => (this.#grantStartMs.get(from) ?? -Infinity) >= before,
-      'lease-2 a late grant does not override a newer one (Q2)',
+      'lease-2: a late grant does not override a newer one (Q2)',
     );
   }
 

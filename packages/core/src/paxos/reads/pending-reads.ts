@@ -70,7 +70,7 @@ export class PendingReads {
     const pending = old(() => this.#allReads());
     this.#inFlight = { number: this.#lastRequestNumber, reads: this.#unsent, atMs: nowMs };
     this.#unsent = [];
-    ensures(() => sameReads(pending, this.#allReads()), 'pending-1 a request preserves all reads');
+    ensures(() => sameReads(pending, this.#allReads()), 'pending-1: a request preserves all reads');
     return this.#lastRequestNumber;
   }
 
@@ -84,7 +84,7 @@ export class PendingReads {
     const pending = old(() => this.#allReads());
     this.#answered.push({ target: slot, reads: this.#inFlight.reads });
     this.#inFlight = undefined;
-    ensures(() => sameReads(pending, this.#allReads()), 'pending-2 a reply preserves all reads');
+    ensures(() => sameReads(pending, this.#allReads()), 'pending-2: a reply preserves all reads');
   }
 
   emitReady(executedThrough: Slot, out: Outbox): void {
@@ -95,7 +95,7 @@ export class PendingReads {
     for (const { reads } of ready) for (const read of reads) out.add({ kind: 'read-ready', read });
     ensures(
       () => ready.every(({ target }) => target <= executedThrough),
-      'pending-3 a read is ready only after its target slot is executed (Q1)',
+      'pending-3: a read is ready only after its target slot is executed (Q1)',
     );
   }
 
@@ -109,7 +109,7 @@ export class PendingReads {
     this.#answered = [];
     ensures(
       () => this.#inFlight === undefined && sameReads(pending, this.#unsent),
-      'pending-4 all pending reads are requested again from a new leader (Q1)',
+      'pending-4: all pending reads are requested again from a new leader (Q1)',
     );
   }
 

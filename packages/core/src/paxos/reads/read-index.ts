@@ -99,7 +99,7 @@ export class ReadIndex {
     const round = reads?.takeConfirmedRound();
     ensures(
       () => (round?.readIndex ?? Infinity) >= barrier,
-      'read-4 a read’s target is not below the leader’s barrier (Q1)',
+      'read-4: a read’s target is not below the leader’s barrier (Q1)',
       /* when */ () => round !== undefined,
     );
     for (const { from, number } of round?.requests ?? []) {
