@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { mergeMeasurements } from './client-pool.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import { computeStats } from './summary.ts';
-import { type Measurement, shareOf } from './workload.ts';
+import { type Measurement, evenShareOf } from './workload.ts';
 
 function createMeasurement(
   completed: number,
@@ -42,5 +42,5 @@ test('merges the measurements of several processes', () => {
 });
 
 test('splits a total into integer shares that add up to it', () => {
-  expect([0, 1, 2].map((i) => shareOf(8, i, 3))).toEqual([2, 3, 3]);
+  expect([0, 1, 2].map((i) => evenShareOf(8, i, 3))).toEqual([2, 3, 3]);
 });

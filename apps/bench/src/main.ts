@@ -37,11 +37,11 @@ function reportError(error: unknown): void {
 }
 
 async function runBenchmark(options: RunOptions, output: OutputOptions): Promise<void> {
-  const { measureCurve, runWorkload } = await import('./run.ts');
+  const { measureLoadCurve, runWorkload } = await import('./run.ts');
   const summary = await runWorkload(options);
   printSummary(summary);
   if (output.html !== undefined) {
-    const curve = await measureCurve(options.workload, output.curve, options.directory);
+    const curve = await measureLoadCurve(options.workload, output.curve, options.directory);
     const { renderReport } = await import('./report/report.ts');
     writeFileSync(output.html, renderReport(summary, curve));
   }

@@ -7,7 +7,12 @@ import type { CompareOptions } from './compare.ts';
 import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';
 import type { RunOptions } from './run.ts';
 import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
-import { type ExternalGroupOptions, readLevels, sessionsFor, type Workload } from './workload.ts';
+import {
+  type ExternalGroupOptions,
+  readLevels,
+  sessionsNeededFor,
+  type Workload,
+} from './workload.ts';
 
 interface Flags {
   readonly api?: 'bytes' | 'typed';
@@ -212,7 +217,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     perSecond: rate,
     ...(flags.loadInLeader && { isLoadInLeader: true }),
     clients,
-    sessions: flags.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
+    sessions: flags.sessions ?? Math.max(sessionsMin, sessionsNeededFor(inFlight / clients)),
     warmUpMs: 1_000 * flags.warmUp,
     measureMs: Math.round(1_000 * flags.seconds),
     ...(externalGroup === undefined ? {} : { server: externalGroup }),

@@ -9,7 +9,7 @@ import { type GroupMeasurement, LocalGroup } from './local-group.ts';
 import { type CurvePoint, computeStats, summarizeRuns, type WorkloadSummary } from './summary.ts';
 import type { GroupTrace } from './tracing/explain.ts';
 import { measureOverhead, type TracingOverhead } from './tracing/overhead.ts';
-import { sessionsFor, type Workload } from './workload.ts';
+import { sessionsNeededFor, type Workload } from './workload.ts';
 
 export interface RunOptions {
   readonly workload: Workload;
@@ -76,7 +76,7 @@ export function traceWorkload(
 }
 
 /** Measures the workload once for each of `inFlightValues`. */
-export async function measureCurve(
+export async function measureLoadCurve(
   workload: Workload,
   inFlightValues: readonly number[],
   directory: string | undefined,
@@ -84,7 +84,7 @@ export async function measureCurve(
   const points: CurvePoint[] = [];
   for (const inFlight of inFlightValues) {
     const clients = Math.min(workload.clients, inFlight);
-    const sessions = sessionsFor(inFlight / clients);
+    const sessions = sessionsNeededFor(inFlight / clients);
     const variant = { ...workload, inFlight, clients, sessions, perSecond: undefined };
     points.push({ inFlight, ...computeStats(await measureOnce(variant, directory)) });
   }

@@ -55,11 +55,11 @@ export interface Workload {
 }
 
 /** The minimum number of sessions that can keep `inFlight` commands in flight. */
-export const sessionsFor = (inFlight: number): number =>
+export const sessionsNeededFor = (inFlight: number): number =>
   Math.ceil(inFlight / sessionLimits.sessionWindowMax);
 
 /** Splits `total` into `count` nearly equal integer shares, and returns share `i`. */
-export const shareOf = (total: number, i: number, count: number): number =>
+export const evenShareOf = (total: number, i: number, count: number): number =>
   Math.floor((total + i) / count);
 
 export const defaultGroupName = 'measured';

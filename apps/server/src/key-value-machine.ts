@@ -15,10 +15,10 @@ import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
-import { enterCommand } from './bundle/framing.ts';
+import { narrowToNextCommand } from './bundle/framing.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
 import { Cursor, MalformedError } from './encoding.ts';
-import { heapBytesFor } from './memory/memory-plan.ts';
+import { heapBytesNeededFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
 import { Slab } from './resp/slab.ts';
@@ -137,7 +137,7 @@ export class KeyValueMachine implements StateMachine {
    */
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;
-    const id = enterCommand(cursor);
+    const id = narrowToNextCommand(cursor);
     cursor.offset = offset;
     cursor.end = end;
     if (isFastCommandById[id] === true) return 0;
@@ -232,7 +232,7 @@ export class KeyValueMachine implements StateMachine {
   /** Throws an error with advice if the keys outgrow the heap, before V8 aborts the process. */
   #checkCapacity(usedBytes: number): void {
     if (usedBytes <= this.#capacityBytes) return;
-    const heapMiB = Math.ceil(heapBytesFor(usedBytes) / 2 ** 20);
+    const heapMiB = Math.ceil(heapBytesNeededFor(usedBytes) / 2 ** 20);
     throw new IncompatibleError(
       `this server has too little memory: the group's keys take ${usedBytes} bytes, but its heap ` +
         `can hold only ${this.#capacityBytes}; restart it with ` +

@@ -6,7 +6,7 @@ import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../src/cli/program.ts';
 import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
 import { listFlagsByScope, runnableCommandsOf } from '../src/settings/scopes.ts';
-import { unknownVariableWarnings, variableOf } from '../src/settings/variables.ts';
+import { unknownVariableWarnings, variableNameOf } from '../src/settings/variables.ts';
 
 vi.mock('../src/cli/logger.ts');
 
@@ -94,7 +94,7 @@ test.for([
   ['recover --to new', 'yes', 'RSL_RECOVER_YES'],
   ['certs member 1', 'replace', 'RSL_CERTS_MEMBER_REPLACE'],
 ] as const)('`%s` does not inherit --%s', async ([line, flag, variable]) => {
-  const shared = { [variableOf('', flag)]: 'true', RSL_MEMBERS_FORCE: 'true' };
+  const shared = { [variableNameOf('', flag)]: 'true', RSL_MEMBERS_FORCE: 'true' };
   expect(await parse(line, host, shared)).toMatchObject({ [flag]: false });
   expect(await parse(line, `${host}${flag}: true`)).toContain('must be set per command');
   expect(await parse(line, host, { [variable]: 'true' })).toMatchObject({ [flag]: true });
@@ -147,7 +147,7 @@ test('warns of misspelt variables, but not of those that Kubernetes sets', () =>
 
 test('no variable names two flags', () => {
   const names = [...flagsByScope].flatMap(([scope, flags]) =>
-    [...flags].map((flag) => variableOf(scope, flag)),
+    [...flags].map((flag) => variableNameOf(scope, flag)),
   );
   expect(names).toEqual([...new Set(names)]);
 });

@@ -47,7 +47,7 @@ export function readNativePackage(folder: string): NativePackage {
   const text = readFileSync(path.join(folder, 'package.json'), 'utf8');
   const { name, bin = {}, native = {} } = JSON.parse(text) as Manifest;
   const headers = native.headers ?? {};
-  const buildBin = bin[buildBinNameOf(name)];
+  const buildBin = bin[buildCommandNameOf(name)];
   const buildScript = path.join(folder, buildBin ?? '');
   const hasBuildScript = buildBin !== undefined && existsSync(buildScript);
   return {
@@ -62,6 +62,6 @@ export function readNativePackage(folder: string): NativePackage {
 }
 
 /** Returns the name of a package's build command: `rsl-log-nvm-build` for `@rsl/log-nvm`. */
-export function buildBinNameOf(name: string): string {
+export function buildCommandNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;
 }

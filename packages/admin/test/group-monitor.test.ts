@@ -4,7 +4,7 @@ import { type ReplicaHistograms, type ReplicaStatus, silentLogger } from '@rsl/c
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AdminTarget } from '../src/api.ts';
 import { GroupMonitor } from '../src/monitor/group-monitor.ts';
-import { measure } from '../src/monitor/measurements.ts';
+import { computeMeasurements } from '../src/monitor/measurements.ts';
 
 const empty = { count: 0, sum: 0, buckets: [] };
 const noSamples = { appendUs: empty, batchCommands: empty, decideUs: empty };
@@ -209,7 +209,7 @@ test('measurements cover only the samples between two readings', () => {
       batchCommands: totals,
     } as unknown as ReplicaHistograms;
   };
-  expect(measure(reading(0, 1_000), reading(90, 1_010), 2_000)).toEqual({
+  expect(computeMeasurements(reading(0, 1_000), reading(90, 1_010), 2_000)).toEqual({
     commandsPerSecond: 500,
     batchCommands: 10,
     fsyncMs: { p50: 0.512, p90: 0.512, p99: 8.192 },

@@ -90,7 +90,7 @@ export const trace = <M extends object, T>(
   run: () => Promise<T>,
 ): Promise<T> => tracing.tracePromise(run, message);
 
-export function nameOf(call: unknown): string | undefined {
+export function nameOfCall(call: unknown): string | undefined {
   const name = (call as { readonly name?: unknown } | null | undefined)?.name;
   return typeof name === 'string' ? name : undefined;
 }

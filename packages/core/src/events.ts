@@ -43,7 +43,7 @@ const closeMsMax = 5_000;
 const isRemoval = (error: RslError): boolean => error.code === 'RSL_RETIRED';
 
 /** Logs the error with which a replica is about to stop. */
-export function logStop(logger: Logger, error: RslError): void {
+export function logStopReason(logger: Logger, error: RslError): void {
   const fields = { code: error.code, err: error };
   if (isRemoval(error)) logger.warn(fields, 'replica stopped because it was removed');
   else logger.error(fields, 'replica failed');

@@ -16,7 +16,7 @@ export { WorkShare } from './client/work-share.ts';
 export {
   fingerprintOf,
   membershipCookieBytesMax,
-  readStop,
+  decodeStopValue,
   createStopValue,
   type Stop,
 } from './codec/membership-codec.ts';

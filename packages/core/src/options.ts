@@ -114,7 +114,7 @@ export function checkCallOptions(options: unknown, known: object = callOptionNam
 }
 
 /** Validates the options of `propose`. Returns undefined unless `exclusive` or `last` is set. */
-export function placementFor(options: ProposeOptions): Placement | undefined {
+export function placementFromOptions(options: ProposeOptions): Placement | undefined {
   if (options === noOptions) return undefined;
   checkOptionNames(options, proposeOptionNames);
   const { exclusive = false, last = false } = options;

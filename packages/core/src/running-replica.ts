@@ -138,7 +138,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  proposalRoom(): { readonly commands: number; readonly bytes: number } {
+  remainingCapacity(): { readonly commands: number; readonly bytes: number } {
     const { pending, progress } = this.#context.application;
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.limits;
     const groupBytesMax = progress.settings.payloadBytesMax;

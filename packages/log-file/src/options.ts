@@ -142,7 +142,7 @@ export function checkElectionReserveFits(limits: Limits, options: ResolvedOption
  * Throws if the options are too small for the replica's limits. `waitingBytesMax` must allow for a
  * full log queue plus one value, which may be as large as `frameBytesMax`.
  */
-export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
+export function checkOptionsAgainstLimits(limits: Limits, options: ResolvedOptions): void {
   checkElectionReserveFits(limits, options);
   const { waitingBytesMax } = options;
   const bytesMin = limits.logQueueBytesMax + limits.frameBytesMax;

@@ -111,7 +111,8 @@ export class Committer {
   }
 
   #queueEndMarkerWhenIdle(): void {
-    if (this.#stopIdleTimer !== undefined || this.#isClosing || this.#state.isEndMarked) return;
+    if (this.#stopIdleTimer !== undefined || this.#isClosing || this.#state.isEndMarkerCurrent)
+      return;
     let { tail } = this.#state;
     this.#stopIdleTimer = this.#clock.everyMs(endMarkerIdleMs, () => {
       const isIdle = tail === this.#state.tail && this.#pending.length === 0;
@@ -125,7 +126,7 @@ export class Committer {
 
   /** Queues a commit that writes the end marker, unless the marker is already up to date. */
   #queueEndMarker(): void {
-    if (this.#state.isEndMarked || this.#failure !== undefined) return;
+    if (this.#state.isEndMarkerCurrent || this.#failure !== undefined) return;
     const buildIdentity = () => this.#state.identityWithEndMarker();
     // If the commit fails, the next append reports the failure.
     this.#pending.push({ packed: noRecords, done: () => {}, buildIdentity });

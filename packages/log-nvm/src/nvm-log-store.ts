@@ -79,7 +79,7 @@ export class NvmLogStore implements LogStore {
       const ballot = ballotOf(memory, header);
       const hasSlot = isSlotRecord(header);
       if (hasSlot && header.slot < state.firstSlot) return;
-      if (hasSlot && !state.isValueInEffect(position, header.slot, ballot)) return;
+      if (hasSlot && state.isObsoleteVote(position, header.slot, ballot)) return;
       if (header.isValueCorrupt) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(header.slot, ballot, position);

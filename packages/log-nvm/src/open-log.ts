@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
-import { compareFileIds, type CopyStatus, warnNotMoved } from '@rsl/storage';
+import { compareFileIds, type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import { abandonedStoreError } from '@rsl/storage/inspect';
 import { createLog } from './create.ts';
 import { discardDamagedHead } from './damaged-head.ts';
@@ -82,7 +82,7 @@ async function recoverState(
   const state = await readOrRepairRing(path, native, context);
   const fileId = fileIdOfPath(path);
   const copyStatus = compareFileIds(state.identity.origin, fileId);
-  if (copyStatus === 'original' && moved) warnNotMoved(context.logger, path);
+  if (copyStatus === 'original' && moved) warnMovedOptionIgnored(context.logger, path);
   const wasOnlyMoved = copyStatus !== 'original' && moved;
   if (!wasOnlyMoved) return { state, copyStatus };
   // The `moved` option declares that the file is not a copy, so record this file as the original.

@@ -68,13 +68,12 @@ export class RingState {
   }
 
   /**
-   * Returns whether a stored value still applies. A decided record (no ballot) always does. A vote
-   * cast under an earlier store ID applies only if its slot was already known to be decided when
-   * the ID changed.
+   * True for a vote cast under an earlier store ID, unless its slot was known to be decided when
+   * the ID changed. `ballot` is undefined for a decided value, which is never obsolete.
    */
-  isValueInEffect(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
+  isObsoleteVote(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
     const { decidedAtIdChange } = this.identity;
-    return ballot === undefined || this.#hasCurrentStoreId(position) || slot <= decidedAtIdChange;
+    return ballot !== undefined && !this.#hasCurrentStoreId(position) && slot > decidedAtIdChange;
   }
 
   /** True if the record at `position` was written under the current store ID. */
@@ -101,7 +100,7 @@ export class RingState {
   #applyValue(span: Span, memory: ByteView, header: RecordHeader, position: number): void {
     const { slot, length, checksum, isValueCorrupt } = header;
     const ballot = ballotOf(memory, header);
-    if (!this.isValueInEffect(position, slot, ballot)) return;
+    if (this.isObsoleteVote(position, slot, ballot)) return;
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
@@ -180,7 +179,7 @@ export class RingState {
    * True if nothing was appended since the last *end marker*: a saved copy of the tail position and
    * the metadata, used to repair a log that has lost its last records.
    */
-  get isEndMarked(): boolean {
+  get isEndMarkerCurrent(): boolean {
     return this.tail === (this.identity.end?.position ?? 0);
   }
 

@@ -53,7 +53,7 @@ const learnTimeoutMs = 2_000;
  * this before comparing the options with the configuration. Without a quorum, the wait times out
  * and the node keeps its stored configuration.
  */
-export async function learnConfiguration(replica: Pick<Replica, 'barrier'>): Promise<void> {
+export async function waitForLatestConfiguration(replica: Pick<Replica, 'barrier'>): Promise<void> {
   await replica.barrier('linearizable', { timeoutMs: learnTimeoutMs }).catch(() => {});
 }
 
@@ -75,7 +75,7 @@ export async function warnOfMemberListMismatch(
     return idsOf(listed.filter(isOther)) !== idsOf(members.filter(isOther));
   };
   if (!isListWrong()) return;
-  await learnConfiguration(replica);
+  await waitForLatestConfiguration(replica);
   if (replica.ended.aborted || !isListWrong()) return;
   logger.warn(
     { event: 'ignored-option', option: 'members' },

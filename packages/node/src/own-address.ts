@@ -13,7 +13,7 @@ import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, isRecord, peerAddressOf } from './addresses.ts';
-import { learnConfiguration } from './membership-warnings.ts';
+import { waitForLatestConfiguration } from './membership-warnings.ts';
 
 const retryDelayMsMin = 200;
 const retryDelayMsMax = 2_000;
@@ -147,7 +147,7 @@ export class OwnAddressUpdater {
     }
     this.#writeHistory();
     // Before warning of a mismatch, catch up on changes that were made while this node was down.
-    if (this.#listedDiffersFromStored) await learnConfiguration(this.#replica);
+    if (this.#listedDiffersFromStored) await waitForLatestConfiguration(this.#replica);
     const current = this.#member?.addresses;
     if (current === undefined || !this.#listedDiffersFromStored || this.#replica.ended.aborted)
       return;

@@ -35,7 +35,7 @@ export {
   envelopeBytes,
   envelopeTypes,
   FrameSplitter,
-  groupBytesMax,
+  groupNameBytesMax,
   writeEnvelope,
 } from './connection/framing.ts';
 export {
@@ -54,7 +54,7 @@ export {
   encodeJoinIdentity,
   encodeRefused,
 } from './link/join-codec.ts';
-export { chooseEvicted } from './connection/eviction.ts';
+export { chooseConnectionToEvict } from './connection/eviction.ts';
 export type { LivenessSettings } from './connection/liveness.ts';
 export { PendingHandshakes } from './connection/pending-handshakes.ts';
 export {

@@ -78,8 +78,8 @@ test('encodes and decodes envelopes as in the golden fixture', () => {
   // Changing the fixture changes the wire format and requires a new protocol version.
   const wire = encodeWith((queue) => {
     queue.pushFrame(0x030201, [Buffer.from('ab'), Buffer.from('c')], 3);
-    queue.pushNumber('ping', 0x01020304);
-    queue.pushNumber('pong', 0xfffefdfc);
+    queue.pushNumericControl('ping', 0x01020304);
+    queue.pushNumericControl('pong', 0xfffefdfc);
   });
   expect(wire.toString('hex')).toBe(readFixture('envelope').toString('hex'));
 

@@ -55,7 +55,7 @@ test('keeps a connection open while a slow write makes progress', () => {
     context,
     owner,
   );
-  connection.startFrames(defaultLimits.frameBytesMax, { control() {} });
+  connection.startFraming(defaultLimits.frameBytesMax, { control() {} });
   connection.createQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
   expect(socket.writableLength).toBeGreaterThan(1 << 20);
   const advance = (): void => {

@@ -23,14 +23,14 @@ function run(link: LinkModel, forMs: number) {
   const receiver = new Pacer({
     nowMs: () => nowMs,
     write() {},
-    sendOffset: (_, offset) => answers.set(nowMs + roundTripMs, offset),
+    sendFlowControl: (_, offset) => answers.set(nowMs + roundTripMs, offset),
   });
   const sender = new Pacer({
     nowMs: () => nowMs,
     write(chunks) {
       for (const { bytes } of chunks) sent += bytes.length;
     },
-    sendOffset(_, offset) {
+    sendFlowControl(_, offset) {
       marks += 1;
       receiver.onMark(offset);
     },
@@ -83,12 +83,12 @@ test('a held write is sent in order and completes once, also when the connection
       written.push(...chunks.map((chunk) => chunk.bytes));
       done?.();
     },
-    sendOffset: (_, offset) => marks.push(offset),
+    sendFlowControl: (_, offset) => marks.push(offset),
   });
   const chunks = [{ bytes: bytes.subarray(0, 10) }, { bytes: bytes.subarray(10) }];
   pacer.write(chunks, bytes.length, () => (doneCount += 1));
   expect([pacer.onReached(1), pacer.onReached(marks[0] ?? 0), doneCount]).toEqual([false, true, 0]);
-  pacer.releaseAll();
+  pacer.flushIgnoringWindow();
   expect([Buffer.concat(written).equals(bytes), doneCount]).toEqual([true, 1]);
 });
 
@@ -102,7 +102,7 @@ test('two lanes that share a slow link keep its queue short, despite large segme
         for (const { bytes } of chunks) idleAtMs = Math.max(idleAtMs, nowMs) + bytes.length / 250;
       },
       // All that is written at once also arrives at once.
-      sendOffset: (_, offset) => answers.push({ atMs: idleAtMs + 1, pacer, offset }),
+      sendFlowControl: (_, offset) => answers.push({ atMs: idleAtMs + 1, pacer, offset }),
     });
     return pacer;
   });

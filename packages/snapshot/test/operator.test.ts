@@ -40,7 +40,7 @@ async function setUp(options: Options = {}) {
       divergence: () => undefined,
     };
     await standalone.start({
-      loadLatest: (firstSlot) => service.start(context, firstSlot),
+      startAndLoadSnapshot: (firstSlot) => service.start(context, firstSlot),
       onExecuted: (slot, value) => service.onExecuted(slot, value),
     });
     service.onRequest({ kind: 'membership-changed', fromSlot: 1, membership: membershipOf(1) });

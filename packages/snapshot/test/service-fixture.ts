@@ -130,7 +130,7 @@ export class ServiceFixture<M extends StateMachine> {
     };
     try {
       await this.standalone.start({
-        loadLatest: async (firstSlot: Slot) =>
+        startAndLoadSnapshot: async (firstSlot: Slot) =>
           (this.startResult = await service.start(layerContext, firstSlot)),
         onExecuted: (slot: Slot, value: Value) => service.onExecuted(slot, value),
       });

@@ -52,7 +52,7 @@ function birthTimesDiffer(a: bigint, b: bigint): boolean {
  * Warns that the `moved` option is set although the log's files are the originals. The option
  * allows a replica to vote with files that look like a copy.
  */
-export function warnNotMoved(logger: Logger, path: string): void {
+export function warnMovedOptionIgnored(logger: Logger, path: string): void {
   logger.warn(
     { event: 'ignored-option', option: 'moved', path },
     'ignoring `moved`, because the log was not moved; remove the option, since it would ' +

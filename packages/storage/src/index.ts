@@ -18,7 +18,7 @@ export {
   type FileId,
   statFileId,
   unknownFileId,
-  warnNotMoved,
+  warnMovedOptionIgnored,
 } from './file-id.ts';
 export { decodeSkippedSlots } from './skipped-slots-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';

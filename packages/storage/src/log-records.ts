@@ -1,4 +1,4 @@
-/** Record encoding and replay logic that does not depend on a log's on-disk format. */
+/** Helpers for encoding and replaying log records, independent of the on-disk format. */
 import { type Ballot, compareBallots, type LogRecord, membershipToJson } from '@rsl/core/protocol';
 import { encodeDivergence } from './divergence-codec.ts';
 import { encodeMigration } from './migration-codec.ts';

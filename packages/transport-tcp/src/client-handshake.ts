@@ -61,7 +61,7 @@ export function encodeClientHello({ frameBytesMax, refusal }: ClientHello): Uint
   return bytes;
 }
 
-export function refuseClient(reason: ClientRefusalReason): Refusal {
+export function createClientRefusal(reason: ClientRefusalReason): Refusal {
   return { reason, reply: encodeClientHello({ frameBytesMax: 0, refusal: reason }) };
 }
 

@@ -8,7 +8,7 @@
  */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { chooseEvicted } from '@rsl/peering';
+import { chooseConnectionToEvict } from '@rsl/peering';
 
 /** An accepted socket, or the TLS socket that wraps one. */
 export interface InboundSocket {
@@ -25,8 +25,8 @@ interface TrackedSocket {
   readonly descriptor: number;
   readonly socket: InboundSocket;
   /**
-   * The key by which `chooseEvicted` groups sockets. It includes the local port, so that a flood on
-   * one port does not evict the same host's connections to another port.
+   * The key by which `chooseConnectionToEvict` groups sockets. It includes the local port, so that
+   * a flood on one port does not evict the same host's connections to another port.
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
@@ -131,7 +131,7 @@ export class DescriptorBudget {
     for (const { descriptor, isAdmitted } of trackedSockets.values())
       if (isAdmitted?.() === true) trackedSockets.delete(descriptor);
     while (trackedSockets.size > count) {
-      const evicted = chooseEvicted(trackedSockets.values());
+      const evicted = chooseConnectionToEvict(trackedSockets.values());
       if (evicted === undefined) return;
       trackedSockets.delete(evicted.descriptor);
       evicted.onEvicted();

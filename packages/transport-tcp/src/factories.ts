@@ -26,7 +26,7 @@ import {
   type TcpSettings,
 } from './options.ts';
 import {
-  remoteSecurity,
+  createSecurityProxy,
   type Security,
   SecurityOptions,
   type SecuritySource,
@@ -158,7 +158,7 @@ interface RemoteOptions {
 export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> {
   const { options, port, security } = data as RemoteOptions;
   const sharedPort = port && new SharedPort(port);
-  return transportFactory(parseTcpOptions(options), remoteSecurity(security), sharedPort);
+  return transportFactory(parseTcpOptions(options), createSecurityProxy(security), sharedPort);
 }
 
 function transportFactory(

@@ -4,7 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { ClientIdentity } from '@rsl/core';
-import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
+import { chooseConnectionToEvict, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 
 /** The result of a client's TLS check. Present only if the listener has the `tls` option. */
@@ -133,7 +133,7 @@ export class ProtocolDetector {
   }
 
   #evictOne(): void {
-    const evicted = chooseEvicted(this.#acceptedAtMs.keys());
+    const evicted = chooseConnectionToEvict(this.#acceptedAtMs.keys());
     if (evicted === undefined) return;
     this.#report(evicted, 'too-many-handshakes');
     this.#drop(evicted);

@@ -2,7 +2,7 @@
 import { encodeHandshake, protocolVersion, refusalReasons } from '@rsl/peering';
 import type { Refusal } from './protocol-detector.ts';
 
-export function refusePeer(reason: keyof typeof refusalReasons): Refusal {
+export function createPeerRefusal(reason: keyof typeof refusalReasons): Refusal {
   const reply = encodeHandshake({
     kind: 'refusal',
     reason: refusalReasons[reason].code,

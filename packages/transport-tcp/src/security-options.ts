@@ -21,7 +21,7 @@ import {
   checkRotation,
   checkTlsOptionNames,
   parseTlsOptions,
-  statusOf,
+  tlsStatusOf,
   type TlsSettings,
   type MemberOrClient,
 } from './tls/settings.ts';
@@ -67,7 +67,7 @@ const workerTimeoutMs = 300_000;
 export class SecurityOptions implements SecuritySource {
   readonly control: TlsControl = {
     reloadTls: (changes) => this.#reload(changes),
-    tlsStatus: () => this.#tls && statusOf(this.#tls.settings),
+    tlsStatus: () => this.#tls && tlsStatusOf(this.#tls.settings),
   };
   readonly #usedBy: MemberOrClient;
   readonly #resolver: AddressResolver | undefined;
@@ -206,7 +206,7 @@ function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
 }
 
 /** Returns a worker thread's proxy for the `SecurityOptions` that created `spec`. */
-export function remoteSecurity(spec: SecuritySpec | undefined): SecuritySource {
+export function createSecurityProxy(spec: SecuritySpec | undefined): SecuritySource {
   if (spec === undefined) return new SecurityOptions({}, 'member');
   return {
     async open(environment) {

@@ -5,8 +5,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { ListenError } from '@rsl/core';
-import { groupBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
-import { type ClientRefusalReason, refuseClient } from './client-handshake.ts';
+import { groupNameBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
+import { type ClientRefusalReason, createClientRefusal } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import type { Inbound, Refusal } from './protocol-detector.ts';
 import { StreamRelay } from './stream-relay.ts';
@@ -59,7 +59,7 @@ export class SharedPort {
   }
 
   static create(clientsMax: number): SharedPort {
-    const memory = new SharedArrayBuffer(headerBytes + addressBytesMax + groupBytesMax);
+    const memory = new SharedArrayBuffer(headerBytes + addressBytesMax + groupNameBytesMax);
     return new SharedPort({ name: `rsl-tcp-${randomUUID()}`, memory, clientsMax });
   }
 
@@ -165,7 +165,7 @@ export class SharedPortRoute implements ClientRoute {
     const listener = this.#port.localListener;
     listener?.context.counters.increment('accepts');
     const reason = listener === undefined ? this.#forward(inbound) : listener.admit(inbound);
-    if (reason !== undefined) return refuseClient(reason);
+    if (reason !== undefined) return createClientRefusal(reason);
     const { stream } = inbound;
     const { sockets } = this.#context;
     this.#streams.add(stream);

@@ -16,7 +16,7 @@ import {
   PendingHandshakes,
   type TransportBackend,
 } from '@rsl/peering';
-import { refuseClient } from './client-handshake.ts';
+import { createClientRefusal } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import { DialedSocket, type DialTarget, keepAliveDelayMs } from './dialed-socket.ts';
 import { type Inbound, ProtocolDetector, type Refusal, type Router } from './protocol-detector.ts';
@@ -69,7 +69,8 @@ function createPeerListener(
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
-    if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
+    if (protocol === 'client')
+      return clients ? clients.admit(inbound) : createClientRefusal('peer-port');
     const connection = startHandshake(pending, inbound);
     // Once a group accepts the peer, keep its socket open even if file descriptors run short.
     descriptorBudget.protect(inbound.stream, () => connection.isAdmitted);
@@ -131,7 +132,7 @@ const describeDescriptorShortage = (): string =>
   `the process is near its limit of ${descriptorBudget.limit} open files; raise it (ulimit -n)`;
 
 const refuseForDescriptors = (): Refusal => ({
-  ...refuseClient('too-many-connections'),
+  ...createClientRefusal('too-many-connections'),
   reason: 'too-many-open-files',
   detail: describeDescriptorShortage(),
 });
@@ -175,7 +176,7 @@ export class SocketListener {
       const group = port.clientGroup();
       const { security: session } = inbound.stream;
       const isEncrypted = session?.isEncrypted ?? true;
-      const client = { group, identity: session?.clientOf(group), isEncrypted };
+      const client = { group, identity: session?.clientIdentityIn(group), isEncrypted };
       return (
         findTlsPortRefusal(tls, protocol, inbound, group) ??
         routeOrRefuse(protocol, { ...inbound, client })

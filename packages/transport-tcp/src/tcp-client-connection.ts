@@ -72,7 +72,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     connection.owner = this;
     // A client connection has only one channel, number 0.
     this.#queue = connection.createQueue(0, () => this.#events?.drain());
-    connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
+    connection.startFraming(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
   }
 
   /**
@@ -89,7 +89,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     if (this.#phase !== 'open' || connection === undefined) return;
     this.#isAwaitingLogin = !isAuthenticated;
     if (isAuthenticated) connection.isAdmitted = true;
-    else connection.limitUntilAdmitted(loginBytesMax);
+    else connection.limitBytesUntilAdmitted(loginBytesMax);
     this.#owner.onLoginStateChange?.(connection, isAuthenticated);
   }
 

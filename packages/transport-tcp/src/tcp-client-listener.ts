@@ -8,7 +8,7 @@ import type {
 } from '@rsl/core';
 import { FrameError, InvalidOptionError } from '@rsl/core';
 import {
-  chooseEvicted,
+  chooseConnectionToEvict,
   type Connection,
   formatAddress,
   type HandshakeHandler,
@@ -24,12 +24,12 @@ import {
   ClientHelloReader,
   type ClientRefusalReason,
   encodeClientHello,
-  refuseClient,
+  createClientRefusal,
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import type { CheckedClient, Inbound } from './protocol-detector.ts';
-import { refusePeer } from './refuse-peer.ts';
+import { createPeerRefusal } from './refuse-peer.ts';
 import type { Security } from './security-options.ts';
 import { SocketListener, startHandshake } from './tcp-backend.ts';
 
@@ -55,9 +55,9 @@ export async function openClientPort(
   const { connectionsMax, context, group } = clients;
   const portSecurity = { security, clientGroup: () => group };
   const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
-    if (protocol === 'peer') return refusePeer('client-port');
+    if (protocol === 'peer') return createPeerRefusal('client-port');
     const reason = clients.admit(inbound);
-    return reason === undefined ? undefined : refuseClient(reason);
+    return reason === undefined ? undefined : createClientRefusal(reason);
   });
   return {
     address: formatAddress(await port.listen(address)),
@@ -149,7 +149,7 @@ export class TcpClientListener
 
   /** Closes a connection that has not logged in. Returns false if there is none. */
   #evictOne(): boolean {
-    const connection = chooseEvicted(this.#unauthenticated);
+    const connection = chooseConnectionToEvict(this.#unauthenticated);
     if (connection === undefined) return false;
     this.#unauthenticated.delete(connection);
     this.#evicted.add(connection);

@@ -13,7 +13,7 @@ import {
   encodeRefused,
   envelopeTypes,
   FrameSplitter,
-  groupBytesMax,
+  groupNameBytesMax,
   ChunkQueue,
   SlabPool,
 } from '@rsl/peering';
@@ -71,7 +71,7 @@ test('control messages match the golden bytes', () => {
 test('joins round-trip, and arbitrary bytes decode to a valid join or throw FrameError', () => {
   const group = fc
     .string({ minLength: 1, maxLength: 40, unit: 'grapheme' })
-    .filter((name) => Buffer.byteLength(name) <= groupBytesMax);
+    .filter((name) => Buffer.byteLength(name) <= groupNameBytesMax);
   const store = fc.stringMatching(/^[0-9a-f]{16}$/);
   const instance = fc.double({ noNaN: true, noDefaultInfinity: true });
   const id = fc.nat(65_535);

@@ -257,7 +257,7 @@ const replies = inFile(
       name: 'discards the votes after an installed snapshot',
       rule: 'P11',
       find: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
-    this.forgetDispatched();`,
+    this.forgetDispatchedVotes();`,
       replace: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.#votes.clear();`,
       killers: [truncationTest, acceptorTest],

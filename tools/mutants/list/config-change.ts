@@ -332,7 +332,7 @@ const changes: readonly Mutant[] = [
       {
         name: 'retains the old store of a renewed member',
         rule: 'S2',
-        find: 'updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }))',
+        find: 'updateMembers(members, edit.renew ?? [], () => ({ store: placeholderStoreId }))',
         replace: 'updateMembers(members, edit.renew ?? [], () => ({}))',
       },
       {
@@ -344,8 +344,8 @@ const changes: readonly Mutant[] = [
       {
         name: 'treats a renewal as applied although the store is unchanged',
         rule: 'S2',
-        find: 'store === anyStore && memberOf(current, id, nextStore) === undefined;',
-        replace: 'store === anyStore;',
+        find: 'store === placeholderStoreId && memberOf(current, id, nextStore) === undefined;',
+        replace: 'store === placeholderStoreId;',
       },
     ],
   ),

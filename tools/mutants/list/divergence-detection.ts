@@ -53,8 +53,8 @@ const divergenceDetector = inFile(
     {
       name: 'retains digests without a limit',
       rule: 'S5',
-      find: '[...this.#localDigests, local].slice(-digestsMax)',
-      replace: '[...this.#localDigests, local].slice(-digestsMax * Infinity)',
+      find: '[...this.#localDigests, local].slice(-recentDigestsMax)',
+      replace: '[...this.#localDigests, local].slice(-recentDigestsMax * Infinity)',
     },
     {
       name: 'stops waiting for a member that is still computing its digest',

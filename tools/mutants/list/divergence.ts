@@ -187,7 +187,7 @@ const engine = inFile(
     {
       name: 'quiesces without comparing the last slots',
       rule: 'P7',
-      find: 'this.#components.memberMonitor.requestAll();',
+      find: 'this.#components.memberMonitor.requestAllStatuses();',
       replace: '',
     },
     {

@@ -96,8 +96,8 @@ export const guestMutants: readonly Mutant[] = [
       {
         name: 'evicts a member for a guest',
         rule: 'bounds',
-        find: 'chooseEvicted(this.#connections, isEvictable)',
-        replace: 'chooseEvicted(this.#connections)',
+        find: 'chooseConnectionToEvict(this.#connections, isEvictable)',
+        replace: 'chooseConnectionToEvict(this.#connections)',
       },
     ],
   ),

@@ -134,8 +134,8 @@ const logState = inFile(
     {
       name: 'recovers undecided votes from a former incarnation',
       rule: 'S2',
-      find: 'slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)',
-      replace: 'true',
+      find: 'slot > this.oldVotesValidThrough && this.hasOldStoreId(segment)',
+      replace: 'false',
       killers: [renewalTest],
     },
   ],

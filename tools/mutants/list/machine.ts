@@ -75,8 +75,8 @@ const commands = inFile(source('running-machine'), tests('commands'), [
     rule: 'P9',
     file: source('machine-codec'),
     killers: tests('traps'),
-    find: 'return this.encodeResult(kind, withoutData(value as ErrorFields, reason));',
-    replace: 'withoutData(value as ErrorFields, reason);',
+    find: 'return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));',
+    replace: 'withoutErrorData(value as ErrorFields, reason);',
   },
 ]);
 

@@ -63,8 +63,8 @@ const readIndex = inFile(
     {
       name: 'serves a read once its slot is dispatched rather than executed',
       rule: 'Q1',
-      find: 'this.#localReads.emitReady(this.#executor.executedThrough, out);',
-      replace: 'this.#localReads.emitReady(this.#executor.dispatchedThrough, out);',
+      find: 'this.#localReads.emitReadyReads(this.#executor.executedThrough, out);',
+      replace: 'this.#localReads.emitReadyReads(this.#executor.dispatchedThrough, out);',
     },
   ],
 );

@@ -122,7 +122,7 @@ const savedImage = inFile(
       rule: 'P9',
       file: 'packages/core/src/values/snapshot-map.ts',
       killers: [generatorSaveTest],
-      find: 'checkFreeze(this.#lastChangeStamp);\n    return',
+      find: 'checkUnchangedSinceSaveBegan(this.#lastChangeStamp);\n    return',
       replace: 'return',
     },
   ],

@@ -46,7 +46,7 @@ export const valueMutants: readonly Mutant[] = [
         name: 'lets a save iterate a map that is changing',
         rule: 'P9',
         killers: [generatorSaveTest],
-        find: 'checkFreeze(this.#lastChangeStamp);\n      for (',
+        find: 'checkUnchangedSinceSaveBegan(this.#lastChangeStamp);\n      for (',
         replace: 'for (',
       },
       {

@@ -23,7 +23,7 @@ const handlers = [
   'Executor.dispatch',
   'Executor.onExecuted',
   'Learner.decide',
-  'Learner.onLeaderDecided',
+  'Learner.onAnnouncement',
   'Learner.dispatchDecided',
   'Phase1.on1b',
   'Proposer.propose',

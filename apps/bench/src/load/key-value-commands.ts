@@ -37,7 +37,7 @@ export class KeyValueCommands implements CommandSource {
     this.#expectedResults = this.#values.map((value) => (isReading ? bulkString(value) : okReply));
   }
 
-  take(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
+  nextBatch(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
     const from = this.#next;
     const commands = this.#commands.slice(from, from + countMax);
     this.#next = (from + commands.length) % this.#commands.length;

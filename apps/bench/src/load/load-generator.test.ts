@@ -6,7 +6,7 @@ import { RandomCommands } from './random-commands.ts';
 
 test('each command has a distinct expected result', () => {
   const commands = new RandomCommands(64);
-  const { commands: taken, from } = commands.take(100);
+  const { commands: taken, from } = commands.nextBatch(100);
   const results = taken.map((bytes) => {
     const result = Buffer.alloc(4);
     result.writeUInt32LE(expectedResultOf(Buffer.from(bytes).readUInt32LE(0)));
@@ -22,15 +22,15 @@ test('cycles through all commands without skipping any', () => {
   const commands = new RandomCommands(8);
   let count = 0;
   for (; count < 16_384; ) {
-    const { commands: taken, from } = commands.take(1_000);
+    const { commands: taken, from } = commands.nextBatch(1_000);
     expect(from).toBe(count);
     count += taken.length;
   }
-  expect(commands.take(1).from).toBe(0);
+  expect(commands.nextBatch(1).from).toBe(0);
 });
 
 test('generates fewer large commands, but more than can be in flight', () => {
-  const { commands } = new RandomCommands(1_048_576).take(1_000);
+  const { commands } = new RandomCommands(1_048_576).nextBatch(1_000);
   expect(commands).toHaveLength(64);
 }, 30_000);
 

@@ -14,7 +14,7 @@ import type { RandomCommands } from './random-commands.ts';
 
 export type SendCommands = (commands: readonly Uint8Array[], results: ResultListener) => void;
 
-export type CommandSource = Pick<RandomCommands, 'traceIdAt' | 'isExpectedResult' | 'take'>;
+export type CommandSource = Pick<RandomCommands, 'traceIdAt' | 'isExpectedResult' | 'nextBatch'>;
 
 /** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
@@ -135,7 +135,7 @@ export class LoadGenerator {
 
   #sendBatch(countMax: number, startMs: number, mode: 'closed-loop' | 'open-loop'): number {
     const isClosedLoop = mode === 'closed-loop';
-    const { commands, from: firstIndex } = this.#commands.take(countMax);
+    const { commands, from: firstIndex } = this.#commands.nextBatch(countMax);
     this.#inFlight += commands.length;
     const isTraced = this.#stats.sampledCommands !== undefined;
     const onCompleted = (): void => {

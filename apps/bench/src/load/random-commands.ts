@@ -44,7 +44,7 @@ export class RandomCommands {
   }
 
   /** Returns the next commands and the index of the first. Stops at the end of the list. */
-  take(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
+  nextBatch(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
     const from = this.#next;
     const commands = this.#commands.slice(from, from + countMax);
     this.#next = (from + commands.length) % this.#commands.length;

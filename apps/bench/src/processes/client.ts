@@ -10,7 +10,7 @@ import { GcPauseRecorder } from '../tracing/gc-pause-recorder.ts';
 import type { ClientTrace } from '../tracing/spans.ts';
 import { samplingIntervalFor } from '../tracing/tracer.ts';
 import { waitFor } from '../wait-for.ts';
-import { defaultGroupName, type Measurement, shareOf, type Workload } from '../workload.ts';
+import { defaultGroupName, type Measurement, evenShareOf, type Workload } from '../workload.ts';
 import { profilerFunctions } from './profiler.ts';
 
 export interface ClientProcessOptions {
@@ -101,14 +101,14 @@ export function startLoad(senders: readonly SendCommands[], workload: Workload, 
     const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
     return new LoadGenerator(send, keySets[i] ?? new RandomCommands(payloadBytes, options), stats);
   });
-  const share = shareOf(perSecond ?? inFlight, index, workload.clients);
+  const share = evenShareOf(perSecond ?? inFlight, index, workload.clients);
   startSending = () => (perSecond === undefined ? startClosedLoop(share) : startOpenLoop(share));
   startSending();
 }
 
 function startClosedLoop(inFlight: number): void {
   for (const [i, generator] of generators.entries())
-    generator.startClosedLoop(shareOf(inFlight, i, generators.length));
+    generator.startClosedLoop(evenShareOf(inFlight, i, generators.length));
 }
 
 function startOpenLoop(perSecond: number): void {

@@ -23,7 +23,7 @@ export function slotTimesOf(
 }
 
 /** Returns, for each slot, the nth earliest of its times in `sources`, counting from 1. */
-export function nthEarliest(n: number, sources: readonly SlotTimes[]): SlotTimes {
+export function nthEarliestTimePerSlot(n: number, sources: readonly SlotTimes[]): SlotTimes {
   const times = new Map<number, number>();
   for (const slot of new Set(sources.flatMap((source) => [...source.keys()]))) {
     const sorted = sources.flatMap((source) => source.get(slot) ?? []).sort((a, b) => a - b);

@@ -1,6 +1,6 @@
 /** Combines the traces of all processes into the stages of each command and each slot. */
 import type { Interval } from './clock.ts';
-import { nthEarliest, type SlotTimes, slotTimesOf } from './slot-times.ts';
+import { nthEarliestTimePerSlot, type SlotTimes, slotTimesOf } from './slot-times.ts';
 import type { RecordedTrace } from './tracer.ts';
 
 export interface ReplicaTrace extends RecordedTrace {
@@ -52,8 +52,11 @@ export function buildLeaderTimeline(replicas: readonly ReplicaTrace[]): LeaderTi
   );
   return {
     leader,
-    proposed: nthEarliest(1, [slotTimesOf(events, 'appended'), slotTimesOf(events, 'sent')]),
-    decided: nthEarliest(Math.floor(replicas.length / 2) + 1, voteTimes),
+    proposed: nthEarliestTimePerSlot(1, [
+      slotTimesOf(events, 'appended'),
+      slotTimesOf(events, 'sent'),
+    ]),
+    decided: nthEarliestTimePerSlot(Math.floor(replicas.length / 2) + 1, voteTimes),
   };
 }
 

@@ -16,7 +16,7 @@ import type { BytesNode, ProcessSetup, TypedClient, TypedNode } from './processe
 import {
   type ByLoad,
   type LoadName,
-  loadNames,
+  typedLoadNames,
   summarizeTypedRuns,
   type TypedSummary,
 } from './summary.ts';
@@ -30,12 +30,12 @@ export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
     );
     try {
       // The warm-up and profiling runs contribute errors to the report, but no timings.
-      const unmeasured = Object.values(await groups.run(workload.warmUpMs / loadNames.length));
+      const unmeasured = Object.values(await groups.run(workload.warmUpMs / typedLoadNames.length));
       const runs = [];
       for (let i = 0; i < options.runs; i += 1) runs.push(await groups.run(workload.measureMs));
       if (profile !== undefined)
         unmeasured.push(...(await groups.profile(profile, workload.measureMs)));
-      const stateErrors = (await groups.checkStates()).map((firstError) => ({
+      const stateErrors = (await groups.findStateMismatches()).map((firstError) => ({
         errors: 1,
         firstError,
       }));
@@ -73,7 +73,7 @@ class Groups {
   /** Runs each load for `ms`. */
   async run(ms: number): Promise<ByLoad<Measurement>> {
     const entries = [];
-    for (const name of loadNames) entries.push([name, await this.#measure(name, ms)]);
+    for (const name of typedLoadNames) entries.push([name, await this.#measure(name, ms)]);
     return Object.fromEntries(entries) as ByLoad<Measurement>;
   }
 
@@ -90,7 +90,7 @@ class Groups {
   async profile(directory: string, ms: number): Promise<Measurement[]> {
     mkdirSync(directory, { recursive: true });
     const measurements = [];
-    for (const name of loadNames) {
+    for (const name of typedLoadNames) {
       const nodes = name === 'bytes' ? this.#bytesNodes : this.#typedNodes;
       const leader = await findLeader<NodeProcess>(nodes);
       const roles = new Map<string, { readonly rpc: typeof profilerFunctions }>(
@@ -106,7 +106,7 @@ class Groups {
   }
 
   /** Checks each node's state against the acknowledged commands. Returns a message per mismatch. */
-  async checkStates(): Promise<string[]> {
+  async findStateMismatches(): Promise<string[]> {
     const problems = [];
     const callers = [...this.#typedNodes, this.#client];
     const balancesPerCaller = await Promise.all(callers.map(({ rpc }) => rpc.expectedBalances()));

@@ -16,8 +16,8 @@ import type { Measurement, Workload } from '../workload.ts';
  * - `typed`: the leader calls the commands of a machine from `defineMachine`.
  * - `remoteWrites` and `remoteQueries`: a client process calls that same machine.
  */
-export const loadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
-export type LoadName = (typeof loadNames)[number];
+export const typedLoadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
+export type LoadName = (typeof typedLoadNames)[number];
 export type ByLoad<T> = Readonly<Record<LoadName, T>>;
 
 export interface TypedSummary extends Verdict, Pick<WorkloadSummary, 'machine'> {
@@ -32,7 +32,7 @@ export interface TypedSummary extends Verdict, Pick<WorkloadSummary, 'machine'> 
 }
 
 const byLoad = <T>(valueOf: (name: LoadName) => T): ByLoad<T> =>
-  Object.fromEntries(loadNames.map((name) => [name, valueOf(name)])) as ByLoad<T>;
+  Object.fromEntries(typedLoadNames.map((name) => [name, valueOf(name)])) as ByLoad<T>;
 
 /**
  * Summarizes the `measured` runs. `unmeasured` holds other results, such as the warm-up, which

@@ -1,6 +1,6 @@
 /** Runs `rsl-bench --api typed` briefly. */
 import { expect, test } from 'vitest';
-import { loadNames, type TypedSummary } from '../../src/typed/summary.ts';
+import { typedLoadNames, type TypedSummary } from '../../src/typed/summary.ts';
 import { parseLastJsonLine, quickRunFlags, runBench } from './program.ts';
 
 test('measures all four loads, and its exit code matches its verdict', async () => {
@@ -8,7 +8,8 @@ test('measures all four loads, and its exit code matches its verdict', async () 
   const { code, stdout } = await runBench(...flags);
   const summary = parseLastJsonLine(stdout) as TypedSummary;
   expect(summary).toMatchObject({ errors: 0, isCorrect: true });
-  for (const name of loadNames) expect(summary.loads[name].commandsPerSecond).toBeGreaterThan(0);
+  for (const name of typedLoadNames)
+    expect(summary.loads[name].commandsPerSecond).toBeGreaterThan(0);
   expect(summary.targets.map(({ target }) => target)).toEqual(['≥ 0.5', '≥ 2']);
   expect(code).toBe(summary.isFast ? 0 : 3);
 }, 120_000);

@@ -17,7 +17,7 @@ import {
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
 import { SocketPool } from '../connection/guest-pool.ts';
-import { principalOf, withoutTls } from '../security/access-level.ts';
+import { principalOf, plaintextConnectionFields } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import type { ServerSecurity } from '../security/server-security.ts';
 import { PacedSocket } from './paced-socket.ts';
@@ -107,7 +107,7 @@ export class AdminServer {
     this.#listener.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => this.#refusals.add('too-many-open-files', { remote }));
-      if (this.#tls === undefined) this.#accept({ socket, ...withoutTls });
+      if (this.#tls === undefined) this.#accept({ socket, ...plaintextConnectionFields });
       else this.#queueHandshake(socket, this.#tls);
     });
   }

@@ -7,7 +7,7 @@ import { hasRole } from '@rsl/core/client';
 import type { Cursor } from '../encoding.ts';
 import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
+import { narrowToNextCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /**
  * Reads the remaining commands from `cursor`, and returns the highest role that any of them
@@ -24,7 +24,7 @@ const higherRole = (a: Role, b: Role): Role => (hasRole(a, b) ? a : b);
 /** Consumes the next command and returns its required role. */
 function readCommandRole(cursor: Cursor, place: 'in-bundle' | 'in-transaction'): Role {
   const outerEnd = cursor.end;
-  const id = enterCommand(cursor);
+  const id = narrowToNextCommand(cursor);
   const { end } = cursor;
   let role: Role = 'read-only';
   if (id === execCommandId && place === 'in-bundle') {

@@ -1,7 +1,7 @@
 /** Finds the application version needed to execute a bundle (a list of encoded Redis commands). */
 import type { Cursor } from '../encoding.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
+import { narrowToNextCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /**
  * Reads the remaining commands from `cursor`, and returns the highest version that they require, or
@@ -21,7 +21,7 @@ const unknownVersion = 65_536;
 /** Consumes the next command and returns its version. */
 function versionOfNextCommand(cursor: Cursor, isInTransaction: boolean): number {
   const outerEnd = cursor.end;
-  const id = enterCommand(cursor); // Moves `cursor.end` to the end of this command.
+  const id = narrowToNextCommand(cursor); // Moves `cursor.end` to the end of this command.
   const { end } = cursor;
   let version = 1;
   if (id === execCommandId && !isInTransaction) {

@@ -10,7 +10,7 @@ import type { Work } from '../state/work.ts';
 import { growthBytesMaxOf, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { setStringCommand } from '../state-commands/set-string.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, readArguments } from './framing.ts';
+import { narrowToNextCommand, readArguments } from './framing.ts';
 
 const hasFlagById = (flag: string): readonly boolean[] =>
   stateCommandById.map((command) => command?.flags.includes(flag) === true);
@@ -31,7 +31,7 @@ const scratchArgs = new Args();
  * False if the command is known to take zero steps, so that its estimate can be skipped. Plain
  * `SET key value` is such a command: SET takes steps only for its GET option.
  */
-export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
+export const needsWorkEstimate = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'argument-size-only' && (command !== setStringCommand || args.count > 2);
 
 /** An upper bound on the overhead of one item. Must be at least `memoryModel.setMemberBytes`. */
@@ -69,7 +69,7 @@ export function estimateNextCommands(
   for (let i = 0; i < count && cursor.offset < outerEnd; i++) {
     let end = outerEnd;
     try {
-      const command = stateCommandById[enterCommand(cursor)];
+      const command = stateCommandById[narrowToNextCommand(cursor)];
       end = cursor.end;
       readArguments(cursor, scratchArgs);
       const isInGroupVersion = command !== undefined && command.version <= keyspace.groupVersion;

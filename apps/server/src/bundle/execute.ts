@@ -16,11 +16,11 @@ import { BundleBudget, formatRefusal, type Refusal } from './bundle-budget.ts';
 import {
   estimateCommand,
   estimateNextCommands,
-  mayTakeSteps,
+  needsWorkEstimate,
   isFarFromMemoryLimit,
   isFastCommandById,
 } from './estimate.ts';
-import { enterCommand, execCommandId, readArguments } from './framing.ts';
+import { narrowToNextCommand, execCommandId, readArguments } from './framing.ts';
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
 const args = new Args();
@@ -118,7 +118,7 @@ export class BundleExecutor {
     let end = outerEnd;
     if (this.#results !== undefined) this.keyspace.random.beginCommand(this.#index, start);
     try {
-      const id = enterCommand(cursor);
+      const id = narrowToNextCommand(cursor);
       end = cursor.end;
       if (id === execCommandId && !isInTransaction) this.#executeTransaction(cursor);
       else this.#executeCommand(id, cursor, isInTransaction);
@@ -184,7 +184,7 @@ export class BundleExecutor {
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
-    if (!mayTakeSteps(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
+    if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
     this.keyspace.scripts.resetStepsLeft();
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);

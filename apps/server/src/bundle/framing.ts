@@ -5,7 +5,7 @@ import type { Cursor } from '../encoding.ts';
 export const execCommandId = 1; // The ID of Redis' EXEC command, which runs a transaction.
 
 /** Narrows the cursor to the arguments of the next command, and returns the command's ID. */
-export function enterCommand(cursor: Cursor): number {
+export function narrowToNextCommand(cursor: Cursor): number {
   const length = cursor.readVarint();
   const start = cursor.skip(length); // Skip only to check that the whole command is there.
   cursor.offset = start;
@@ -22,7 +22,7 @@ export function readTransactionHeader(cursor: Cursor): number {
   return cursor.readVarint();
 }
 
-/** Reads the current command's arguments into `args`. Call `enterCommand` first. */
+/** Reads the current command's arguments into `args`. Call `narrowToNextCommand` first. */
 export function readArguments(cursor: Cursor, args: Args): void {
   args.resetTo(cursor.bytes);
   while (cursor.offset < cursor.end) {

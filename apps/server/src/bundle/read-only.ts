@@ -2,7 +2,7 @@
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
+import { narrowToNextCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /** True for reads, and for `pure` commands such as PING, which use no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
@@ -18,7 +18,7 @@ export function isReadOnlyBundle(cursor: Cursor): boolean {
 /** Checks the next command and advances past it. `isNested` is true inside a transaction. */
 function isNextReadOnly(cursor: Cursor, isNested: boolean): boolean {
   const outerEnd = cursor.end;
-  const id = enterCommand(cursor);
+  const id = narrowToNextCommand(cursor);
   const { end } = cursor;
   const command = stateCommandById[id];
   const isReadOnly =

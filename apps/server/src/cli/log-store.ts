@@ -7,7 +7,7 @@ import { nvmLog } from '@rsl/log-nvm';
 import type { StartSettings } from './start-settings.ts';
 
 /** Returns the `log` option of `startNode`. */
-export function selectLog(settings: StartSettings): FileLogOptions | Factory<LogStore> {
+export function createLogOption(settings: StartSettings): FileLogOptions | Factory<LogStore> {
   const { direct, log: nvmPath, logBytes: bytes, moved } = settings;
   return nvmPath === undefined ? { direct, moved } : nvmLog(nvmPath, { bytes, moved });
 }

@@ -14,7 +14,7 @@ import { raiseHeapLimit } from '../memory/heap-limit.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
 import {
-  heapBytesFor,
+  heapBytesNeededFor,
   type MemoryPlan,
   planMemory,
   readProcessLimits,
@@ -25,7 +25,7 @@ import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { advertiseClientAddress, toAdvertisedAddress } from './advertised-address.ts';
 import { logNodeEvents } from './event-logging.ts';
 import { findIgnoredFlags } from './ignored-flags.ts';
-import { selectLog } from './log-store.ts';
+import { createLogOption } from './log-store.ts';
 import { captureProcessOutput, createLogger, printFailure } from './logger.ts';
 import { createTransportFactory } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
@@ -104,7 +104,7 @@ function chooseMemoryLimit({ maxMemory }: StartSettings, logger: Logger): Memory
   const plan = planMemory(readProcessLimits(), maxMemory);
   if (maxMemory === undefined || maxMemory <= plan.safeBytesMax) return plan;
   logger.warn(
-    { event: 'heap-too-small', maxMemory, ...plan, heapBytes: heapBytesFor(maxMemory) },
+    { event: 'heap-too-small', maxMemory, ...plan, heapBytes: heapBytesNeededFor(maxMemory) },
     plan.bytesMax < maxMemory
       ? 'lowered --max-memory to fit the heap; raise --max-old-space-size'
       : '--max-memory leaves little room for snapshots; raise --max-old-space-size',
@@ -141,7 +141,7 @@ function openNode(
     dataDir: settings.data,
     bootstrap,
     renewsLostStores: settings.renewLostStores,
-    log: selectLog(settings),
+    log: createLogOption(settings),
     transport: createTransportFactory(settings, security),
     clients: createSessionListener(settings, security),
     ...(security.users && settings.sessionListen && { users: security.users }),

@@ -2,7 +2,7 @@
 import type { User } from '@rsl/core/client';
 import type { Args } from '../args.ts';
 import { isRslError } from '../is-rsl-error.ts';
-import { includesLevel, type Principal } from '../security/access-level.ts';
+import { isLevelAtLeast, type Principal } from '../security/access-level.ts';
 import {
   type Credentials,
   type RedisCommand,
@@ -37,7 +37,7 @@ export class ClientAccess {
   findRefusal(command: RedisCommand, args: Args): string | undefined {
     const { level: role, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
-    if (includesLevel(role, needed)) return undefined;
+    if (isLevelAtLeast(role, needed)) return undefined;
     const isAnonymous = role === 'anyone';
     if (isAnonymous) return this.refuseUnauthenticated();
     const { name } = command;

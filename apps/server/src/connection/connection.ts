@@ -23,7 +23,10 @@ import {
   type ServerContext,
   type SubscriptionCommand,
 } from '../server-commands/command-types.ts';
-import { replyWhileSubscribed, runsWhileSubscribed } from '../server-commands/subscriptions.ts';
+import {
+  replyWhileSubscribed,
+  isAllowedWhileSubscribed,
+} from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import {
   type BlockingRequest,
@@ -153,7 +156,7 @@ export class Connection implements ClientContext {
     const { limits, machine, replica } = server;
     this.#pipeline = new Pipeline(replica, machine, limits, this.#output, workShare, {
       onProgress: () => {
-        if (!this.#output.isBlocked) this.#account.onProgress();
+        if (!this.#output.isWaitingForDrain) this.#account.onProgress();
         this.#pump();
       },
       onReplyOverflow: () => this.#destroy('reply-too-large'),
@@ -178,7 +181,7 @@ export class Connection implements ClientContext {
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
     // A connection that uses more than its share of memory must finish its current work first.
-    if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
+    if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isWaitingForDrain))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
   }
@@ -450,7 +453,11 @@ export class Connection implements ClientContext {
       ? this.#access.findRefusal(command, args)
       : formatWrongArity(command.name);
     if (error !== undefined) return this.#rejectCommand(command, error);
-    if (this.subscriber.isSubscribed && this.respVersion === 2 && !runsWhileSubscribed(command)) {
+    if (
+      this.subscriber.isSubscribed &&
+      this.respVersion === 2 &&
+      !isAllowedWhileSubscribed(command)
+    ) {
       return this.#replyWhileSubscribed(command);
     }
     if (this.#transaction === undefined) this.#handle(command);

@@ -12,7 +12,7 @@ const chunkBytes = 64 * 1024;
 const chunkOverheadBytes = 256;
 
 export interface OutputCallbacks {
-  /** Called when the buffer has become empty after `isFull` or `isBlocked` was true. */
+  /** Called when the buffer has become empty after `isFull` or `isWaitingForDrain` was true. */
   onDrained(this: void): void;
   onFlushed(this: void): void;
 }
@@ -75,7 +75,8 @@ export class OutputBuffer {
 
   get isFull(): boolean {
     return (
-      this.memoryBytes > (this.#budget.isScarce ? this.#lowMemoryPauseBytes : this.#pauseBytes)
+      this.memoryBytes >
+      (this.#budget.isOverHalfUsed ? this.#lowMemoryPauseBytes : this.#pauseBytes)
     );
   }
 
@@ -84,7 +85,7 @@ export class OutputBuffer {
   }
 
   /** True while replies wait for the kernel to accept them. `onDrained` is called afterwards. */
-  get isBlocked(): boolean {
+  get isWaitingForDrain(): boolean {
     return this.#retainedBytes > 0;
   }
 
@@ -137,7 +138,7 @@ export class OutputBuffer {
     this.#writeChunks();
     // `#onWritten` does not call `onDrained` after a synchronous write, so call it from here. Defer
     // the call, so that other connections can run first.
-    if (mayBeFull && !this.isBlocked) setImmediate(this.#callbacks.onDrained);
+    if (mayBeFull && !this.isWaitingForDrain) setImmediate(this.#callbacks.onDrained);
     this.#callbacks.onFlushed();
   }
 

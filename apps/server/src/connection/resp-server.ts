@@ -17,7 +17,7 @@ import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
-import { isGuest, principalOf, withoutTls } from '../security/access-level.ts';
+import { isGuest, principalOf, plaintextConnectionFields } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
@@ -119,7 +119,7 @@ export class RespServer {
     server.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => refusals.add('too-many-open-files', { remote }));
-      if (tls === undefined) this.#accept({ socket, ...withoutTls });
+      if (tls === undefined) this.#accept({ socket, ...plaintextConnectionFields });
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
     server.on('error', (error) => refusals.add('accept-failed', { error: error.message }));

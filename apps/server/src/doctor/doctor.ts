@@ -23,7 +23,7 @@ import {
   skipped,
   warn,
 } from './finding.ts';
-import { checkCertificates, checkClock, checkDescriptors } from './host-checks.ts';
+import { checkCertificates, checkClock, checkOpenFileLimit } from './host-checks.ts';
 import { checkPorts, checkReachability } from './network-checks.ts';
 import { findRunningServers } from './running-servers.ts';
 
@@ -59,7 +59,7 @@ async function runChecks(
     ['settings', () => checkSettings(settings, resolve)],
     ['fsync', () => checkFsync(settings), dataAdvice],
     ['free-space', () => checkFreeSpace(settings), dataAdvice],
-    ['descriptors', () => [checkDescriptors(settings, servers)]],
+    ['descriptors', () => [checkOpenFileLimit(settings, servers)]],
     ['certificates', () => checkCertificates(settings), 'see `rsl-server certs --help`'],
     ['clock', () => checkClock(servers)],
     ['ports', () => checkPorts(settings, servers)],

@@ -71,7 +71,7 @@ function checkNtp(): readonly Finding[] {
  * Checks the limit on open files. Uses the running server's limit if possible, because a service
  * usually has a different limit from the shell that runs this command.
  */
-export function checkDescriptors(settings: DoctorSettings, { local }: RunningServers): Finding {
+export function checkOpenFileLimit(settings: DoctorSettings, { local }: RunningServers): Finding {
   const { limit, reserve } = local?.status.server.openFiles ?? descriptorBudget;
   const owner = local === undefined ? 'this process' : 'the running server';
   if (limit === null || limit === Infinity) return ok(`${owner} has no limit on open files`);

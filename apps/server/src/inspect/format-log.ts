@@ -33,7 +33,7 @@ function* formatIdentity(report: LogReport): Generator<string> {
   if (identity === undefined) yield `${directory}: unknown owner`;
   else {
     const { format, formerly, group, replica, store, successor } = identity;
-    const owner = isShared ? group : `group ${JSON.stringify(group)}, replica ${replica}`;
+    const owner = isShared ? 'many groups' : `group ${JSON.stringify(group)}, replica ${replica}`;
     yield `${directory}: ${owner}, store ${store}, format ${format}`;
     if (formerly.length > 0) yield `previous store IDs: ${formerly.join(', ')}`;
     if (successor !== undefined) {
@@ -47,12 +47,12 @@ function* formatIdentity(report: LogReport): Generator<string> {
 }
 
 function formatSegment(segment: InspectedSegment): string {
-  const { bytes, copyStatus, file, groups, wasRemoved, store, usedBytes } = segment;
+  const { bytes, copyStatus, file, groups: appendCount, wasRemoved, store, usedBytes } = segment;
   const name = path.basename(file);
   if (store === undefined) return `${name}  ${bytes} bytes, unreadable`;
   const notes = [
     `${usedBytes} of ${bytes} bytes used`,
-    `write groups: ${groups}`,
+    `atomic appends: ${appendCount}`,
     ...(copyStatus === 'copied' ? ['the file was copied or restored'] : []),
     ...(copyStatus === 'device-changed' ? ["the file's device ID has changed"] : []),
     ...(wasRemoved ? ['removed while being read'] : []),

@@ -3,7 +3,7 @@
  * restarts Node with `execve`. This preserves the process ID, which supervisors rely on.
  */
 import { wasAnyOptionPiped } from '../cli-common/read-secret.ts';
-import { heapBytesFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
+import { heapBytesNeededFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;
 
@@ -22,7 +22,7 @@ export function raiseHeapLimit(maxMemory: number | undefined): void {
   // Do not restart if that would lose an IPC channel, or settings that were read from a pipe.
   if (process.connected || wasAnyOptionPiped()) return;
   const limits = readProcessLimits();
-  const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);
+  const heapBytes = Math.min(heapBytesNeededFor(maxMemory), limits.systemBytes);
   // Restart only if the new heap limit leaves room for more data.
   if (planMemory({ ...limits, heapBytes }).safeBytesMax <= planMemory(limits).safeBytesMax) return;
   const { argv, env, execArgv, execPath } = process;

@@ -8,7 +8,7 @@ import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { hardLimitBytesOf } from '../state/memory-limits.ts';
 import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
-import { heapBytesFor, type MemoryPlan } from './memory-plan.ts';
+import { heapBytesNeededFor, type MemoryPlan } from './memory-plan.ts';
 
 const checkIntervalMs = 500;
 /** Each kind of warning is logged at most once in this time. */
@@ -67,7 +67,12 @@ export class LimitMonitor {
     const isWithinPlan = usedBytes <= hardLimitBytesOf(plannedBytes);
     if (isWithinPlan || !this.#allowWarning('heap', nowMs)) return;
     this.#logger.warn(
-      { event: 'heap-too-small', usedBytes, safeBytesMax, heapBytes: heapBytesFor(usedBytes) },
+      {
+        event: 'heap-too-small',
+        usedBytes,
+        safeBytesMax,
+        heapBytes: heapBytesNeededFor(usedBytes),
+      },
       "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",
     );
   }

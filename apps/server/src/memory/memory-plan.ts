@@ -51,7 +51,7 @@ export function planMemory(limits: ProcessLimits, requestedBytes?: number): Memo
 }
 
 /** Returns the heap size needed to safely hold `bytesMax` bytes of keys. */
-export const heapBytesFor = (bytesMax: number): number =>
+export const heapBytesNeededFor = (bytesMax: number): number =>
   Math.ceil(((capacityToLimitRatio * bytesMax + reservedHeapBytes) * 8) / 7);
 
 /** Returns Node's flags. Command-line flags come last, because they override NODE_OPTIONS. */

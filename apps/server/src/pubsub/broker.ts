@@ -19,7 +19,7 @@ import {
   type TopicId,
   type TopicKind,
   topicKinds,
-  weightOf,
+  topicWeightOf,
 } from '../state/pubsub/subscription-counts.ts';
 import { bytesPerStep, workLimits } from '../state/work.ts';
 import { CommandError } from '../state-commands/command.ts';
@@ -195,7 +195,7 @@ export class Broker implements PubSubListener {
       throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
     }
     let weight = this.#totalWeight;
-    for (const id of new Set(ids)) if (!this.#topics.has(id)) weight += weightOf(id);
+    for (const id of new Set(ids)) if (!this.#topics.has(id)) weight += topicWeightOf(id);
     if (weight <= weightMax) return;
     throw new CommandError(
       `ERR too many channels and patterns on this server (${weight} of ${weightMax} bytes); ` +
@@ -207,7 +207,7 @@ export class Broker implements PubSubListener {
     const topic: Topic = { id, requested: new Set(), confirmed: new Set() };
     this.#topics.set(id, topic);
     if (kindOfTopic(id) === topicKinds.pattern) this.#patterns.add(topic);
-    this.#totalWeight += weightOf(id);
+    this.#totalWeight += topicWeightOf(id);
     return topic;
   }
 
@@ -232,7 +232,7 @@ export class Broker implements PubSubListener {
     if (confirmed.size + requested.size > 0) return;
     this.#topics.delete(id);
     this.#patterns.delete(topic);
-    this.#totalWeight -= weightOf(id);
+    this.#totalWeight -= topicWeightOf(id);
   }
 
   #disconnectAll(reason: string): void {

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
-import { type TopicId, weightOf } from '../state/pubsub/subscription-counts.ts';
+import { type TopicId, topicWeightOf } from '../state/pubsub/subscription-counts.ts';
 import { subscriberCountsCommand } from '../state-commands/pubsub.ts';
 
 /** The target size of an update. An update may exceed it by one topic. */
@@ -15,7 +15,7 @@ const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** The sum of `weightOf` over the topics in `#pendingCounts`. The broker limits this sum. */
+  /** The sum of `topicWeightOf` over the topics in `#pendingCounts`. The broker limits this sum. */
   pendingWeight = 0;
   /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
@@ -41,7 +41,7 @@ export class Registrar {
   }
 
   setCount(id: TopicId, count: number): void {
-    if (!this.#pendingCounts.has(id)) this.pendingWeight += weightOf(id);
+    if (!this.#pendingCounts.has(id)) this.pendingWeight += topicWeightOf(id);
     this.#pendingCounts.set(id, count);
   }
 

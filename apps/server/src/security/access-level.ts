@@ -17,7 +17,7 @@ const ranks: Readonly<Record<AccessLevel, number>> = {
   admin: 4,
 };
 
-export const includesLevel = (held: AccessLevel, needed: AccessLevel): boolean =>
+export const isLevelAtLeast = (held: AccessLevel, needed: AccessLevel): boolean =>
   ranks[held] >= ranks[needed];
 
 /** The user on whose behalf a connection runs commands. */
@@ -27,7 +27,7 @@ export interface Principal {
 }
 
 /** Whether the client is a *guest*: it has no role yet, and may do little except authenticate. */
-export const isGuest = ({ level }: Principal): boolean => !includesLevel(level, 'read-only');
+export const isGuest = ({ level }: Principal): boolean => !isLevelAtLeast(level, 'read-only');
 
 /** A client that has presented no credentials to a server that requires them. */
 export const anonymous: Principal = { name: 'default', level: 'anyone' };
@@ -37,7 +37,11 @@ export const member: Principal = { name: 'member', level: 'member' };
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
 /** The TLS-related fields of an `AcceptedConnection`, for a server without TLS. */
-export const withoutTls = { identity: undefined, isEncrypted: false, isMember: false };
+export const plaintextConnectionFields = {
+  identity: undefined,
+  isEncrypted: false,
+  isMember: false,
+};
 
 /** Returns a connection's initial principal, which applies until the client sends a password. */
 export function principalOf(connection: AcceptedConnection, users: Users | undefined): Principal {

@@ -48,10 +48,10 @@ const commandsWithSubcommands = [
  * Whether a subscribed RESP2 client may run the command normally. Few commands qualify, because in
  * RESP2 a client cannot distinguish a published message from a reply.
  */
-export const runsWhileSubscribed = ({ kind, name }: RedisCommand): boolean =>
+export const isAllowedWhileSubscribed = ({ kind, name }: RedisCommand): boolean =>
   kind === 'subscription' || name === 'quit' || name === 'reset';
 
-/** Answers a command that `runsWhileSubscribed` excludes. All except PING get an error. */
+/** Answers a command that `isAllowedWhileSubscribed` excludes. All except PING get an error. */
 export function replyWhileSubscribed({ name }: RedisCommand, args: Args, reply: ReplySink): void {
   if (name !== 'ping') {
     const hasSubcommand = args.count > 0 && commandsWithSubcommands.includes(name);

@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '@rsl/core';
 import { readOptionFile } from '../cli-common/read-secret.ts';
 import type { FlagsByScope } from './scopes.ts';
-import { suggestBriefly } from './variables.ts';
+import { suggestNameOrHelp } from './variables.ts';
 
 /** The file size is limited because the YAML parser's duplicate key check takes quadratic time. */
 const configBytesMax = 64 * 1024;
@@ -28,7 +28,7 @@ export async function readConfigFile(
   for (const [scope, value] of Object.entries(toSection(commands, `commands in ${path}`))) {
     const source = `commands.${scope} in ${path}`;
     if (scope === '' || !flagsByScope.has(scope)) {
-      const advice = suggestBriefly(scope, [...flagsByScope.keys()].filter(Boolean));
+      const advice = suggestNameOrHelp(scope, [...flagsByScope.keys()].filter(Boolean));
       throw new InvalidOptionError(source, `unknown command; ${advice}`);
     }
     sections.set(scope, toSection(value, source));
@@ -75,5 +75,5 @@ function explainBadKey(scope: string, key: string, flagsByScope: FlagsByScope): 
   if (commandWithFlag !== undefined)
     return `must be set per command, as in commands.${commandWithFlag}.${key}`;
   const keys = [...(flagsByScope.get(scope) ?? []), ...(scope === '' ? ['commands'] : [])];
-  return `unknown key; ${suggestBriefly(key, keys)}`;
+  return `unknown key; ${suggestNameOrHelp(key, keys)}`;
 }

@@ -8,7 +8,7 @@ import { InvalidOptionError } from '@rsl/core';
 import { Command, InvalidArgumentError, type Option, type ParseOptions } from 'commander';
 import { type ConfigFile, describeKey, readConfigFile } from './config-file.ts';
 import { fullNameOf, listFlagsByScope, runnableCommandsOf, scopesOf } from './scopes.ts';
-import { unknownVariableWarnings, readVariable, variableOf } from './variables.ts';
+import { unknownVariableWarnings, readVariable, variableNameOf } from './variables.ts';
 
 const globalScope = '';
 
@@ -75,7 +75,7 @@ export class ConfigurableProgram extends Command {
         command.setOptionValue(option.attributeName(), parseSetting(option, setting));
         this.#sourceByFlag.set(`--${flag}`, setting.source);
       } else if (this.#requiredOptions.has(option)) {
-        const variable = variableOf(scopes.at(-1) ?? globalScope, flag);
+        const variable = variableNameOf(scopes.at(-1) ?? globalScope, flag);
         const advice = `pass it, set ${variable}, or add it to the config file`;
         command.error(`required option '${option.flags}' not specified; ${advice}`);
       }
@@ -93,7 +93,7 @@ export class ConfigurableProgram extends Command {
 
 function findVariable(scopes: readonly string[], flag: string): Setting | undefined {
   return scopes
-    .map((scope) => variableOf(scope, flag))
+    .map((scope) => variableNameOf(scope, flag))
     .map((source) => ({ source, value: readVariable(source) }))
     .find(({ value }) => value !== undefined);
 }
@@ -158,7 +158,7 @@ function formatHelp(command: Command): string {
     '',
     'A flag --foo-bar can also be set by the variable RSL_FOO_BAR, or else by the key',
     'foo-bar in the --config file. A flag without an argument takes true or false.',
-    `To set it only for \`${name}\`, use ${variableOf(name, 'foo-bar')}, or`,
+    `To set it only for \`${name}\`, use ${variableNameOf(name, 'foo-bar')}, or`,
     `commands.${name}.foo-bar in the file.`,
     ...(perCommandFlags.length === 0
       ? []

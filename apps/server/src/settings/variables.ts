@@ -14,7 +14,7 @@ const foreignVariables = [
 ];
 
 /** Returns the variable name for `flag`. `scope` is a command name, or empty for all commands. */
-export const variableOf = (scope: string, flag: string): string =>
+export const variableNameOf = (scope: string, flag: string): string =>
   prefix + `${scope} ${flag}`.trim().replaceAll(/[ -]/g, '_').toUpperCase();
 
 /** Reads a variable. Empty means unset, because deployment templates leave missing values empty. */
@@ -28,7 +28,7 @@ export function unknownVariableWarnings(flagsByScope: FlagsByScope): readonly st
     .map(([name]) => name);
   if (names.length === 0) return [];
   const known = [...flagsByScope]
-    .flatMap(([scope, flags]) => [...flags].map((flag) => variableOf(scope, flag)))
+    .flatMap(([scope, flags]) => [...flags].map((flag) => variableNameOf(scope, flag)))
     .concat('RSL_CONFIG', 'RSL_PASSWORD');
   return names
     .filter((name) => !known.includes(name))
@@ -41,13 +41,13 @@ function explainUnknown(
   flagsByScope: FlagsByScope,
 ): string {
   for (const [scope, flags] of flagsByScope) {
-    const flag = [...flags].find((candidate) => variableOf('', candidate) === name);
+    const flag = [...flags].find((candidate) => variableNameOf('', candidate) === name);
     if (flag === undefined) continue;
-    return `--${flag} must be set per command, as in ${variableOf(scope, flag)}`;
+    return `--${flag} must be set per command, as in ${variableNameOf(scope, flag)}`;
   }
-  return `it matches no flag; ${suggestBriefly(name, known)}`;
+  return `it matches no flag; ${suggestNameOrHelp(name, known)}`;
 }
 
 /** Suggests a similar name. If there is none, points to `--help` instead of listing all names. */
-export const suggestBriefly = (name: string, known: readonly string[]): string =>
+export const suggestNameOrHelp = (name: string, known: readonly string[]): string =>
   suggestName(name, known).replace(/^expected .*/, 'see the --help of the command');

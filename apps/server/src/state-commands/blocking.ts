@@ -11,9 +11,9 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { List } from '../state/list.ts';
 import { planSortedPop } from './collections/sorted-pops.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { estimatePop, move, parseMove, popFirst } from './lists/ends.ts';
+import { estimatePop, move, parseMove, popFromFirstExisting } from './lists/ends.ts';
 import {
-  estimateWith,
+  createEstimator,
   findFirstExisting,
   type PopRequest,
   parseMultiPop,
@@ -49,7 +49,7 @@ function blockingPop<Request extends PopRequest>(
 ): Pick<StateCommand, 'kind' | 'group' | 'parseBlocking' | 'estimate' | 'execute'> {
   const timeoutOf = (args: Args): string =>
     args.text(syntax === 'timeout-first' ? 0 : args.count - 1);
-  const estimateItems = estimateWith(parsePop, estimate);
+  const estimateItems = createEstimator(parsePop, estimate);
   const parse = (args: Args) => ({
     ...parsePop(args),
     timeoutMs: parseTimeoutMs(timeoutOf(args)),
@@ -99,7 +99,7 @@ const parseKeys =
   (args: Args): PopRequest => ({ keys: args.texts(0).slice(0, -1), end, count: 1 });
 
 const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
-  popFirst(keyspace, request, 'item', reply);
+  popFromFirstExisting(keyspace, request, 'item', reply);
 
 const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
   planSortedPop(keyspace, request, 'key-member-score').execute(reply);
@@ -167,7 +167,7 @@ export const blockingCommands: readonly StateCommand[] = [
       lists,
       'timeout-first',
       (args) => parseMultiPop(args, indexAfterTimeout),
-      (keyspace, request, reply) => popFirst(keyspace, request, 'array', reply),
+      (keyspace, request, reply) => popFromFirstExisting(keyspace, request, 'array', reply),
     ),
   },
   {

@@ -2,13 +2,13 @@
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { HashValue, smallItemsMax } from '../state/collections/item-table.ts';
+import { HashValue, smallTableSizeMax } from '../state/collections/item-table.ts';
 import { formatWrongArity, wouldOverflow } from '../state/error-messages.ts';
 import { addInt64, parseInteger } from '../state/integers.ts';
 import { framingBytes, type Work } from '../state/work.ts';
 import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
 import { planListAll, planScan } from './collections/listing.ts';
-import { planned } from './collections/plan.ts';
+import { handlersFromPlanner } from './collections/plan.ts';
 import { planRandomPick } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
@@ -161,7 +161,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the fields of a hash, without their values.',
-    ...planned(planListAll(HashValue, (fields, position) => fields.nameAt(position))),
+    ...handlersFromPlanner(planListAll(HashValue, (fields, position) => fields.nameAt(position))),
   },
   {
     ...read,
@@ -171,7 +171,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the values of a hash, without their fields.',
-    ...planned(planListAll(HashValue, (fields, position) => fields.valueAt(position))),
+    ...handlersFromPlanner(planListAll(HashValue, (fields, position) => fields.valueAt(position))),
   },
   {
     ...write,
@@ -203,7 +203,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses fields of a hash at random.',
-    ...planned(planRandomPick(HashValue, 'WITHVALUES')),
+    ...handlersFromPlanner(planRandomPick(HashValue, 'WITHVALUES')),
   },
   {
     ...read,
@@ -213,7 +213,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['readonly'],
     summary: 'Returns some fields and values of a hash, and a cursor for the rest.',
-    ...planned(planScan(HashValue)),
+    ...handlersFromPlanner(planScan(HashValue)),
   },
 ];
 
@@ -232,13 +232,13 @@ function estimateFields(keyspace: Keyspace, args: Args, work: Work): void {
 }
 
 /**
- * Estimates HDEL. A hash of up to `smallItemsMax` fields keeps them in order, so deleting a field
+ * Estimates HDEL. A hash of up to `smallTableSizeMax` fields keeps their order, so deleting a field
  * moves all later fields.
  */
 function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   if (!(fields instanceof HashValue)) return;
-  const smallSize = Math.min(fields.size, smallItemsMax);
+  const smallSize = Math.min(fields.size, smallTableSizeMax);
   const sizeAfter = Math.max(0, fields.size - (args.count - 1));
   const deletionsWhileSmall = Math.max(0, smallSize - sizeAfter);
   work.itemSteps += Math.floor((deletionsWhileSmall * smallSize) / movesPerStep);

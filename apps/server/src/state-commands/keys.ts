@@ -16,7 +16,7 @@ import {
   randomKey,
   scan,
 } from './keys/scan.ts';
-import { createSort } from './keys/sort.ts';
+import { createSortHandlers } from './keys/sort.ts';
 
 // Default fields for the commands below. `keys` is [first, last, step], as in Redis.
 const write = { kind: 'write', keys: [1, 1, 1], flags: ['write'], group: 'generic' } as const;
@@ -217,7 +217,7 @@ export const keyCommands: readonly StateCommand[] = [
   },
   {
     ...write,
-    ...createSort('write'),
+    ...createSortHandlers('write'),
     name: 'sort',
     id: 105,
     version: 1,
@@ -228,7 +228,7 @@ export const keyCommands: readonly StateCommand[] = [
   },
   {
     ...read,
-    ...createSort('read'),
+    ...createSortHandlers('read'),
     name: 'sort_ro',
     id: 106,
     version: 1,

@@ -6,7 +6,7 @@ import {
   parseMove,
   parsePop,
   pop,
-  popFirst,
+  popFromFirstExisting,
   push,
   pushIfExists,
 } from './lists/ends.ts';
@@ -21,9 +21,9 @@ import {
   ltrim,
   parseRange,
 } from './lists/ranges.ts';
-import { estimateWith, parseMultiPop } from './lists/requests.ts';
+import { createEstimator, parseMultiPop } from './lists/requests.ts';
 import {
-  estimateEdit,
+  estimateLinsertOrLrem,
   estimateLpos,
   linsert,
   lpos,
@@ -75,7 +75,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 52,
     version: 1,
     summary: 'Removes and returns the first items of a list.',
-    estimate: estimateWith((args) => parsePop(args, 'left'), estimatePop),
+    estimate: createEstimator((args) => parsePop(args, 'left'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'left', reply),
   },
   {
@@ -84,7 +84,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 53,
     version: 1,
     summary: 'Removes and returns the last items of a list.',
-    estimate: estimateWith((args) => parsePop(args, 'right'), estimatePop),
+    estimate: createEstimator((args) => parsePop(args, 'right'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'right', reply),
   },
   {
@@ -109,7 +109,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly'],
     summary: 'Returns a range of items of a list.',
-    estimate: estimateWith(parseRange, estimateLrange),
+    estimate: createEstimator(parseRange, estimateLrange),
     execute: lrange,
   },
   {
@@ -157,7 +157,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 4,
     summary: 'Keeps only a range of items of a list.',
-    estimate: estimateWith(parseRange, estimateLtrim),
+    estimate: createEstimator(parseRange, estimateLtrim),
     execute: ltrim,
   },
   {
@@ -168,7 +168,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: -3,
     differenceFromRedis: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.',
     summary: 'Returns the indexes at which a list has an item.',
-    estimate: estimateWith(parseLpos, estimateLpos),
+    estimate: createEstimator(parseLpos, estimateLpos),
     execute: lpos,
   },
   {
@@ -178,7 +178,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 5,
     summary: 'Adds an item next to the first occurrence of another item.',
-    estimate: estimateWith(parseLinsert, estimateEdit),
+    estimate: createEstimator(parseLinsert, estimateLinsertOrLrem),
     execute: linsert,
   },
   {
@@ -188,7 +188,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 4,
     summary: 'Removes occurrences of an item from a list.',
-    estimate: estimateWith(parseLrem, estimateEdit),
+    estimate: createEstimator(parseLrem, estimateLinsertOrLrem),
     execute: lrem,
   },
   {
@@ -199,7 +199,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: 5,
     keys: [1, 2, 1],
     summary: 'Moves an item from either end of a list to either end of another list.',
-    estimate: estimateWith(parseMove, estimatePop),
+    estimate: createEstimator(parseMove, estimatePop),
     execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply),
   },
   {
@@ -210,7 +210,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: 3,
     keys: [1, 2, 1],
     summary: 'Moves the last item of a list to the start of another list.',
-    estimate: estimateWith(parseMove, estimatePop),
+    estimate: createEstimator(parseMove, estimatePop),
     execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply),
   },
   {
@@ -222,8 +222,8 @@ export const listCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: ['write', 'movablekeys'],
     summary: 'Pops items from the first of several lists that exists.',
-    estimate: estimateWith((args) => parseMultiPop(args, numkeysIndex), estimatePop),
+    estimate: createEstimator((args) => parseMultiPop(args, numkeysIndex), estimatePop),
     execute: (keyspace, args, reply) =>
-      popFirst(keyspace, parseMultiPop(args, numkeysIndex), 'array', reply),
+      popFromFirstExisting(keyspace, parseMultiPop(args, numkeysIndex), 'array', reply),
   },
 ];

@@ -21,7 +21,7 @@ export const memoryLimitCommand: StateCommand = {
   execute(keyspace, args, reply) {
     if (args.count > 2 + membersMax) throw new CommandError('ERR too many members');
     const [member = 0, bytes = 0, ...members] = args.texts(0).map(requirePositive);
-    keyspace.memoryLimits = keyspace.memoryLimits.with(member, bytes, members);
+    keyspace.memoryLimits = keyspace.memoryLimits.withMemberLimit(member, bytes, members);
     reply.simple('OK');
   },
 };

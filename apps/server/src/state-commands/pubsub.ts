@@ -10,7 +10,7 @@ import {
   type TopicId,
   type TopicKind,
   topicKinds,
-  weightOf,
+  topicWeightOf,
 } from '../state/pubsub/subscription-counts.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
@@ -201,8 +201,8 @@ function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): v
   let weight = current?.weight ?? 0;
   for (const [id, count] of changes) {
     const oldCount = current?.counts.get(id) ?? 0;
-    if (oldCount === 0 && count > 0) weight += weightOf(id);
-    if (oldCount > 0 && count === 0) weight -= weightOf(id);
+    if (oldCount === 0 && count > 0) weight += topicWeightOf(id);
+    if (oldCount > 0 && count === 0) weight -= topicWeightOf(id);
   }
   const isNewMember = stored === undefined;
   if (weight > weightMax || (isNewMember && counts.registrations.size >= registrationsMax)) {

@@ -12,7 +12,7 @@ import {
   type TimeFormat,
   timeFormats,
 } from './parsing/expiry-time.ts';
-import { checkRoomForKeys, estimateString, stringOf } from './values.ts';
+import { checkRoomForKeys, estimateStringReply, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
@@ -49,7 +49,7 @@ export const setStringCommand: StateCommand = {
 
 function estimateSet(keyspace: Keyspace, args: Args, work: Work): void {
   for (let i = 2; i < args.count; i++) {
-    if (args.is(i, 'GET')) return estimateString(keyspace, args, work);
+    if (args.is(i, 'GET')) return estimateStringReply(keyspace, args, work);
   }
 }
 
@@ -89,7 +89,7 @@ export function setString(
   keyspace.notify('expired', 'expired', key);
 }
 
-export function createSetEx(command: string, format: TimeFormat): StateCommand['execute'] {
+export function createSetExHandler(command: string, format: TimeFormat): StateCommand['execute'] {
   return (keyspace, args, reply) => {
     const key = args.text(0);
     const expireAtMs = parsePositiveExpiry(keyspace, args.text(1), format, command);

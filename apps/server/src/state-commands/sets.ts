@@ -6,7 +6,7 @@ import { memoryModel } from '../state/memory-model.ts';
 import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
 import { planCombination } from './collections/combinations.ts';
 import { planScan } from './collections/listing.ts';
-import { type Plan, planned, replyOnly } from './collections/plan.ts';
+import { type Plan, handlersFromPlanner, zeroCostPlan } from './collections/plan.ts';
 import { planRandomPick, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
 import { checkItemLimit, checkRoomForKeys, estimateAllItems, setOf } from './values.ts';
@@ -106,7 +106,7 @@ export const setCommands: readonly StateCommand[] = [
     keys: [1, 2, 1],
     differenceFromRedis: 'Fails if memory is full and the destination does not exist.',
     summary: 'Removes a member from one set and adds it to another.',
-    ...planned(planMove),
+    ...handlersFromPlanner(planMove),
   },
   {
     ...write,
@@ -116,7 +116,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Removes and returns members of a set, chosen at random.',
-    ...planned(planRandomPop),
+    ...handlersFromPlanner(planRandomPop),
   },
   {
     ...read,
@@ -126,7 +126,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses members of a set at random.',
-    ...planned(planRandomPick(SetValue)),
+    ...handlersFromPlanner(planRandomPick(SetValue)),
   },
   {
     ...read,
@@ -136,7 +136,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['readonly'],
     summary: 'Returns some members of a set, and a cursor for the rest.',
-    ...planned(planScan(SetValue)),
+    ...handlersFromPlanner(planScan(SetValue)),
   },
   {
     ...read,
@@ -147,7 +147,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['readonly'],
     keys: [1, -1, 1],
     summary: 'Returns the members that are in any of the sets.',
-    ...planned(planCombination('set', 'union', 'members')),
+    ...handlersFromPlanner(planCombination('set', 'union', 'members')),
   },
   {
     ...write,
@@ -158,7 +158,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     keys: [1, -1, 1],
     summary: 'Stores the members that are in any of the sets.',
-    ...planned(planCombination('set', 'union', 'store')),
+    ...handlersFromPlanner(planCombination('set', 'union', 'store')),
   },
   {
     ...read,
@@ -169,7 +169,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['readonly'],
     keys: [1, -1, 1],
     summary: 'Returns the members that are in all of the sets.',
-    ...planned(planCombination('set', 'inter', 'members')),
+    ...handlersFromPlanner(planCombination('set', 'inter', 'members')),
   },
   {
     ...write,
@@ -180,7 +180,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     keys: [1, -1, 1],
     summary: 'Stores the members that are in all of the sets.',
-    ...planned(planCombination('set', 'inter', 'store')),
+    ...handlersFromPlanner(planCombination('set', 'inter', 'store')),
   },
   {
     ...read,
@@ -191,7 +191,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['readonly'],
     keys: [1, -1, 1],
     summary: 'Returns the members that are in only the first of the sets.',
-    ...planned(planCombination('set', 'diff', 'members')),
+    ...handlersFromPlanner(planCombination('set', 'diff', 'members')),
   },
   {
     ...write,
@@ -202,7 +202,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     keys: [1, -1, 1],
     summary: 'Stores the members that are in only the first of the sets.',
-    ...planned(planCombination('set', 'diff', 'store')),
+    ...handlersFromPlanner(planCombination('set', 'diff', 'store')),
   },
   {
     ...read,
@@ -213,7 +213,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Counts the members that are in all of the sets.',
-    ...planned(planCombination('set', 'inter', 'count')),
+    ...handlersFromPlanner(planCombination('set', 'inter', 'count')),
   },
 ];
 
@@ -231,8 +231,8 @@ function planMove(keyspace: Keyspace, args: Args): Plan {
   const source = setOf(keyspace.find(from));
   // If the source is missing, reply 0 without checking the target's type.
   const target = source && setOf(keyspace.find(to));
-  if (source?.has(member) !== true) return replyOnly((reply) => reply.integer(0));
-  if (from === to) return replyOnly((reply) => reply.integer(1));
+  if (source?.has(member) !== true) return zeroCostPlan((reply) => reply.integer(0));
+  if (from === to) return zeroCostPlan((reply) => reply.integer(1));
   if (target === undefined) checkRoomForKeys(keyspace, 1);
   else checkItemLimit(target.size + 1);
   return {

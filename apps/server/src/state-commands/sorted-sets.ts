@@ -6,7 +6,7 @@ import type { Work } from '../state/work.ts';
 import { removeItems } from './collections/changes.ts';
 import { planCombination } from './collections/combinations.ts';
 import { planScan } from './collections/listing.ts';
-import { planned, scoreReplyBytes, stepsTo } from './collections/plan.ts';
+import { handlersFromPlanner, scoreReplyBytes, stepsTo } from './collections/plan.ts';
 import { planRandomPick } from './collections/random.ts';
 import {
   planRange,
@@ -14,7 +14,7 @@ import {
   planRangeRemoval,
   planRangeStore,
 } from './collections/ranges.ts';
-import { addScores, findRank, writeScore } from './collections/scores.ts';
+import { createZaddHandler, findRank, writeScore } from './collections/scores.ts';
 import { sortedPopPlanner, planSortedPop } from './collections/sorted-pops.ts';
 import type { StateCommand } from './command.ts';
 import { parseMultiPop } from './lists/requests.ts';
@@ -44,7 +44,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
       'A score of -0 is always stored as 0. Redis keeps the sign in large sorted sets.',
     summary: 'Sets the scores of members of a sorted set; returns how many are new.',
     estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
-    execute: addScores(),
+    execute: createZaddHandler(),
   },
   {
     ...write,
@@ -55,7 +55,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds a number to the score of a member. A missing member counts as 0.',
     estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
-    execute: addScores('INCR'),
+    execute: createZaddHandler('INCR'),
   },
   {
     ...write,
@@ -141,8 +141,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members between two scores.',
-    // `planned` builds both `estimate` and `execute` from one function that parses the arguments.
-    ...planned(planRangeCount('score')),
+    ...handlersFromPlanner(planRangeCount('score')),
   },
   {
     ...read,
@@ -152,7 +151,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members between two names.',
-    ...planned(planRangeCount('lex')),
+    ...handlersFromPlanner(planRangeCount('lex')),
   },
   {
     ...read,
@@ -162,7 +161,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two ranks, scores or names.',
-    ...planned(planRange({})),
+    ...handlersFromPlanner(planRange({})),
   },
   {
     ...write,
@@ -173,7 +172,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     keys: [1, 2, 1],
     summary: 'Stores the members between two ranks, scores or names.',
-    ...planned(planRangeStore),
+    ...handlersFromPlanner(planRangeStore),
   },
   {
     ...read,
@@ -183,7 +182,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two ranks, in descending order.',
-    ...planned(planRange({ kind: 'rank', isReversed: true })),
+    ...handlersFromPlanner(planRange({ kind: 'rank', isReversed: true })),
   },
   {
     ...read,
@@ -193,7 +192,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two scores, in ascending order.',
-    ...planned(planRange({ kind: 'score', isReversed: false })),
+    ...handlersFromPlanner(planRange({ kind: 'score', isReversed: false })),
   },
   {
     ...read,
@@ -203,7 +202,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two scores, in descending order.',
-    ...planned(planRange({ kind: 'score', isReversed: true })),
+    ...handlersFromPlanner(planRange({ kind: 'score', isReversed: true })),
   },
   {
     ...read,
@@ -213,7 +212,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two names, in ascending order.',
-    ...planned(planRange({ kind: 'lex', isReversed: false })),
+    ...handlersFromPlanner(planRange({ kind: 'lex', isReversed: false })),
   },
   {
     ...read,
@@ -223,7 +222,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['readonly'],
     summary: 'Lists the members between two names, in descending order.',
-    ...planned(planRange({ kind: 'lex', isReversed: true })),
+    ...handlersFromPlanner(planRange({ kind: 'lex', isReversed: true })),
   },
   {
     ...write,
@@ -233,7 +232,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write'],
     summary: 'Removes the members between two ranks.',
-    ...planned(planRangeRemoval('rank')),
+    ...handlersFromPlanner(planRangeRemoval('rank')),
   },
   {
     ...write,
@@ -243,7 +242,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write'],
     summary: 'Removes the members between two scores.',
-    ...planned(planRangeRemoval('score')),
+    ...handlersFromPlanner(planRangeRemoval('score')),
   },
   {
     ...write,
@@ -253,7 +252,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write'],
     summary: 'Removes the members between two names.',
-    ...planned(planRangeRemoval('lex')),
+    ...handlersFromPlanner(planRangeRemoval('lex')),
   },
   {
     ...write,
@@ -263,7 +262,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort first.',
-    ...planned(sortedPopPlanner(/* end */ 'left')),
+    ...handlersFromPlanner(sortedPopPlanner(/* end */ 'left')),
   },
   {
     ...write,
@@ -273,7 +272,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort last.',
-    ...planned(sortedPopPlanner(/* end */ 'right')),
+    ...handlersFromPlanner(sortedPopPlanner(/* end */ 'right')),
   },
   {
     ...write,
@@ -284,7 +283,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['write', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Pops members from either end of the first sorted set that exists.',
-    ...planned((keyspace, args) =>
+    ...handlersFromPlanner((keyspace, args) =>
       planSortedPop(keyspace, parseMultiPop(args, /* first */ 0, ['MIN', 'MAX']), 'key-and-pairs'),
     ),
   },
@@ -296,7 +295,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses members of a sorted set at random.',
-    ...planned(planRandomPick(SortedSet, 'WITHSCORES')),
+    ...handlersFromPlanner(planRandomPick(SortedSet, 'WITHSCORES')),
   },
   {
     ...read,
@@ -306,7 +305,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['readonly'],
     summary: 'Returns some members and scores of a sorted set, and a cursor for the rest.',
-    ...planned(planScan(SortedSet)),
+    ...handlersFromPlanner(planScan(SortedSet)),
   },
   {
     ...read,
@@ -317,7 +316,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Returns the members that are in any of the sorted sets.',
-    ...planned(planCombination('zset', 'union', 'members')),
+    ...handlersFromPlanner(planCombination('zset', 'union', 'members')),
   },
   {
     ...write,
@@ -327,7 +326,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'movablekeys'],
     summary: 'Stores the members that are in any of the sorted sets.',
-    ...planned(planCombination('zset', 'union', 'store')),
+    ...handlersFromPlanner(planCombination('zset', 'union', 'store')),
   },
   {
     ...read,
@@ -338,7 +337,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Returns the members that are in all of the sorted sets.',
-    ...planned(planCombination('zset', 'inter', 'members')),
+    ...handlersFromPlanner(planCombination('zset', 'inter', 'members')),
   },
   {
     ...write,
@@ -348,7 +347,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'movablekeys'],
     summary: 'Stores the members that are in all of the sorted sets.',
-    ...planned(planCombination('zset', 'inter', 'store')),
+    ...handlersFromPlanner(planCombination('zset', 'inter', 'store')),
   },
   {
     ...read,
@@ -359,7 +358,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Returns the members that are in only the first of the sorted sets.',
-    ...planned(planCombination('zset', 'diff', 'members')),
+    ...handlersFromPlanner(planCombination('zset', 'diff', 'members')),
   },
   {
     ...write,
@@ -369,7 +368,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'movablekeys'],
     summary: 'Stores the members that are in only the first of the sorted sets.',
-    ...planned(planCombination('zset', 'diff', 'store')),
+    ...handlersFromPlanner(planCombination('zset', 'diff', 'store')),
   },
   {
     ...read,
@@ -380,6 +379,6 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Counts the members that are in all of the sorted sets.',
-    ...planned(planCombination('zset', 'inter', 'count')),
+    ...handlersFromPlanner(planCombination('zset', 'inter', 'count')),
   },
 ];

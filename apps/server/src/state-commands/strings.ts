@@ -9,10 +9,10 @@ import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expiryLimitNote } from './parsing/expiry-time.ts';
-import { createSetEx, getEx, setString, setStringCommand } from './set-string.ts';
+import { createSetExHandler, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
-import { checkRoomForKeys, estimateString, stringOf } from './values.ts';
+import { checkRoomForKeys, estimateStringReply, stringOf } from './values.ts';
 
 const write = {
   kind: 'write',
@@ -33,7 +33,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'string',
     summary: 'Returns the string value of a key.',
-    estimate: estimateString,
+    estimate: estimateStringReply,
     execute(keyspace, args, reply) {
       const value = stringOf(keyspace.find(args.text(0)));
       if (value === undefined) reply.null();
@@ -70,7 +70,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Returns the previous string value of a key after setting it to a new value.',
-    estimate: estimateString,
+    estimate: estimateStringReply,
     execute(keyspace, args, reply) {
       const key = args.text(0);
       const oldValue = stringOf(keyspace.find(key));
@@ -188,7 +188,7 @@ export const stringCommands: readonly StateCommand[] = [
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in seconds.',
     estimate: 'argument-size-only',
-    execute: createSetEx('setex', 'EX'),
+    execute: createSetExHandler('setex', 'EX'),
   },
   {
     ...write,
@@ -199,7 +199,7 @@ export const stringCommands: readonly StateCommand[] = [
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in milliseconds.',
     estimate: 'argument-size-only',
-    execute: createSetEx('psetex', 'PX'),
+    execute: createSetExHandler('psetex', 'PX'),
   },
   {
     ...write,
@@ -210,7 +210,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'fast'],
     differenceFromRedis: expiryLimitNote,
     summary: 'Returns the string value of a key, and sets or removes its expiry.',
-    estimate: estimateString,
+    estimate: estimateStringReply,
     execute: getEx,
   },
   {
@@ -221,7 +221,7 @@ export const stringCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['write', 'fast'],
     summary: 'Returns the string value of a key, and deletes the key.',
-    estimate: estimateString,
+    estimate: estimateStringReply,
     execute(keyspace, args, reply) {
       const entry = keyspace.find(args.text(0));
       const value = stringOf(entry);

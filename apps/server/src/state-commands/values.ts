@@ -52,7 +52,7 @@ export function stringOrEmpty(keyspace: Keyspace, key: string): string {
 }
 
 /** Estimates the work of replying with the string whose key is the first argument. */
-export function estimateString(keyspace: Keyspace, args: Args, work: Work): void {
+export function estimateStringReply(keyspace: Keyspace, args: Args, work: Work): void {
   work.addString(keyspace.find(args.text(0))?.value);
 }
 

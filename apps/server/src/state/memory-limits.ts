@@ -28,7 +28,7 @@ export class MemoryLimits {
   }
 
   /** Returns a copy in which `member` has the limit `bytes`. Drops the limits of former members. */
-  with(member: number, bytes: number, currentMembers: readonly number[]): MemoryLimits {
+  withMemberLimit(member: number, bytes: number, currentMembers: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => currentMembers.includes(id));
     return new MemoryLimits([...kept, [member, bytes]]);
   }

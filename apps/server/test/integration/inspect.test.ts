@@ -152,7 +152,7 @@ describe('inspect log as text', () => {
       '',
       expect.stringMatching(/: group "g", replica 1, store [0-9a-f]{16}, format 1$/),
       '',
-      expect.stringMatching(/^0000000001\.log {2}\d+ of 65536 bytes used, write groups: \d$/),
+      expect.stringMatching(/^0000000001\.log {2}\d+ of 65536 bytes used, atomic appends: \d$/),
       expect.stringMatching(/^spare files: 1, 65536 bytes$/),
       expect.stringMatching(/^ends at byte \d+ of 0000000001\.log$/),
       '',

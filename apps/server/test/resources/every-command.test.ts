@@ -1,6 +1,10 @@
 /** Checks the accounting of memory and work for every state command, including future ones. */
 import { expect, test } from 'vitest';
-import { estimateCommand, mayTakeSteps, isFarFromMemoryLimit } from '../../src/bundle/estimate.ts';
+import {
+  estimateCommand,
+  needsWorkEstimate,
+  isFarFromMemoryLimit,
+} from '../../src/bundle/estimate.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
@@ -219,9 +223,11 @@ test('every command stays within its estimate, and counts memory as a load does'
     estimateCommand(command, keyspace, args, work);
     const usedBefore = keyspace.usedBytes;
     // The shortcuts admit only what the estimate admits.
-    expect(mayTakeSteps(command, args) || work.steps === 0, title).toBe(true);
+    expect(needsWorkEstimate(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
-    expect(!mayTakeSteps(command, args) && isFarFromMemoryLimit(keyspace, args), title).toBe(false);
+    expect(!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args), title).toBe(
+      false,
+    );
     keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
     keyspace.openView();

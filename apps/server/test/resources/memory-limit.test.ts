@@ -3,7 +3,11 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeMemoryLimit, LimitMonitor } from '../../src/memory/limit-monitor.ts';
-import { heapBytesFor, oldGenerationBytesOf, planMemory } from '../../src/memory/memory-plan.ts';
+import {
+  heapBytesNeededFor,
+  oldGenerationBytesOf,
+  planMemory,
+} from '../../src/memory/memory-plan.ts';
 import { Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -105,7 +109,7 @@ test('INFO and CONFIG GET show the used memory and the limit of the group', asyn
 test('the limit follows the heap or the container, and an option cannot exceed them', () => {
   const large = { heapBytes: 4_096 * MiB, systemBytes: 16_384 * MiB };
   expect(planMemory(large).bytesMax).toBe(892 * MiB);
-  expect(heapBytesFor(892 * MiB)).toBe(large.heapBytes);
+  expect(heapBytesNeededFor(892 * MiB)).toBe(large.heapBytes);
   expect(planMemory({ ...large, systemBytes: 512 * MiB }).bytesMax).toBe(52 * MiB);
   expect(planMemory(large, MiB).bytesMax).toBe(MiB);
   expect(planMemory(large, 9_000 * MiB).bytesMax).toBe(1_784 * MiB);

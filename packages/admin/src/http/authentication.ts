@@ -9,7 +9,7 @@ const challenge = { 'www-authenticate': 'Basic realm="RSL", charset="UTF-8"' };
 const roles: readonly unknown[] = ['read-only', 'read-write', 'admin'];
 
 /** Returns the sender's name and role. Rejects with an HttpError if authentication fails. */
-export async function identify(
+export async function authenticateRequest(
   request: IncomingMessage,
   response: ServerResponse,
   target: AdminTarget,

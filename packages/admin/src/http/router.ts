@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { hostname } from 'node:os';
 import type { AdminOptions, AdminTarget } from '../api.ts';
-import { identify } from './authentication.ts';
+import { authenticateRequest } from './authentication.ts';
 import { checkBodySize } from './body.ts';
 import { findRequestForgery } from './forgery.ts';
 import { HttpError, json, type Reply } from './reply.ts';
@@ -44,7 +44,7 @@ export class Router {
     if (forgery !== undefined) throw new HttpError(403, forgery);
     const redirect = routePath === '/' ? redirectToTrailingSlash(request) : undefined;
     if (redirect !== undefined) return redirect;
-    const user = await identify(request, response, this.#target, this.#options);
+    const user = await authenticateRequest(request, response, this.#target, this.#options);
     if (route.kind === 'action' && user.role !== 'admin')
       throw new HttpError(
         403,

@@ -16,7 +16,7 @@ import { coalesce } from '../coalesce.ts';
 import type { GroupOverview, Measurements, MemberOverview, Sample } from '../overview.ts';
 import { type Announcement, parseAnnouncement } from './announcement.ts';
 import { judgeHealth, quorumOf } from './health.ts';
-import { measure } from './measurements.ts';
+import { computeMeasurements } from './measurements.ts';
 import { lagSlotsOf, ownReportOf } from './own-report.ts';
 import { Timeline } from './timeline.ts';
 
@@ -96,7 +96,11 @@ export class GroupMonitor {
     const before = this.#lastReading;
     const now = { atMs: performance.now(), histograms: replica.histograms() };
     this.#lastReading = now;
-    this.#measurements = measure(before.histograms, now.histograms, now.atMs - before.atMs);
+    this.#measurements = computeMeasurements(
+      before.histograms,
+      now.histograms,
+      now.atMs - before.atMs,
+    );
     const { decidedThrough, members, status } = await this.#refresh();
     replica.setMetadata(JSON.stringify(this.#records.get(status.self)?.announcement));
     this.#recentlyDecided = [...this.#recentlyDecided, decidedThrough].slice(-catchUpSamples);

@@ -2,7 +2,7 @@
 import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
 import type { Measurements, Percentiles } from '../overview.ts';
 
-export function measure(
+export function computeMeasurements(
   before: ReplicaHistograms,
   after: ReplicaHistograms,
   elapsedMs: number,

@@ -12,7 +12,7 @@ import {
   trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
 import type { ConfigMessage } from '../messages.ts';
-import { anyStore, changesOnlyStoreIdOf } from './change-rules.ts';
+import { placeholderStoreId, changesOnlyStoreIdOf } from './change-rules.ts';
 
 const members: PeerClasses = ['member'];
 /** Includes former members, which must learn that they were removed and when they can shut down. */
@@ -39,8 +39,10 @@ export function sendersOf(
   sender: PeerIdentity,
   current: Membership,
 ): PeerClasses {
-  // A peer may report only its own store ID (its log's random ID), or `anyStore` to report none.
-  if ('store' in message && message.store !== sender.store && message.store !== anyStore) return [];
+  // A peer may report only its own store ID (its log's random ID), or `placeholderStoreId` to
+  // report none.
+  if ('store' in message && message.store !== sender.store && message.store !== placeholderStoreId)
+    return [];
   // Only `sources` may claim that a configuration with a higher number exists.
   if (message.kind === 'announce' && message.membership.number > current.number) return sources;
   if (message.kind === 'status' && message.number > current.number) return sources;

@@ -3,7 +3,7 @@ import type { Member, Membership } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import type { MembersEdit } from '../api.ts';
 import {
-  anyStore,
+  placeholderStoreId,
   type ChangeRule,
   applyEdit,
   matchesTarget,
@@ -14,11 +14,14 @@ import {
 const membersMax = 4;
 const KiB = 1_024;
 
-/** Parses a list such as `1 2? 3@x 4*`: `?` is `anyStore`, `@x` a host, and `*` an observer. */
+/**
+ * Parses a list such as `1 2? 3@x 4*`: `?` is `placeholderStoreId`, `@x` a host, and `*` an
+ * observer.
+ */
 function parseMembers(text: string): readonly Member[] {
   return text.split(' ').map((token) => {
     const [, id = '', wildcard, host = id, star] = /^(\d+)(\?)?(?:@(\w+))?(\*)?$/.exec(token) ?? [];
-    const store = wildcard === undefined ? id.padStart(16, '0') : anyStore;
+    const store = wildcard === undefined ? id.padStart(16, '0') : placeholderStoreId;
     const addresses = { tcp: `host-${host}` };
     return { id: Number(id), store, role: star === undefined ? 'voter' : 'observer', addresses };
   });
@@ -111,7 +114,7 @@ test.each(equivalences)('%s is equivalent to %s: %s', (a, b, expected) => {
   expect(isEquivalentMembership(membership(a), membership(b))).toBe(expected);
 });
 
-test('anyStore in the target matches only a store that was not a member before', () => {
+test('placeholderStoreId in the target matches only a store that was not a member before', () => {
   const [before, target] = [membership('1 2'), membership('1 2?')];
   const [first, second] = parseMembers('1 2') as [Member, Member];
   const renewed = { ...before, members: [first, { ...second, store: 'f'.repeat(16) }] };

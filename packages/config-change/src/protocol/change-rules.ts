@@ -13,7 +13,7 @@ import {
 import type { MembersEdit, NewMember } from '../api.ts';
 
 /** A placeholder for a new member's store ID (the random ID of its log). The leader fills it in. */
-export const anyStore: StoreId = '0000000000000000';
+export const placeholderStoreId: StoreId = '0000000000000000';
 
 /**
  * The rules for a change. docs/guide/reconfiguration.md explains what to do when one is broken.
@@ -49,7 +49,8 @@ export const isRefusal = (result: Membership | Refusal): result is Refusal => 'r
 
 /**
  * Returns the edited membership, or a refusal if the edit breaks a rule. In the result, `group` and
- * `firstSlot` are placeholders, and added or renewed members have the store ID `anyStore`.
+ * `firstSlot` are placeholders, and added or renewed members have the store ID
+ * `placeholderStoreId`.
  */
 export function applyEdit(
   current: Membership,
@@ -63,7 +64,7 @@ export function applyEdit(
     updateMembers(members, edit.promote ?? [], () => ({ role: 'voter' })) ??
     updateMembers(members, edit.demote ?? [], () => ({ role: 'observer' })) ??
     moveMembers(members, edit.move ?? []) ??
-    updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }));
+    updateMembers(members, edit.renew ?? [], () => ({ store: placeholderStoreId }));
   if (refusal !== undefined) return refusal;
   const cookie = edit.cookie ?? current.cookie;
   const target: Membership = {
@@ -74,7 +75,7 @@ export function applyEdit(
     previous: [],
     ...(cookie === undefined ? {} : { cookie }),
   };
-  const hasNewStore = target.members.some(({ store }) => store === anyStore);
+  const hasNewStore = target.members.some(({ store }) => store === placeholderStoreId);
   const isChanged = hasNewStore || !isEquivalentMembership(current, target);
   return validateMembership(target, membersMax) ?? (isChanged ? target : noChangeRefusal);
 }
@@ -95,14 +96,15 @@ export function validateMembership(target: Membership, membersMax: number): Refu
 }
 
 /**
- * True if `next` is the membership that `target` requested. `anyStore` in `target` asks for a new
- * store ID, so it matches any ID except the one that the member has in `current`.
+ * True if `next` is the membership that `target` requested. `placeholderStoreId` in `target` asks
+ * for a new store ID, so it matches any ID except the one that the member has in `current`.
  */
 export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
   const members = target.members.map((member) => {
     const { id, store } = member;
-    const nextStore = next.members.find((other) => other.id === id)?.store ?? anyStore;
-    const isResolved = store === anyStore && memberOf(current, id, nextStore) === undefined;
+    const nextStore = next.members.find((other) => other.id === id)?.store ?? placeholderStoreId;
+    const isResolved =
+      store === placeholderStoreId && memberOf(current, id, nextStore) === undefined;
     return isResolved ? { ...member, store: nextStore } : member;
   });
   return isEquivalentMembership(next, { ...target, members });
@@ -145,7 +147,7 @@ function removeMembers(members: Members, ids: readonly ReplicaId[]): Refusal | u
 function addMembers(members: Members, additions: readonly NewMember[]): Refusal | undefined {
   for (const { addresses, id, role = 'voter' } of additions) {
     if (members.has(id)) return refuse('new-id', `${id} is already a member`);
-    members.set(id, { id, store: anyStore, role, addresses });
+    members.set(id, { id, store: placeholderStoreId, role, addresses });
   }
   return undefined;
 }

@@ -50,7 +50,7 @@ export class ConfigAnnouncer {
   }
 
   /** Marks all members as confirmed. Called when a member reports that they have all caught up. */
-  confirmAll(): void {
+  markAllConfirmed(): void {
     this.#unconfirmed.clear();
   }
 

@@ -25,7 +25,7 @@ import type {
   ChangeNotification,
   ConfigMessage,
 } from '../messages.ts';
-import { anyStore, applyEdit, isRefusal, changesOnlyStoreIdOf } from './change-rules.ts';
+import { placeholderStoreId, applyEdit, isRefusal, changesOnlyStoreIdOf } from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
 import { PollTimer } from './poll-timer.ts';
 import { ConfigAnnouncer } from './config-announcer.ts';
@@ -197,7 +197,7 @@ export class ConfigExchange {
         return this.#onLeaderInfo(from, message, nowMs);
       case 'handed-over':
         if (this.#isRetiring && message.number === this.#membership.number)
-          this.#announcer.confirmAll();
+          this.#announcer.markAllConfirmed();
         return;
       case 'change':
         return this.#coordinator.onChangeRequest(from, message, this.#context.view(), nowMs);
@@ -280,7 +280,7 @@ export class ConfigExchange {
    * placeholder, because the leader could use the real ID to add the replica back.
    */
   get #storeToSend(): StoreId {
-    return this.#isRetired ? anyStore : this.#context.layerContext.store;
+    return this.#isRetired ? placeholderStoreId : this.#context.layerContext.store;
   }
 
   #send(to: ReplicaId, message: ConfigMessage, nowMs: number): void {

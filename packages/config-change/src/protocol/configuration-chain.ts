@@ -11,7 +11,7 @@
  * IDs such as (R6) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
-import { readStop } from '@rsl/core/internal';
+import { decodeStopValue } from '@rsl/core/internal';
 import {
   type Effect,
   type Input,
@@ -174,7 +174,7 @@ export class ConfigurationChain implements Protocol {
   /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
     const { self, timings } = this.#options.layerContext;
-    const { cookie, nextLeader, members } = readStop(value);
+    const { cookie, nextLeader, members } = decodeStopValue(value);
     const { initialState, group, members: previous, number } = this.#membership;
     const hasRecentLeader = nowMs - this.#lastHeartbeatMs < timings.electionTimeoutMsMin;
     const next: Membership = {

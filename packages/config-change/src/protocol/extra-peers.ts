@@ -13,7 +13,7 @@ import {
   memberOf,
   type ReplicaId,
 } from '@rsl/core/protocol';
-import { anyStore } from './change-rules.ts';
+import { placeholderStoreId } from './change-rules.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
 export interface ExtraPeersContext {
@@ -85,5 +85,10 @@ export class ExtraPeers {
 }
 
 function toExtraPeer({ addresses, id, store }: Member, peerClass: ExtraPeer['class']): ExtraPeer {
-  return { id, addresses, class: peerClass, store: store === anyStore ? undefined : store };
+  return {
+    id,
+    addresses,
+    class: peerClass,
+    store: store === placeholderStoreId ? undefined : store,
+  };
 }

@@ -4,7 +4,7 @@
  * log value that ends the current configuration.
  *
  * A configuration lists each member's *store ID*, the random ID of its log. In the target
- * configuration, the placeholder `anyStore` stands for a store ID that the leader must find out.
+ * configuration, `placeholderStoreId` stands for a store ID that the leader must find out.
  *
  * IDs such as (R3) refer to rules in docs/internals/protocol.md.
  */
@@ -21,7 +21,7 @@ import {
 } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ChangeRequestId } from '../messages.ts';
-import { anyStore, type Refusal } from './change-rules.ts';
+import { placeholderStoreId, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
@@ -111,8 +111,9 @@ export class MembershipChange {
       'change-1: a stop is created only when no member is lagging (R3)',
     );
     const members = this.target.members.map((member) => {
-      const store = member.store === anyStore ? resolveStore(member.id, context) : member.store;
-      return { ...member, store: store ?? anyStore };
+      const store =
+        member.store === placeholderStoreId ? resolveStore(member.id, context) : member.store;
+      return { ...member, store: store ?? placeholderStoreId };
     });
     const { cookie } = this.target;
     return createStopValue({ members, cookie, nextLeader: chooseNextLeader(members, context) });
@@ -120,13 +121,13 @@ export class MembershipChange {
 
   /** True if the replica is a voter now. A replica whose log has been replaced does not count. */
   #isVoterNow(id: ReplicaId, { current }: ChangeContext): boolean {
-    return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role === 'voter';
+    return memberOf(current, id, this.#targetStore(id) ?? placeholderStoreId)?.role === 'voter';
   }
 
   /** True if the store ID is known. Unless forced, a new voter must also have caught up. */
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
-    const isStoreKnown = store !== anyStore || resolveStore(id, context) !== undefined;
+    const isStoreKnown = store !== placeholderStoreId || resolveStore(id, context) !== undefined;
     if (!isStoreKnown) return false;
     if (this.#isVoterNow(id, context)) return true;
     if (role === 'observer' || this.isForced) return true;
@@ -147,23 +148,26 @@ export class MembershipChange {
     return lagTracker.isCaughtUp(peer.availableThrough, peer.reportedAtMs, decidedThrough);
   }
 
-  /** Returns the member's store ID in the target, or undefined if that is still `anyStore`. */
+  /**
+   * Returns the member's store ID in the target, or undefined if that is still
+   * `placeholderStoreId`.
+   */
   #targetStore(id: ReplicaId): StoreId | undefined {
     const store = this.target.members.find((member) => member.id === id)?.store;
-    return store === anyStore ? undefined : store;
+    return store === placeholderStoreId ? undefined : store;
   }
 }
 
 /**
- * Returns the store ID that the peer reported, to replace `anyStore`. Only added members and
- * members that need a new log have this placeholder. Returns undefined if:
+ * Returns the store ID that the peer reported, to replace `placeholderStoreId`. Only added members
+ * and members that need a new log have this placeholder. Returns undefined if:
  * - The peer still has its old log, whose ID the current configuration lists.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */
 function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);
-  const isUnknown = store === undefined || store === anyStore;
+  const isUnknown = store === undefined || store === placeholderStoreId;
   return isUnknown || memberOf(current, id, store) !== undefined ? undefined : store;
 }
 

@@ -1,5 +1,5 @@
 /** Checks the safety rules of reconfiguration across all replicas of a `TestCluster`. */
-import { fingerprintOf, readStop } from '@rsl/core/internal';
+import { fingerprintOf, decodeStopValue } from '@rsl/core/internal';
 import {
   type Ballot,
   valueKindOf,
@@ -67,7 +67,7 @@ export class SafetyChecker {
     if (stop === undefined) return;
     const isStop = valueKindOf(stop) === 'stop';
     check(isStop, () => `configuration ${number} starts at slot ${firstSlot}, not after a stop`);
-    const decided = formatMembers(readStop(stop).members);
+    const decided = formatMembers(decodeStopValue(stop).members);
     check(
       decided === formatMembers(members),
       () => `configuration ${number} does not match its stop`,

@@ -1,5 +1,5 @@
 /** Tests the switch from one configuration to the next: leadership, votes and pending reads. */
-import { fingerprintOf, readStop } from '@rsl/core/internal';
+import { fingerprintOf, decodeStopValue } from '@rsl/core/internal';
 import { expect, test } from 'vitest';
 import { idsOf, memberAddressOf } from './fixture.ts';
 import { TestCluster } from './test-cluster.ts';
@@ -18,7 +18,7 @@ function proposeStop(cluster: TestCluster): number {
   cluster.runUntilProposal();
   const stop = cluster.findPackets('2a')[0]?.message;
   if (stop?.kind !== '2a') throw new Error('no stop was proposed');
-  return readStop(stop.value).nextLeader;
+  return decodeStopValue(stop.value).nextLeader;
 }
 
 test('the next configuration starts at the slot after the stop', () => {

@@ -64,7 +64,7 @@ export class ApplicationLayers implements SnapshotSource {
   }
 
   /** Starts every layer, which makes the snapshot layer load the latest snapshot. */
-  async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
+  async startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;
     for (const [channel, layer] of this.#layers) {

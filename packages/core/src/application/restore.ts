@@ -20,7 +20,7 @@ export interface SnapshotSource {
    * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`
    * (the start of the log), resolves to `awaiting-snapshot` and fetches a snapshot from a peer.
    */
-  loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
+  startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
 }
 
@@ -38,7 +38,7 @@ export async function openStateMachine(
   const appliedThrough = (await stateMachine.open?.()) ?? 0;
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
-    const result = await snapshots.loadLatest(firstSlot);
+    const result = await snapshots.startAndLoadSnapshot(firstSlot);
     // The snapshot must include every truncated slot, even if the state machine persists its own
     // state. The snapshot also restores the library's state, such as the client sessions.
     const { executedThrough } = runner;
@@ -59,7 +59,7 @@ export async function openStateMachine(
  * This replica has executed that slot, so skipping it in a later replay would discard commands that
  * have taken effect.
  */
-export function checkSkipsNotExecuted(
+export function checkSkippedSlotsNotExecuted(
   slotsToCheck: readonly Slot[],
   runner: StateMachineRunner,
 ): void {
@@ -83,7 +83,7 @@ export async function restoreStateMachine(
   clock?: Clock,
 ): Promise<Slot> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
-  checkSkipsNotExecuted(skipPlan?.slotsToCheck ?? [], runner);
+  checkSkippedSlotsNotExecuted(skipPlan?.slotsToCheck ?? [], runner);
   await skipPlan?.record(); // Writes the list of skipped slots to the log.
   const { stateThrough } = runner;
   if (!runner.isAwaitingSnapshot)

@@ -60,7 +60,7 @@ async function startOn(
   const standalone = new StandaloneMachine(machine, log);
   const notified: Slot[] = [];
   const source: SnapshotSource = {
-    loadLatest: async () => {
+    startAndLoadSnapshot: async () => {
       if (snapshot !== undefined)
         await standalone.state.load(snapshot.slot, streamOf(snapshot.image));
       return loadResult;

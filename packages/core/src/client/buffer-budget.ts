@@ -73,7 +73,7 @@ export class BufferBudget {
   }
 
   /** True if more than half of the budget is in use. */
-  get isScarce(): boolean {
+  get isOverHalfUsed(): boolean {
     return 2 * this.#bytes > this.bytesMax;
   }
 
@@ -86,7 +86,7 @@ export class BufferBudget {
     this.#usages.add(usage);
     return {
       // The share is `bytesMax / 2 / #usages.size`.
-      isOverShare: () => this.isScarce && 2 * usage.bytes * this.#usages.size > this.bytesMax,
+      isOverShare: () => this.isOverHalfUsed && 2 * usage.bytes * this.#usages.size > this.bytesMax,
       update: () => this.#update(usage),
       onProgress: () => void (usage.progressAt = ++this.#updates),
       close: () => this.#close(usage),

@@ -12,7 +12,7 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { validateClientOptions, type ClientOptions, type QueryOptions } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
-import { type DiagnosticSource, nameOf, readChannel, trace } from '../diagnostics.ts';
+import { type DiagnosticSource, nameOfCall, readChannel, trace } from '../diagnostics.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { checkCallOptions, noOptions } from '../options.ts';
 
@@ -158,7 +158,7 @@ class RunningClient<C, R> implements Client<C, R> {
   query<Q, A>(query: Q, options?: QueryOptions): Promise<A> {
     if (!readChannel.hasSubscribers) return this.#queryApi.query(query, options) as Promise<A>;
     const level = options?.consistency ?? 'linearizable';
-    const message = { ...this.#source, name: nameOf(query), level };
+    const message = { ...this.#source, name: nameOfCall(query), level };
     return trace(readChannel, message, () => this.#queryApi.query(query, options) as Promise<A>);
   }
 

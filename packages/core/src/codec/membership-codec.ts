@@ -80,7 +80,7 @@ export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
 }
 
 /** Decodes a stop. Throws FrameError if the value is not a valid stop. */
-export function readStop({ bytes }: Pick<Value, 'bytes'>): Stop {
+export function decodeStopValue({ bytes }: Pick<Value, 'bytes'>): Stop {
   if (bytes[0] !== stopKindByte) throw new FrameError('value is not a stop');
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {

@@ -15,7 +15,7 @@ export const KiB = 1024;
 export const MiB = 1024 * KiB;
 
 /** Wraps a case so that every store it opens is closed afterwards, even if the case fails. */
-export function withClosing<Store extends { close(): Promise<void> }>(
+export function withStoreCleanup<Store extends { close(): Promise<void> }>(
   testCase: ConformanceCase<() => Promise<Store>>,
 ): ConformanceCase<() => Promise<Store>> {
   return {

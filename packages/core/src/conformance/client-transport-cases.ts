@@ -9,14 +9,14 @@ import {
   ConnectionProbe,
   type ClientTransportFixture,
 } from './client-transport-fixture.ts';
-import { bytesOf, numberedFrame, numberOf, waitUntil } from './transport-fixture.ts';
+import { bytesOf, numberedFrame, frameNumberOf, waitUntil } from './transport-fixture.ts';
 
 type ClientCase = ConformanceCase<ClientNetworkFactory>;
 
 /** Asserts that frames 0 to `count - 1` arrived, each once and in order. */
 function assertInOrder(probe: ConnectionProbe, count: number): void {
   assert.equal(probe.frames.length, count);
-  for (const [i, frame] of probe.frames.entries()) assert.equal(numberOf(frame), i);
+  for (const [i, frame] of probe.frames.entries()) assert.equal(frameNumberOf(frame), i);
 }
 
 /** Sends numbered frames to a paused receiver until the sender blocks. Returns the number sent. */
@@ -318,7 +318,7 @@ const closeCases: readonly ClientCase[] = [
       for (let i = 0; i < 200; i++) assert.ok(from.connection.send([numberedFrame(i)]));
       from.connection.close();
       await waitUntil(() => to.isClosed, 'the other side closes');
-      assert.deepEqual(to.frames.map(numberOf), [...Array.from({ length: 200 }).keys()]);
+      assert.deepEqual(to.frames.map(frameNumberOf), [...Array.from({ length: 200 }).keys()]);
       assert.equal(to.error, undefined);
       assert.equal(to.events.at(-1), 'closed');
       assert.ok(!from.isClosed, 'the side that called close must not get a closed event');
@@ -333,7 +333,7 @@ const closeCases: readonly ClientCase[] = [
       for (let i = 0; i < 100; i++) from.connection.send([numberedFrame(i)]);
       await waitUntil(() => from.isClosed, 'the other side closes');
       await fixture.runRoundTrips();
-      assert.deepEqual(to.frames.map(numberOf), [0, 1, 2]);
+      assert.deepEqual(to.frames.map(frameNumberOf), [0, 1, 2]);
       assert.ok(!to.isClosed);
       assert.equal(to.send('too late'), false);
       assert.equal(to.connection.queuedBytes, 0);

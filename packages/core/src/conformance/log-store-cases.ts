@@ -1,7 +1,7 @@
 /** The LogStore conformance suites. */
 import assert from 'node:assert/strict';
 import type { LogStore } from '../ports/log-store.ts';
-import { type ConformanceCase, MiB, withClosing } from './case.ts';
+import { type ConformanceCase, MiB, withStoreCleanup } from './case.ts';
 import {
   type LogStoreFactory,
   type FailingLogStoreFactory,
@@ -22,7 +22,7 @@ export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
   ...logStoreWriteCases,
   ...logStoreReadCases,
   ...logStoreIdentityCases,
-].map(withClosing);
+].map(withStoreCleanup);
 
 /** Additional cases for stores whose writes can be made to fail. */
 export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFactory>[] = [

@@ -1,6 +1,6 @@
 /** The SnapshotStore conformance suites. A "copy" is a snapshot received from another replica. */
 import assert from 'node:assert/strict';
-import { type ConformanceCase, withClosing } from './case.ts';
+import { type ConformanceCase, withStoreCleanup } from './case.ts';
 import {
   sampleDescriptor,
   sampleContent,
@@ -344,7 +344,7 @@ export const snapshotStoreCases: readonly ConformanceCase<SnapshotStoreFactory>[
   ...createCases,
   ...copyCases,
   ...readCases,
-].map(withClosing);
+].map(withStoreCleanup);
 
 /** Additional cases for stores that can be tested with a full disk. */
 export const fullDiskSnapshotCases: readonly ConformanceCase<FillableSnapshotStoreFactory>[] = [

@@ -11,14 +11,14 @@ import {
   type TestPeer,
   bytesOf,
   waitUntilConnected,
-  sendAndWait,
-  framesOf,
+  sendAndAwaitDelivery,
+  framesReceivedBy,
   connectAll,
-  isUp,
+  isConnectedTo,
   setPeers,
   runRoundTrips,
   numberedFrame,
-  numberOf,
+  frameNumberOf,
   type TransportFactory,
   TransportFixture,
   storeOf,
@@ -64,10 +64,10 @@ const frameCases: readonly TransportCase[] = [
     for (const frame of sent) {
       assert.equal(one.endpoint.send(2, 'bulk', [frame]), true);
     }
-    await waitUntil(() => framesOf(two).length >= sent.length, 'all frames arrive');
+    await waitUntil(() => framesReceivedBy(two).length >= sent.length, 'all frames arrive');
     await yieldToEventLoop();
     // A transport may duplicate frames, so check only that each received frame was sent.
-    for (const frame of framesOf(two)) {
+    for (const frame of framesReceivedBy(two)) {
       const original = sent.find((candidate) => candidate.length === frame.length);
       assert.ok(original !== undefined, `a frame of ${frame.length} bytes was never sent`);
       assert.ok(Buffer.compare(original, frame) === 0, `the ${frame.length}-byte frame changed`);
@@ -78,15 +78,15 @@ const frameCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair(limits);
     const frame = new Uint8Array(limits.frameBytesMax).map((_, i) => i % 251);
     assert.equal(one.endpoint.send(2, 'votes', [frame]), true);
-    await waitUntil(() => framesOf(two).length > 0, 'the frame arrives');
-    assert.ok(Buffer.compare(framesOf(two)[0] ?? new Uint8Array(0), frame) === 0);
+    await waitUntil(() => framesReceivedBy(two).length > 0, 'the frame arrives');
+    assert.ok(Buffer.compare(framesReceivedBy(two)[0] ?? new Uint8Array(0), frame) === 0);
   }),
   defineCase('send concatenates its parts into one frame', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     const parts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
     assert.equal(one.endpoint.send(2, 'votes', parts.map(bytesOf)), true);
-    await waitUntil(() => framesOf(two).length > 0, 'the frame arrives');
-    assert.equal(textOf(framesOf(two)[0] ?? new Uint8Array(0)), parts.join(''));
+    await waitUntil(() => framesReceivedBy(two).length > 0, 'the frame arrives');
+    assert.equal(textOf(framesReceivedBy(two)[0] ?? new Uint8Array(0)), parts.join(''));
   }),
   defineCase('preserves the order of frames on one lane', async (fixture) => {
     const [one, two] = await fixture.connectPair();
@@ -96,16 +96,16 @@ const frameCases: readonly TransportCase[] = [
       assert.equal(one.endpoint.send(2, 'votes', [numberedFrame(i), filler]), true);
     }
     await waitUntil(
-      () => framesOf(two).some((f) => numberOf(f) === 1_999),
+      () => framesReceivedBy(two).some((f) => frameNumberOf(f) === 1_999),
       'the last frame arrives',
     );
-    const order = framesOf(two).map(numberOf);
+    const order = framesReceivedBy(two).map(frameNumberOf);
     const isSorted = order.every((n, i) => i === 0 || n >= (order[i - 1] ?? 0));
     assert.ok(isSorted, 'frames arrived out of order');
   }),
   defineCase("reports each frame with its sender's ID and store", async (fixture) => {
     const [one, two] = await fixture.connectPair();
-    await sendAndWait(one, two, 'who?');
+    await sendAndAwaitDelivery(one, two, 'who?');
     const frame = two.events.find((event) => event.kind === 'frame');
     assert.equal(frame?.peer.id, 1);
     assert.equal(frame.peer.store, storeOf(1));
@@ -118,17 +118,20 @@ const frameCases: readonly TransportCase[] = [
   }),
   defineCase('delivers frames in both directions on both lanes', async (fixture) => {
     const [one, two] = await fixture.connectPair();
-    await sendAndWait(one, two, 'votes there', 'votes');
-    await sendAndWait(two, one, 'votes back', 'votes');
-    await sendAndWait(one, two, 'bulk there', 'bulk');
-    await sendAndWait(two, one, 'bulk back', 'bulk');
+    await sendAndAwaitDelivery(one, two, 'votes there', 'votes');
+    await sendAndAwaitDelivery(two, one, 'votes back', 'votes');
+    await sendAndAwaitDelivery(one, two, 'bulk there', 'bulk');
+    await sendAndAwaitDelivery(two, one, 'bulk back', 'bulk');
   }),
   defineCase('a full bulk lane does not block the votes lane', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one, two] = await fixture.connectPair(limits);
     fillLane(one, 2, 'bulk', new Uint8Array(64 * KiB));
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('a vote')]), true);
-    await waitUntil(() => framesOf(two).some((f) => textOf(f) === 'a vote'), 'the vote arrives');
+    await waitUntil(
+      () => framesReceivedBy(two).some((f) => textOf(f) === 'a vote'),
+      'the vote arrives',
+    );
   }),
 ];
 
@@ -140,9 +143,12 @@ const queueCases: readonly TransportCase[] = [
     assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain fired while the queue was full');
     await waitUntil(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('the last')]), true);
-    await waitUntil(() => framesOf(two).some((f) => textOf(f) === 'the last'), 'the frame arrives');
+    await waitUntil(
+      () => framesReceivedBy(two).some((f) => textOf(f) === 'the last'),
+      'the frame arrives',
+    );
     // The refused frame must be dropped, not sent later.
-    assert.ok(framesOf(two).length <= acceptedCount + 1);
+    assert.ok(framesReceivedBy(two).length <= acceptedCount + 1);
   }),
   defineCase('queues at most sendQueueBytesMax per lane', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
@@ -163,9 +169,9 @@ const queueCases: readonly TransportCase[] = [
     assert.equal(one.endpoint.send(2, 'votes', [half, half, bytesOf('x')]), false);
     // A drain event follows every refused send, so that a sender never waits forever.
     await waitUntil(() => one.events.some((e) => e.kind === 'drain'), 'drain fires');
-    await sendAndWait(one, two, 'smaller');
+    await sendAndAwaitDelivery(one, two, 'smaller');
     assert.deepEqual(
-      framesOf(two).map((f) => f.length),
+      framesReceivedBy(two).map((f) => f.length),
       ['smaller'.length],
     );
   }),
@@ -178,8 +184,8 @@ const queueCases: readonly TransportCase[] = [
     await waitUntil(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     const order = one.events.map((e) => e.kind);
     assert.ok(order.indexOf('up') < order.indexOf('drain'), 'drain fired before the peer was up');
-    await sendAndWait(one, two, 'now');
-    assert.deepEqual(framesOf(two).map(textOf), ['now']);
+    await sendAndAwaitDelivery(one, two, 'now');
+    assert.deepEqual(framesReceivedBy(two).map(textOf), ['now']);
   }),
 ];
 
@@ -188,7 +194,7 @@ const connectionCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair();
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('v')]), true);
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('b')]), true);
-    await waitUntil(() => framesOf(two).length === 2, 'both arrive');
+    await waitUntil(() => framesReceivedBy(two).length === 2, 'both arrive');
   }),
   defineCase('peers that all dial each other connect once per pair', async (fixture) => {
     const peers = await Promise.all([1, 2, 3, 4].map((id) => fixture.openPeer({ id })));
@@ -216,8 +222,8 @@ const connectionCases: readonly TransportCase[] = [
       const dialer = await fixture.openPeer({ id: dialerId });
       setPeers(dialer, server);
       await waitUntilConnected(server, dialer);
-      await sendAndWait(dialer, server, 'hello');
-      await sendAndWait(server, dialer, 'welcome');
+      await sendAndAwaitDelivery(dialer, server, 'hello');
+      await sendAndAwaitDelivery(server, dialer, 'welcome');
     }
   }),
   defineCase("delivers a peer's frames only between its up and down events", async (fixture) => {
@@ -225,10 +231,10 @@ const connectionCases: readonly TransportCase[] = [
     for (let run = 0; run < 5; run++) {
       const two = await fixture.openPeer({ id: 2, instance: 100 + run });
       setPeers(two, one);
-      await sendAndWait(two, one, `run ${run}`);
+      await sendAndAwaitDelivery(two, one, `run ${run}`);
       for (let i = 0; i < 100; i++) two.endpoint.send(1, 'votes', [bytesOf('last frame')]);
       await two.transport.close();
-      await waitUntil(() => !isUp(one, 2), 'the peer is down');
+      await waitUntil(() => !isConnectedTo(one, 2), 'the peer is down');
     }
     let up = false;
     for (const event of one.events) {
@@ -243,11 +249,11 @@ const connectionCases: readonly TransportCase[] = [
   defineCase('reconnects to a peer that restarts', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     two.endpoint.close();
-    await waitUntil(() => !isUp(one, 2), 'the peer is down');
+    await waitUntil(() => !isConnectedTo(one, 2), 'the peer is down');
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('lost')]), false);
     const restarted = await fixture.openPeer({ id: 2 }, { runsOn: two }); // Same transport.
     await waitUntilConnected(one, restarted);
-    await sendAndWait(one, restarted, 'again');
+    await sendAndAwaitDelivery(one, restarted, 'again');
   }),
 ];
 
@@ -274,9 +280,9 @@ const guestCases: readonly TransportCase[] = [
     ] as const) {
       for (const lane of ['votes', 'bulk'] as const) {
         assert.equal(from.endpoint.send(to.local.id, lane, [largeFrame]), false);
-        await sendAndWait(from, to, lane.padEnd(guestFrameBytesMax), lane);
+        await sendAndAwaitDelivery(from, to, lane.padEnd(guestFrameBytesMax), lane);
       }
-      assert.equal(framesOf(to).length, 2);
+      assert.equal(framesReceivedBy(to).length, 2);
     }
   }),
   defineCase('queues at most guestQueueBytesMax per lane for a guest', async (fixture) => {
@@ -295,7 +301,7 @@ const guestCases: readonly TransportCase[] = [
       [guest, host],
     ] as const) {
       await waitUntil(() => countEvents(from, 'drain') > 0, 'drain fires');
-      await sendAndWait(from, to, 'x'.repeat(100 * KiB), 'bulk');
+      await sendAndAwaitDelivery(from, to, 'x'.repeat(100 * KiB), 'bulk');
       assert.equal(countEvents(from, 'down'), 0);
     }
   }),
@@ -306,9 +312,9 @@ const guestCases: readonly TransportCase[] = [
     one.endpoint.setPeers([]);
     assert.equal(one.endpoint.send(2, 'votes', [largeFrame]), false);
     two.endpoint.send(1, 'bulk', [largeFrame]); // Replica 2 may not know yet that it is a guest.
-    await waitUntil(() => framesOf(two).length >= 8, 'the queued frames arrive');
-    await sendAndWait(two, one, 'small', 'bulk');
-    assert.deepEqual(framesOf(one).map(textOf), ['small']);
+    await waitUntil(() => framesReceivedBy(two).length >= 8, 'the queued frames arrive');
+    await sendAndAwaitDelivery(two, one, 'small', 'bulk');
+    assert.deepEqual(framesReceivedBy(one).map(textOf), ['small']);
   }),
   defineCase('a guest times out, even if another group uses the connection', async (fixture) => {
     const guestTimeoutMs = 200;
@@ -339,7 +345,7 @@ const refusalCases: readonly TransportCase[] = [
     // Let some time pass, in case the peer connects late. The cases below do the same.
     await runRoundTrips(one, two);
     assert.deepEqual(other.events, []);
-    assert.ok(!isUp(one, 3) && !isUp(two, 3));
+    assert.ok(!isConnectedTo(one, 3) && !isConnectedTo(two, 3));
   }),
   defineCase('refuses a peer whose ID is not the one dialed', async (fixture) => {
     const [one, two] = await fixture.connectPair();
@@ -349,7 +355,7 @@ const refusalCases: readonly TransportCase[] = [
       { id: 7, addresses: three.addresses },
     ]);
     await runRoundTrips(one, two);
-    assert.ok(!isUp(one, 7) && !isUp(one, 3));
+    assert.ok(!isConnectedTo(one, 7) && !isConnectedTo(one, 3));
     assert.deepEqual(three.events, []);
   }),
   defineCase('refuses a peer that claims the local ID', async (fixture) => {
@@ -358,7 +364,7 @@ const refusalCases: readonly TransportCase[] = [
     duplicate.endpoint.setPeers([{ id: 2, addresses: one.addresses }]);
     await runRoundTrips(one, two);
     assert.deepEqual(duplicate.events, []);
-    assert.ok(!isUp(one, 1));
+    assert.ok(!isConnectedTo(one, 1));
   }),
   defineCase('refuses a second peer with the same ID but a different store', async (fixture) => {
     const [one, two] = await fixture.connectPair();
@@ -393,9 +399,9 @@ const groupCases: readonly TransportCase[] = [
       connectAll(one, two);
       pairs.push([one, two]);
     }
-    for (const [one, two] of pairs) await sendAndWait(one, two, `in ${one.local.group}`);
+    for (const [one, two] of pairs) await sendAndAwaitDelivery(one, two, `in ${one.local.group}`);
     for (const [one, two] of pairs) {
-      assert.deepEqual(framesOf(two).map(textOf), [`in ${one.local.group}`]);
+      assert.deepEqual(framesReceivedBy(two).map(textOf), [`in ${one.local.group}`]);
     }
   }),
   defineCase('opening a group twice throws RSL_INVALID_OPTION', async (fixture) => {
@@ -420,7 +426,7 @@ const lifecycleCases: readonly TransportCase[] = [
     const closing = one.transport.close();
     const eventCount = one.events.length;
     await closing;
-    await waitUntil(() => !isUp(two, 1), 'the other side notices');
+    await waitUntil(() => !isConnectedTo(two, 1), 'the other side notices');
     for (let i = 0; i < 50; i++) await yieldToEventLoop();
     assert.equal(one.events.length, eventCount);
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('x')]), false);
@@ -445,8 +451,8 @@ const lifecycleCases: readonly TransportCase[] = [
     await waitUntilConnected(one, two);
     await waitUntilConnected(closingOne, closingTwo);
     closingOne.endpoint.close();
-    await waitUntil(() => !isUp(closingTwo, 1), 'the other side notices');
-    await sendAndWait(one, two, 'still here');
+    await waitUntil(() => !isConnectedTo(closingTwo, 1), 'the other side notices');
+    await sendAndAwaitDelivery(one, two, 'still here');
     assert.ok(!one.events.some((event) => event.kind === 'down'));
   }),
 ];

@@ -132,7 +132,7 @@ export function setPeers(peer: TestPeer, ...others: readonly TestPeer[]): void {
   peer.endpoint.setPeers(others.map(({ local, addresses }) => ({ id: local.id, addresses })));
 }
 
-export function isUp(peer: TestPeer, id: ReplicaId): boolean {
+export function isConnectedTo(peer: TestPeer, id: ReplicaId): boolean {
   const last = peer.events.findLast(
     (event) => (event.kind === 'up' || event.kind === 'down') && event.peer.id === id,
   );
@@ -141,12 +141,12 @@ export function isUp(peer: TestPeer, id: ReplicaId): boolean {
 
 export async function waitUntilConnected(a: TestPeer, b: TestPeer): Promise<void> {
   await waitUntil(
-    () => isUp(a, b.local.id) && isUp(b, a.local.id),
+    () => isConnectedTo(a, b.local.id) && isConnectedTo(b, a.local.id),
     `${a.local.id} and ${b.local.id} are connected`,
   );
 }
 
-export function framesOf(peer: TestPeer, from?: ReplicaId): Uint8Array[] {
+export function framesReceivedBy(peer: TestPeer, from?: ReplicaId): Uint8Array[] {
   return peer.events.flatMap((event) =>
     event.kind === 'frame' && (from === undefined || event.peer.id === from) ? [event.bytes] : [],
   );
@@ -159,18 +159,19 @@ export function numberedFrame(n: number): Uint8Array {
   return bytesOf(String(n).padStart(8, '0'));
 }
 
-export function numberOf(frame: Uint8Array): number {
+export function frameNumberOf(frame: Uint8Array): number {
   return Number(textOf(frame.subarray(0, 8)));
 }
 
 /** Retries until the endpoint accepts `text` for sending, then waits for it to arrive. */
-export async function sendAndWait(
+export async function sendAndAwaitDelivery(
   from: TestPeer,
   to: TestPeer,
   text: string,
   lane: Lane = 'votes',
 ): Promise<void> {
-  const arrived = (): boolean => framesOf(to, from.local.id).some((f) => textOf(f) === text);
+  const arrived = (): boolean =>
+    framesReceivedBy(to, from.local.id).some((f) => textOf(f) === text);
   let queued = false;
   await waitUntil(() => {
     queued ||= from.endpoint.send(to.local.id, lane, [bytesOf(text)]);
@@ -181,7 +182,7 @@ export async function sendAndWait(
 /** Lets time pass by exchanging frames between `a` and `b`, so that pending events can arrive. */
 export async function runRoundTrips(a: TestPeer, b: TestPeer, times = 50): Promise<void> {
   for (let i = 0; i < times; i++) {
-    await sendAndWait(a, b, `round trip ${i}`);
-    await sendAndWait(b, a, `round trip ${i}`);
+    await sendAndAwaitDelivery(a, b, `round trip ${i}`);
+    await sendAndAwaitDelivery(b, a, `round trip ${i}`);
   }
 }

@@ -4,7 +4,10 @@ import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
 /** The calls that must not wake an idle group, because @rsl/admin makes them periodically. */
-export const passiveCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
+export const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
+  'peerReports',
+  'setMetadata',
+]);
 
 export function createEngineCalls(
   { bootstrapper, election, memberMonitor, transferCalls }: EngineComponents,

@@ -8,7 +8,7 @@ import type { Message } from '../paxos/messages.ts';
 import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
-import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
+import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { crossConfigSenders, isAllowed, messageAccess } from './admission/message-access.ts';
 
 type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
@@ -88,7 +88,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (message.kind !== 'learn-reply' || classes.has('member') || classes.has('successor'))
     return { to: 'protocol', message };
   // The sender is a former member, so trust it only for slots before the current configuration.
-  const earlierSlots = withEarlierSlotsOnly(message, membership);
+  const earlierSlots = trimToEarlierConfigurations(message, membership);
   return earlierSlots === undefined ? denied : { to: 'protocol', message: earlierSlots };
 }
 

@@ -19,7 +19,7 @@ import {
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
-import { logStop } from '../events.ts';
+import { logStopReason } from '../events.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
@@ -33,7 +33,7 @@ import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport
 import type { Bootstrapper } from './bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
 import { EffectPerformer } from './effect-performer.ts';
-import { createEngineCalls, passiveCalls } from './engine-calls.ts';
+import { createEngineCalls, nonWakingCalls } from './engine-calls.ts';
 import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
@@ -129,7 +129,7 @@ export class LocalEngine implements Engine, TransportEvents {
       onQuiesce: () => {
         this.#components.ticker.onQuiesce();
         // Poll the members once more, so that the latest slots are checked for divergence.
-        this.#components.memberMonitor.requestAll();
+        this.#components.memberMonitor.requestAllStatuses();
       },
       onQuiescenceEnded: () => this.#components.ticker.onQuiescenceEnded(),
     };
@@ -211,7 +211,7 @@ export class LocalEngine implements Engine, TransportEvents {
     name: Name,
     ...args: Parameters<EngineCalls[Name]>
   ): ReturnType<EngineCalls[Name]> {
-    if (!passiveCalls.has(name)) this.wake();
+    if (!nonWakingCalls.has(name)) this.wake();
     return Reflect.apply(this.#calls[name], undefined, args) as ReturnType<EngineCalls[Name]>;
   }
 
@@ -238,7 +238,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const configuration = otherConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
       this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
-    if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
+    if ('otherGroup' in routed) memberMonitor.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     const isReplicationTraffic = routed.to !== 'engine' || routed.message.kind === 'forward';
     if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
@@ -299,7 +299,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { memberMonitor, rollbackDetector } = this.#components;
     this.wake();
     if (up) rollbackDetector.onPeerConnected(peer);
-    memberMonitor.onPeer(peer.id, up);
+    memberMonitor.onConnection(peer.id, up);
     if (this.#protocol !== undefined) this.#inputs.push({ kind: 'connection', peer: peer.id, up });
     this.#application.emit('peer', { id: peer.id, up });
   }
@@ -512,7 +512,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #onRollbackCheckPassed(): void {
     const { runId: nonce, recovered } = this.#options;
     this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
-      this.#components.rollbackDetector.onStartRecorded();
+      this.#components.rollbackDetector.onStartCountDurable();
       if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'rollback-check-passed' });
       else if (!this.#isRolledBack) this.#startProtocol();
     });
@@ -555,7 +555,7 @@ export class LocalEngine implements Engine, TransportEvents {
   fail(error: RslError): void {
     if (this.#stopped) return;
     this.#failure = error;
-    logStop(this.#options.logger, error);
+    logStopReason(this.#options.logger, error);
     this.stop();
   }
 

@@ -50,7 +50,7 @@ export class MembershipTracker {
   }
 
   /** The number of the latest configuration that this replica knows of. */
-  get latestNumber(): number {
+  get latestConfigNumber(): number {
     return (this.#laterMembership ?? this.#membership).number;
   }
 
@@ -69,7 +69,7 @@ export class MembershipTracker {
 
   setMembership(membership: Membership): void {
     this.#membership = membership;
-    if (membership.number >= this.latestNumber) this.#laterMembership = undefined;
+    if (membership.number >= this.latestConfigNumber) this.#laterMembership = undefined;
     this.#possibleMembers = [];
     const { members, previous } = membership;
     const removed = previous.filter(({ id }) => !members.some((member) => member.id === id));
@@ -95,8 +95,8 @@ export class MembershipTracker {
   }
 
   /** Records a configuration that a trusted peer has reported. */
-  onReported(reported: Membership): void {
-    const isLater = reported.number > this.latestNumber;
+  onMembershipReported(reported: Membership): void {
+    const isLater = reported.number > this.latestConfigNumber;
     if (isLater && reported.group === this.#membership.group) this.#laterMembership = reported;
   }
 

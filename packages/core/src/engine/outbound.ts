@@ -15,7 +15,7 @@ import type { Message } from '../paxos/messages.ts';
 import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Endpoint, Lane } from '../ports/transport.ts';
-import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
+import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { isAllowed, mustHideGroup, messageAccess } from './admission/message-access.ts';
 
 /** Returns a peer's classes, such as `member`, which determine what it may receive. */
@@ -58,7 +58,9 @@ export class Outbound {
     // A former member may read only the slots of earlier configurations.
     const isForFormerMember =
       message.kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
-    const allowed = isForFormerMember ? withEarlierSlotsOnly(message, this.#membership) : message;
+    const allowed = isForFormerMember
+      ? trimToEarlierConfigurations(message, this.#membership)
+      : message;
     if (allowed !== undefined) this.#encodeAndSend(to, allowed);
   }
 

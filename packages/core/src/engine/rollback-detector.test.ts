@@ -58,7 +58,7 @@ class Cluster {
         this.admitted.push(id);
         current.position += 1;
         this.stores.set(id, current);
-        this.detectors.get(id)?.onStartRecorded();
+        this.detectors.get(id)?.onStartCountDurable();
       },
       onRollbackDetected: (position = NaN) => void this.rollbacks.push([id, position]),
     };

@@ -105,7 +105,7 @@ export class RollbackDetector {
    * Completes the check once the new start count is on disk. Reports the new store version at once,
    * so that peers receive it before any Paxos message.
    */
-  onStartRecorded(): void {
+  onStartCountDurable(): void {
     if (this.#state !== 'recording-start') return;
     this.#state = 'passed';
     this.#reportIfChanged();

@@ -15,7 +15,7 @@ export interface SkipPlan {
   readonly slots: readonly Slot[];
   /**
    * The slots that `skip` has just added, except those past the end of the log. Startup fails if
-   * the restored state already includes one of them; see `checkSkipsNotExecuted`.
+   * the restored state already includes one of them; see `checkSkippedSlotsNotExecuted`.
    */
   readonly slotsToCheck: readonly Slot[];
   /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */

@@ -52,7 +52,7 @@ export class StatusReporter {
       leader: view?.leader?.id,
       leaderCookie: isLeader ? this.#options.userData.leaderCookie : view?.leader?.cookie,
       noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
-      election: memberMonitor.ownElection,
+      election: memberMonitor.ownElectionStatus,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
       members,
@@ -84,7 +84,7 @@ export class StatusReporter {
     const { id, role, store } = member;
     const { clock, self, userData } = this.#options;
     const applicationVersion = memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-    const election = memberMonitor.electionOf(id);
+    const election = memberMonitor.electionStatusOfMember(id);
     const status = { ...this.peerStatus(member), store, role, applicationVersion, election };
     // Only a leader reports the health of members.
     if (view?.role !== 'phase2' || this.#host.isStopped()) return status;

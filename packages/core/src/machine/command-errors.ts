@@ -12,7 +12,7 @@ type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 const emptyBytes = new Uint8Array(0);
 
 /** Fails a command that could not be decoded. `exception` is what the decoder threw. */
-export function pushUnreadable(
+export function pushDecodeError(
   exception: unknown,
   codec: ResultEncoder,
   results: BatchResults,

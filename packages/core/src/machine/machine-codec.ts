@@ -17,7 +17,7 @@ import {
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { ClassTable, type Classes, UnknownClassError } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
-import { firstTokenAt, packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
+import { firstTokenAt, packTokens, packTokensIntoScratch, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
 import { type LabeledValues, readValueList } from './bundles/value-lists.ts';
 import type { Invocation } from './definition.ts';
@@ -88,7 +88,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     const { name, args } = call;
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return packTokens(this.callTokens(name, validArgs));
+    return packTokens(this.tokenizeCall(name, validArgs));
   }
 
   /** Validates a remote client's command, and returns the bytes to propose. */
@@ -131,16 +131,16 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   encodeQuery(query: unknown): Uint8Array {
     const { name, args } = query as Invocation;
-    return packTokens(this.callTokens(name, args));
+    return packTokens(this.tokenizeCall(name, args));
   }
 
   /** Returns the tokens of a call, which stay the same if `args` is modified later. */
-  callTokens(name: string, args: unknown): unknown[] {
+  tokenizeCall(name: string, args: unknown): unknown[] {
     return tokensOf(name, args, 'args', this.#classes, argumentDepthMax);
   }
 
   /** Returns the tokens of a successful result. Throws RSL_UNSUPPORTED_VALUE. */
-  resultTokens(value: unknown): unknown[] {
+  tokenizeResult(value: unknown): unknown[] {
     return tokensOf(resultKinds.value, value, 'result', this.#classes);
   }
 
@@ -160,11 +160,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokensTemporarily(tokensOf(kind, value, name, this.#classes));
+      return packTokensIntoScratch(tokensOf(kind, value, name, this.#classes));
     } catch (error) {
       const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
-        return this.encodeResult(kind, withoutData(value as ErrorFields, reason));
+        return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
       return this.encodeResult(resultKinds.unsupportedResult, reason);
     }
   }
@@ -199,7 +199,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
         throw createError(reason, { cause });
       // The error's `data` contains an unknown class. Decode again to get the code and message.
       const tokens = unpackTokens(bytes, start, end);
-      value = withoutData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
+      value = withoutErrorData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
@@ -237,7 +237,7 @@ export function applicationErrorOf(exception: unknown): ErrorFields | undefined 
  * Returns an error's fields without `data`, for use when `data` cannot be encoded or decoded. The
  * caller then still gets the error, instead of an RSL_RESULT_GONE that would suggest success.
  */
-export const withoutData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
+export const withoutErrorData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
   code,
   message: `${message} (the error's data was left out: ${reason})`,
   data: undefined,

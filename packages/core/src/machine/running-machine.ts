@@ -11,7 +11,7 @@ import type { Role } from '../ports/client-transport.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
-import { gradualStepWeight, saveState, StateLoader } from '../values/state-codec.ts';
+import { workBetweenPauses, saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { BundleResults } from './bundles/bundle-results.ts';
 import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
@@ -19,7 +19,7 @@ import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
-import { pushApplicationError, pushException, pushUnreadable } from './command-errors.ts';
+import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
@@ -33,7 +33,7 @@ import {
   isBundle,
   MachineCodec,
   resultKinds,
-  withoutData,
+  withoutErrorData,
 } from './machine-codec.ts';
 import { checkSynchronous } from './synchronous.ts';
 
@@ -124,9 +124,10 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    // Bundle calls only for a replica, which is recognized by its `proposalRoom` property. A
+    // Calls are bundled only if `proposer` is a replica, recognized by `remainingCapacity`. A
     // session cannot use bundles, because it numbers each command and caches each result.
-    const target = 'proposalRoom' in proposer ? (proposer as unknown as BundleTarget) : undefined;
+    const target =
+      'remainingCapacity' in proposer ? (proposer as unknown as BundleTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
@@ -197,7 +198,7 @@ export class RunningMachine implements StateMachine {
       if (exception instanceof UnknownClassError)
         throw unknownCommandError(exception.message, { cause: exception });
       this.#callCount += 1;
-      return pushUnreadable(exception, this.codec, results);
+      return pushDecodeError(exception, this.codec, results);
     }
     if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
     const result = this.#executeCall(
@@ -234,8 +235,9 @@ export class RunningMachine implements StateMachine {
    * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
    * pushes the error to `results` and returns `callFailed`.
    *
-   * The result must be encoded outside this method. Only some replicas encode it, so recording an
-   * encoding failure as the command's error would look like divergence.
+   * Do not encode the result inside this `try`. Replicas compare the errors caught here to detect
+   * divergence. Only the replicas that need a result encode it, so only they would record an
+   * encoding error, and the comparison would fail.
    */
   #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
     try {
@@ -334,7 +336,7 @@ export class RunningMachine implements StateMachine {
       const result =
         this.#checks === undefined
           ? read()
-          : this.#checks.runReader(`the query ${name}`, this.#state, read);
+          : this.#checks.runReadOnly(`the query ${name}`, this.#state, read);
       return checkSynchronous(name, result);
     } catch (cause) {
       const fields = applicationErrorOf(cause);
@@ -349,7 +351,7 @@ export class RunningMachine implements StateMachine {
     try {
       return { ...fields, data: copyValue(fields.data, 'error.data', this.#classes) };
     } catch (error) {
-      return withoutData(fields, (error as Error).message);
+      return withoutErrorData(fields, (error as Error).message);
     }
   }
 
@@ -360,9 +362,8 @@ export class RunningMachine implements StateMachine {
     const state =
       save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
     const versioned = { state, version: this.#stateVersion };
-    // `gradualStepWeight` limits how much of the state is encoded between pauses.
     return this.#checks === undefined
-      ? saveState(versioned, this.#classes, gradualStepWeight)
+      ? saveState(versioned, this.#classes, workBetweenPauses)
       : saveVerified(versioned, this.#classes);
   }
 

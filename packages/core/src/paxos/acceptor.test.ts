@@ -42,7 +42,7 @@ function createFixture(overrides: Partial<AcceptorOptions> = {}, cacheBytesMax =
 function dispatch(fixture: ReturnType<typeof createFixture>, count: number): void {
   for (let slot = 1; slot <= count; slot += 1) fixture.learner.decide(slot, batch(`d${slot}`));
   fixture.learner.dispatchDecided(fixture.acceptor.votes, fixture.out);
-  fixture.acceptor.forgetDispatched();
+  fixture.acceptor.forgetDispatchedVotes();
   fixture.out.drain();
 }
 

@@ -70,7 +70,7 @@ export class Acceptor {
     const isCurrent = (ballot: Ballot): boolean => ballot.configuration === options.configuration;
     this.#votes = new Map([...options.votes].filter(([, vote]) => isCurrent(vote.ballot)));
     this.#lostVotes = new Map([...options.lost].filter(([, ballot]) => isCurrent(ballot)));
-    this.forgetDispatched();
+    this.forgetDispatchedVotes();
   }
 
   get promised(): Ballot {
@@ -98,7 +98,7 @@ export class Acceptor {
     const outboxStart = old(() => out.length);
     const isPromised = this.#handle1a(from, message, out);
     ensuresAll(on1aClauses, () => {
-      return { message, before, after: this.#capture(), effects: out.since(outboxStart) };
+      return { message, before, after: this.#capture(), effects: out.effectsSince(outboxStart) };
     });
     return isPromised;
   }
@@ -147,7 +147,7 @@ export class Acceptor {
     const slotMax = this.#slotMax(message);
     this.#handle2a(from, message, slotMax, out);
     ensuresAll(on2aClauses, () => {
-      const effects = out.since(outboxStart);
+      const effects = out.effectsSince(outboxStart);
       return { message, decided, slotMax, before, after: this.#capture(), effects };
     });
   }
@@ -260,7 +260,7 @@ export class Acceptor {
   }
 
   /** Drops the votes in dispatched slots, whose values are in the log and the learner's cache. */
-  forgetDispatched(): void {
+  forgetDispatchedVotes(): void {
     const through = this.#learner.dispatchedThrough;
     // Iterate over the newly dispatched slots or over the map, whichever is smaller.
     if (through - this.#forgottenThrough <= this.#votes.size) {
@@ -301,7 +301,7 @@ export class Acceptor {
     requires(() => slot <= dispatchedThrough, 'install-1: the slot counts as dispatched (R8)');
     const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
-    this.forgetDispatched();
+    this.forgetDispatchedVotes();
     ensures(
       () => this.#isUnchangedAbove(previous, dispatchedThrough),
       'install-2: the promise and later votes are unchanged (P11)',

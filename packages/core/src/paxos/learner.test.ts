@@ -69,7 +69,7 @@ test('starts with very many decided slots after an unreadable one (S3)', () => {
 test('an announcement proves only votes of its ballot, from its base to its last slot', () => {
   // Checks each of the three conditions separately (P8).
   const learner = createLearner();
-  learner.onLeaderDecided(b2, 2, 3);
+  learner.onAnnouncement(b2, 2, 3);
   expect(dispatch(learner, votesIn(b1, 1, 2, 3, 4))).toEqual([]);
   expect(dispatch(learner, votesIn(b2, 1, 2, 3, 4))).toEqual([]);
   learner.decide(1, batch('a'));
@@ -79,9 +79,9 @@ test('an announcement proves only votes of its ballot, from its base to its last
 
 test('ignores a stale announcement or one from a lower ballot', () => {
   const learner = createLearner();
-  learner.onLeaderDecided(b2, 1, 2);
-  learner.onLeaderDecided(b1, 1, 9);
-  learner.onLeaderDecided(b2, 1, 1);
+  learner.onAnnouncement(b2, 1, 2);
+  learner.onAnnouncement(b1, 1, 9);
+  learner.onAnnouncement(b2, 1, 1);
   expect(dispatch(learner, votesIn(b1, 1, 2))).toEqual([]);
   expect(dispatch(learner, votesIn(b2, 1, 2, 3))).toEqual(['v1', 'v2']);
   expect(learner.knownThrough).toBe(9);
@@ -91,7 +91,7 @@ test('prefers a learned value to a vote that an announcement proves', () => {
   // A learned value is stronger evidence than any vote (P11).
   const learner = createLearner();
   learner.decide(1, batch('learned'));
-  learner.onLeaderDecided(b1, 1, 1);
+  learner.onAnnouncement(b1, 1, 1);
   expect(dispatch(learner, votesIn(b1, 1))).toEqual(['learned']);
 });
 
@@ -108,7 +108,7 @@ test('dispatches nothing after a stop', () => {
   const learner = createLearner();
   learner.decide(2, batch('later'));
   learner.decide(1, stop);
-  learner.onLeaderDecided(b1, 1, 3);
+  learner.onAnnouncement(b1, 1, 3);
   expect(dispatch(learner, votesIn(b1, 3))).toEqual(['(stop)']);
   expect([...learner.undispatched.keys()]).toEqual([2]);
   expect(dispatch(learner, votesIn(b1, 2, 3))).toEqual([]);

@@ -111,7 +111,7 @@ export class Learner {
   }
 
   /** Records an `Announcement`, unless it is outdated. */
-  onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
+  onAnnouncement(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#announcement);
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
     const order = compareBallots(ballot, this.#announcement.ballot);

@@ -204,7 +204,7 @@ export class MultiPaxos implements Protocol {
   }
 
   #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
-    if (this.proposer.isLeading) this.proposer.announceDue(nowMs, this.#out);
+    if (this.proposer.isLeading) this.proposer.announceDecisionsIfDue(nowMs, this.#out);
     else if (awaitsDecisions === true && this.#leader !== undefined)
       this.#decisionSubscription.renewIfDue(this.#leader, nowMs, this.#out);
   }
@@ -215,7 +215,7 @@ export class MultiPaxos implements Protocol {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
     }
     if (this.executor.dispatchedThrough > dispatchedBefore) {
-      this.acceptor.forgetDispatched();
+      this.acceptor.forgetDispatchedVotes();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
   }
@@ -224,7 +224,7 @@ export class MultiPaxos implements Protocol {
     this.#dispatch(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
-      this.proposer.announceAll(nowMs, this.#out);
+      this.proposer.announceDecisionsNow(nowMs, this.#out);
       this.#follow(undefined);
     }
     this.#emitIfRecovered();
@@ -412,7 +412,7 @@ export class MultiPaxos implements Protocol {
       case 'decided':
         if (!this.#isAtOrAbovePromise(message.ballot)) return;
         this.#onLeaderContact(from, message.ballot, nowMs);
-        return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+        return this.learner.onAnnouncement(message.ballot, message.base, message.decidedThrough);
       case 'subscribe':
         return this.proposer.onSubscribe(from, nowMs);
       case 'heartbeat-reply':
@@ -505,7 +505,7 @@ export class MultiPaxos implements Protocol {
       this.#onLeaderContact(from, message.ballot, nowMs);
     this.acceptor.on2a(from, message, this.#out);
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
-    this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+    this.learner.onAnnouncement(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
     // Decided slots after a gap cannot be dispatched yet. Move their votes to disk to free memory.
     // The log's write queue has room, or this 2a would not have been delivered.
@@ -539,7 +539,7 @@ export class MultiPaxos implements Protocol {
     this.#onLeaderContact(from, ballot, nowMs);
     this.#succession.priorities.onHeartbeat(from, nowMs);
     this.#updateLeader({ id: from, ballot, cookie: message.cookie });
-    this.learner.onLeaderDecided(ballot, base, decidedThrough);
+    this.learner.onAnnouncement(ballot, base, decidedThrough);
     // A replica that withholds its votes still follows the leader, but does not reply. If too few
     // voters reply, the leader loses its quorum and steps down.
     if (!this.#mayVoteFor(from)) return;

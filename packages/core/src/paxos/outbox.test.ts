@@ -7,7 +7,7 @@ test('returns effects in the order they were added, in full or since a mark', ()
   out.add({ kind: 'alarm', reason: 'first' });
   const mark = out.length;
   out.add({ kind: 'alarm', reason: 'second' });
-  expect(out.since(mark)).toEqual([{ kind: 'alarm', reason: 'second' }]);
+  expect(out.effectsSince(mark)).toEqual([{ kind: 'alarm', reason: 'second' }]);
   expect(out.drain()).toHaveLength(2);
   expect(out.drain()).toEqual([]);
 });

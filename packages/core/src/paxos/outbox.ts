@@ -24,12 +24,12 @@ export class Outbox {
     this.#effects.push({ kind: 'persist', records, then });
   }
 
-  /** The number of effects so far. Pass it to `since` later to get the effects added meanwhile. */
+  /** The number of effects so far, for a later call to `effectsSince`. */
   get length(): number {
     return this.#effects.length;
   }
 
-  since(earlierLength: number): readonly Effect[] {
+  effectsSince(earlierLength: number): readonly Effect[] {
     return this.#effects.slice(earlierLength);
   }
 

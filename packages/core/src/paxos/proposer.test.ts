@@ -316,16 +316,16 @@ test('sends heartbeats at the configured interval while it leads', () => {
 
 test('announces decisions at the end of a turn if no 2a has carried them', () => {
   const fixture = createLeader();
-  fixture.proposer.announceDue(0, fixture.out);
+  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
   expect(fixture.out.drain()).toEqual([]);
   fixture.proposer.propose(batch('a'), 0, fixture.out);
   for (const id of [1, 2]) fixture.proposer.on2b(id, create2b(1), 0, fixture.out);
   decideAndDispatch(fixture);
-  fixture.proposer.announceDue(0, fixture.out);
+  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
   expect(filterByKind(sentMessagesOf(fixture.out.drain(), 3), 'decided')).toMatchObject([
     { decidedThrough: 1, base: 1 },
   ]);
-  fixture.proposer.announceDue(0, fixture.out);
+  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
   expect(fixture.out.drain()).toEqual([]);
 });
 
@@ -343,10 +343,10 @@ test('counts only replies to heartbeats that it sent in this ballot', () => {
   fixture.proposer.onHeartbeatReply(2, { ...reply, ballot: ballot(7, 1) });
   fixture.proposer.onHeartbeatReply(2, { ...reply, round: round + 1 });
   fixture.proposer.onHeartbeatReply(9, reply);
-  expect(fixture.proposer.reads?.quorumContactMs()).toBe(0);
+  expect(fixture.proposer.reads?.lastQuorumContactMs()).toBe(0);
   fixture.proposer.onHeartbeatReply(2, reply);
   expect([
-    fixture.proposer.reads?.quorumContactMs(),
+    fixture.proposer.reads?.lastQuorumContactMs(),
     fixture.proposer.progressOf(2)?.executedThrough,
   ]).toEqual([100, 3]);
   fixture.proposer.stepDown();

@@ -352,7 +352,7 @@ export class Proposer implements LeaderState {
 
   /** True if a quorum has replied to a heartbeat sent within the last `withinMs`. */
   hasQuorum(withinMs: number, nowMs: number): boolean {
-    return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
+    return this.#reads !== undefined && nowMs - this.#reads.lastQuorumContactMs() < withinMs;
   }
 
   /** The oldest slot that this leader has proposed and that is not decided, with its value. */
@@ -439,7 +439,7 @@ export class Proposer implements LeaderState {
    * Sends a `decided` message to each follower that is due to learn of new decisions, unless a 2a
    * or a heartbeat has already announced them.
    */
-  announceDue(nowMs: number, out: Outbox): void {
+  announceDecisionsIfDue(nowMs: number, out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
     this.#notices.onDecided(decidedThrough, nowMs);
     const { ballot, base } = this;
@@ -450,9 +450,9 @@ export class Proposer implements LeaderState {
     }
   }
 
-  announceAll(nowMs: number, out: Outbox): void {
+  announceDecisionsNow(nowMs: number, out: Outbox): void {
     this.#notices.flush(this.#options.learner.dispatchedThrough);
-    this.announceDue(nowMs, out);
+    this.announceDecisionsIfDue(nowMs, out);
   }
 
   stepDown(): void {

@@ -18,7 +18,7 @@ export interface LogOutlet {
    * Returns the outcomes of the writes that have finished since the last call, in order: true for a
    * line that was written, false for one that failed. Only asynchronous outlets have this method.
    */
-  takeOutcomes?(): readonly boolean[];
+  takeWriteOutcomes?(): readonly boolean[];
 }
 
 /** The part of a stream's internal handle that is used here. Node has no public equivalent. */
@@ -185,7 +185,7 @@ class RelayOutlet implements LogOutlet {
   /**
    * Reads the helper's answers synchronously, because no `data` events fire during process exit.
    */
-  takeOutcomes(): readonly boolean[] {
+  takeWriteOutcomes(): readonly boolean[] {
     const handle = this.#helper && handleOf(this.#helper.stdout);
     if (handle !== undefined && this.#unansweredCount > 0) {
       const answers = new Uint8Array(this.#unansweredCount);

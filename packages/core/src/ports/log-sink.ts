@@ -120,11 +120,11 @@ export class LogSink {
       }
       this.#offset = 0;
       this.#unsent.shift();
-      // An outlet with `takeOutcomes` reports later whether the line was really written.
-      if (isWritten && this.#outlet?.takeOutcomes !== undefined) this.#sent.push(line);
+      // An outlet with `takeWriteOutcomes` reports later whether the line was really written.
+      if (isWritten && this.#outlet?.takeWriteOutcomes !== undefined) this.#sent.push(line);
       else this.#finish(line, isWritten);
     }
-    for (const isWritten of this.#outlet?.takeOutcomes?.() ?? []) {
+    for (const isWritten of this.#outlet?.takeWriteOutcomes?.() ?? []) {
       const line = this.#sent.shift();
       if (line !== undefined) this.#finish(line, isWritten);
     }

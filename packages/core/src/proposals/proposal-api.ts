@@ -1,12 +1,12 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api.ts';
 import type { Placement } from '../codec/segment.ts';
-import { commandChannel, type DiagnosticSource, nameOf, trace } from '../diagnostics.ts';
+import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../diagnostics.ts';
 import { AbortedError } from '../errors/errors.ts';
 import {
   checkCallOptions,
   checkInteger,
-  placementFor,
+  placementFromOptions,
   proposeManyOptionNames,
 } from '../options.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -87,7 +87,7 @@ export class ProposalApi<C, R> {
 
   /** A separate method, because a closure in `propose` would allocate even when tracing is off. */
   #proposeTraced(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
-    const message = { ...this.#source, name: nameOf(command), command };
+    const message = { ...this.#source, name: nameOfCall(command), command };
     return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
   }
 
@@ -117,7 +117,7 @@ export class ProposalApi<C, R> {
     tag?: () => SessionTag,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
-      const placement = placementFor(options);
+      const placement = placementFromOptions(options);
       const { signal, timeoutMs } = options;
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);

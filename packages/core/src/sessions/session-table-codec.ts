@@ -70,7 +70,7 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
     if (session === undefined || !notInLru.delete(session)) {
       throw new FrameError('session LRU list has a duplicate or a session without results');
     }
-    sessions.trackResults(session);
+    sessions.registerLoadedResults(session);
   }
   if (notInLru.size > 0) throw new FrameError(`session LRU list omits ${notInLru.size} sessions`);
   if (reader.remaining > 0) readOwners(reader, sessionList);

@@ -176,7 +176,7 @@ export class SessionTable {
   }
 
   /** Registers results loaded from a snapshot. Call in order, least recently used session first. */
-  trackResults(session: SessionState): void {
+  registerLoadedResults(session: SessionState): void {
     requires(() => session.bytes > 0, 'sessions-5: a tracked session has results');
     this.#withResults.set(session.id, session);
     this.bytes += session.bytes;

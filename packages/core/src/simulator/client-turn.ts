@@ -119,15 +119,15 @@ export class ClientTurn {
     if (bytes >= commandIdBytes)
       return this.propose(new Uint8Array(bytes - commandIdBytes), { timeoutMs });
     const { outcomes } = this.#options.checkers;
-    outcomes.countWithoutId('proposed');
+    outcomes.countCommandWithoutId('proposed');
     return this.#trackCall(`a command of ${bytes} bytes`, timeoutMs, async () => {
       try {
         const result = await this.#runningReplica.propose(new Uint8Array(bytes), { timeoutMs });
-        if (this.#isReplicaAlive) outcomes.countWithoutId('acknowledged');
+        if (this.#isReplicaAlive) outcomes.countCommandWithoutId('acknowledged');
         return result;
       } catch (error) {
         const isRejected = error instanceof RslError && error.outcome === 'not-executed';
-        if (this.#isReplicaAlive && isRejected) outcomes.countWithoutId('not-executed');
+        if (this.#isReplicaAlive && isRejected) outcomes.countCommandWithoutId('not-executed');
         throw error;
       }
     });

@@ -4,7 +4,7 @@
  * an *instruction*, which makes the command throw, require a version, or behave differently on some
  * replicas.
  */
-import { pushException, pushUnreadable } from '../machine/command-errors.ts';
+import { pushException, pushDecodeError } from '../machine/command-errors.ts';
 import { MachineCodec, resultKinds } from '../machine/machine-codec.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -98,7 +98,7 @@ export class SimMachine implements StateMachine {
     const { slot } = batch;
     const instruction = readInstruction(batch.bytes, batch.start(offset), batch.end(offset));
     if (instruction?.kind === 'undecodable')
-      return pushUnreadable(new SyntaxError('an undecodable command'), codec, results);
+      return pushDecodeError(new SyntaxError('an undecodable command'), codec, results);
     const isWanted = results.isWanted(offset);
     let result = `${slot}.${offset}`;
     try {

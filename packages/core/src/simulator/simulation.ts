@@ -540,7 +540,7 @@ export class Simulation {
     this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
     if (lane === 'bulk')
       this.checkers.runGuarded(() => this.checkers.wastedBytes.onFrame(from, to, frame));
-    if (this.#electionFaults.isLost(from, to, frame)) return [];
+    if (this.#electionFaults.shouldDropFrame(from, to, frame)) return [];
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 

@@ -21,7 +21,7 @@ let runningSaveNumber = 0;
 export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
 
 /** Throws if a save is freezing or iterating a map that has changed since that save began. */
-export function checkFreeze(lastChangeStamp: number): void {
+export function checkUnchangedSinceSaveBegan(lastChangeStamp: number): void {
   if (runningSaveNumber === 0 || lastChangeStamp < runningSaveNumber) return;
   throw new Error(
     'save() read a SnapshotMap that commands had changed since the save began, so the snapshot ' +

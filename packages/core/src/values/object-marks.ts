@@ -1,10 +1,10 @@
 /**
  * Maps objects to integers (*marks*) without stalling the event loop. A growing `Map` or `WeakMap`
- * rehashes all of its entries at once. So after `mappedObjectsMax` objects, each further mark is
+ * rehashes all of its entries at once. So after `marksInMapMax` objects, each further mark is
  * stored on the object itself, in a private field that no other code can see.
  */
 
-export const mappedObjectsMax = 32_768;
+export const marksInMapMax = 32_768;
 
 /**
  * A base class whose constructor returns its argument. A subclass then adds its private fields to
@@ -74,8 +74,7 @@ export class ObjectMarks {
 
   /** Sets the object's mark, which must not be negative. */
   set(object: object, mark: number): void {
-    if (this.#mapped.size >= mappedObjectsMax)
-      this.#field ??= idleFields.pop() ?? createFieldClass();
+    if (this.#mapped.size >= marksInMapMax) this.#field ??= idleFields.pop() ?? createFieldClass();
     this.#highestMark = Math.max(this.#highestMark, mark);
     const field = this.#field;
     if (field?.set(object, field.base + mark) !== true) this.#mapped.set(object, mark);

@@ -46,7 +46,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   readonly #captured: (Contents | undefined)[] = [];
   readonly #freeIndexes: number[] = [];
   /**
-   * The first error in `onRead` or `onStored`, which `take` throws later to fail the save. Throwing
+   * The first error in `onRead` or `onStored`, which is thrown later to fail the save. Throwing
    * it at once would fail the running command on this replica only.
    */
   #failure: { readonly error: unknown } | undefined;
@@ -79,7 +79,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   }
 
   /** Marks `object` as written, and returns its contents as of the save's start. */
-  take(object: object, number: number): Contents {
+  registerAndRead(object: object, number: number): Contents {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));

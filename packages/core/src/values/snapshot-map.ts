@@ -2,7 +2,7 @@
 import { ensures } from '@rsl/contracts';
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { hashBits, hashOf, type Key, sortedPositions } from './key-order.ts';
-import { checkFreeze, currentChangeStamp } from './late-freeze.ts';
+import { checkUnchangedSinceSaveBegan, currentChangeStamp } from './late-freeze.ts';
 import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
 
 export type { FrozenMap } from './map-view.ts';
@@ -68,7 +68,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   #directory: Shard<K, V>[] = [createShard(0)];
   #depth = 0;
   #size = 0;
-  /** Lets `checkFreeze` detect that the map changed after a snapshot save began. */
+  /** Used to detect that the map changed after a snapshot save began. */
   #lastChangeStamp = 0;
   #views: readonly MapView<K, V>[] = [];
   /**
@@ -154,7 +154,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     const added = new Set<K>();
     let lastCollected = (this.#lastAddition ??= { key: undefined, next: undefined });
     const collectAddedKeys = (): void => {
-      checkFreeze(this.#lastChangeStamp);
+      checkUnchangedSinceSaveBegan(this.#lastChangeStamp);
       for (; lastCollected.next !== undefined; lastCollected = lastCollected.next) {
         // Delete first, so that a key that is added again moves to the end of the set.
         added.delete(lastCollected.next.key as K);
@@ -220,7 +220,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
    * @throws If a state machine's `save()` calls this on a map that changed after the save began.
    */
   freeze(): FrozenMap<K, V> {
-    checkFreeze(this.#lastChangeStamp);
+    checkUnchangedSinceSaveBegan(this.#lastChangeStamp);
     return this.#openView(undefined);
   }
 

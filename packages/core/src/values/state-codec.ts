@@ -25,7 +25,7 @@ const partWeight = 64 * 1024;
  * The weight to write between pauses. It is much smaller than a part, because writing a whole part
  * can block the event loop for 200 ms while the garbage collector is busy.
  */
-export const gradualStepWeight = 2 * 1024;
+export const workBetweenPauses = 2 * 1024;
 const noBytes = new Uint8Array(0);
 
 export interface VersionedState {

@@ -89,7 +89,7 @@ export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutp
 const smallOutputs = Array.from({ length: 33 }, (_, length) => new Uint8Array(length));
 
 /** Like `packTokens`, but the bytes are valid only until the next call. */
-export function packTokensTemporarily(tokens: readonly unknown[]): Uint8Array {
+export function packTokensIntoScratch(tokens: readonly unknown[]): Uint8Array {
   const output = pack(tokens);
   const { end, start } = output;
   const bytes = smallOutputs[end - start];

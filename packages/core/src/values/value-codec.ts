@@ -30,7 +30,7 @@ class LiveSource implements ObjectSource {
     return index >= 0 ? index : this.#laterObjects?.get(object);
   }
 
-  take(object: object, number: number): Contents {
+  registerAndRead(object: object, number: number): Contents {
     if (number < linearSearchObjectsMax) this.#firstObjects.push(object);
     else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
     return readContents(object, this.#classes, /* saveObserver */ undefined);

@@ -13,10 +13,10 @@ import { integrityLevels, isSingleToken, tags } from './tokens.ts';
  * numbered as they are written, so that a repeated object can be written as its number.
  */
 export interface ObjectSource {
-  /** Returns the number that `take` recorded for `object`, or undefined for a new object. */
+  /** Returns the number recorded for `object`, or undefined for a new object. */
   numberOf(object: object): number | undefined;
   /** Returns the contents of an object that has not been written, and records its number. */
-  take(object: object, number: number): Contents;
+  registerAndRead(object: object, number: number): Contents;
 }
 
 /** A container that is partly written. */
@@ -135,7 +135,7 @@ export class ValueWriter {
     if (number !== undefined) return void tokens.push(null, tags.reference, number);
     if (this.#stack.length >= this.#depthMax)
       this.#fail(` is nested more than ${this.#depthMax} levels deep`);
-    const contents = this.#source.take(object, this.#objectCount);
+    const contents = this.#source.registerAndRead(object, this.#objectCount);
     this.#objectCount += 1;
     this.weight += objectWeight;
     const { integrity, items, name, problem, tag, view } = contents;

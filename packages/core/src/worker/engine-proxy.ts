@@ -13,7 +13,7 @@ import type {
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
-import { logStop } from '../events.ts';
+import { logStopReason } from '../events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -253,7 +253,7 @@ export class EngineProxy implements Engine {
   fail(error: unknown): void {
     if (this.#stopped !== undefined) return;
     const failure = asRslError(error);
-    logStop(this.#options.logger, failure);
+    logStopReason(this.#options.logger, failure);
     this.stopWith(failure);
     this.#options.onFailure(failure);
   }

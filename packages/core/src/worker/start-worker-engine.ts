@@ -10,7 +10,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { checkSkipsNotExecuted, openStateMachine } from '../application/restore.ts';
+import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { ReplicaParts } from '../running-replica.ts';
@@ -71,7 +71,7 @@ export async function startWorkerEngine<C, R>(
     const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine(logBounds, options.stateMachine, progress, snapshotSource);
-    checkSkipsNotExecuted(skips.slotsToCheck, progress);
+    checkSkippedSlotsNotExecuted(skips.slotsToCheck, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));

@@ -1,7 +1,7 @@
 /** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
 import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { logStop } from '../events.ts';
+import { logStopReason } from '../events.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -105,7 +105,7 @@ export class WorkerHandle {
     this.#failure = new EngineFailedError(cause);
     this.#onFailed(this.#failure);
     if (this.#engine === undefined || this.#engine.isStopped) return;
-    logStop(this.#logger, this.#failure);
+    logStopReason(this.#logger, this.#failure);
     this.#engine.stopWith(this.#failure);
   }
 

@@ -84,7 +84,7 @@ testViolation('sessions-4: no session outlives its TTL (P9)', () => {
 
 testViolation('sessions-5: a tracked session has results', () => {
   const sessions = new SessionTable();
-  sessions.trackResults(openSession(sessions, 1, 1_000));
+  sessions.registerLoadedResults(openSession(sessions, 1, 1_000));
 });
 
 testViolation('sessions-6: bytes stays correct after finishAll', () => {

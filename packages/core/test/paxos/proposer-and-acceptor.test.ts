@@ -70,11 +70,11 @@ function deliver(
   if (message.kind === '2a') acceptor.on2a(from, message, out);
   if (message.kind === '2b' && proposer.on2b(from, message, 0, out)) proposer.countVotes();
   if (message.kind === '2a' || message.kind === 'heartbeat')
-    learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+    learner.onAnnouncement(message.ballot, message.base, message.decidedThrough);
   const dispatched = new Outbox();
   learner.dispatchDecided(acceptor.votes, dispatched);
   executed.push(...executedOf(dispatched.drain()));
-  acceptor.forgetDispatched();
+  acceptor.forgetDispatchedVotes();
 }
 
 const createReplicas = () => new Map([1, 2, 3].map((id) => [id, createRoles(id)] as const));

@@ -101,7 +101,7 @@ class AcceptorTester {
     if (action.kind === 'dispatch') {
       this.#learner.dispatchDecided(this.#acceptor.votes, this.#out);
       this.#out.drain();
-      this.#acceptor.forgetDispatched();
+      this.#acceptor.forgetDispatchedVotes();
       for (let slot = model.dispatched + 1; model.learned.has(slot); slot += 1) {
         model.dispatched = slot;
         model.cached.set(slot, valueOf(slot, false));

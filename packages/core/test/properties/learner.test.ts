@@ -121,7 +121,7 @@ function applyAction(action: Action, learner: Learner, model: Model): void {
     const leaderBallot = ballot(action.round, 1);
     model.announcements.push({ ballot: leaderBallot, through: action.through });
     model.knownThrough = Math.max(model.knownThrough, action.through, baseOf(leaderBallot) - 1);
-    learner.onLeaderDecided(leaderBallot, baseOf(leaderBallot), action.through);
+    learner.onAnnouncement(leaderBallot, baseOf(leaderBallot), action.through);
   }
   if (action.kind === 'decided-hint') {
     model.knownThrough = Math.max(model.knownThrough, action.slot);

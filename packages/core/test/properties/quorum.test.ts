@@ -120,7 +120,7 @@ class LeaderFixture {
     );
     this.proposer.countVotes();
     this.learner.dispatchDecided(this.#acceptor.votes, this.out);
-    this.#acceptor.forgetDispatched();
+    this.#acceptor.forgetDispatchedVotes();
     this.out.drain();
   }
 }

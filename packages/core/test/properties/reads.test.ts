@@ -165,7 +165,7 @@ class PendingReadsTester {
   execute(slots: number): void {
     this.#executed += slots;
     const out = new Outbox();
-    this.#reads.emitReady(this.#executed, out);
+    this.#reads.emitReadyReads(this.#executed, out);
     for (const effect of out.drain()) {
       if (effect.kind !== 'read-ready') throw new Error(`unexpected ${effect.kind} effect`);
       const { read } = effect;

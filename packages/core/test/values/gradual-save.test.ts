@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ImageStream } from '../../src/application/image-stream.ts';
 import { defineMachine } from '../../src/machine/define-machine.ts';
-import { mappedObjectsMax, ObjectMarks } from '../../src/values/object-marks.ts';
+import { marksInMapMax, ObjectMarks } from '../../src/values/object-marks.ts';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { Derived, describeValue, load, save, startSave } from './fixture.ts';
 
@@ -206,7 +206,7 @@ test('a disturbed save is also exact while shards split', () => {
 });
 
 test('a disturbed save is also exact once the marks are kept in the objects', () => {
-  const createFirst = () => Array.from({ length: mappedObjectsMax }, () => ({}));
+  const createFirst = () => Array.from({ length: marksInMapMax }, () => ({}));
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
     checkSteps(seed, steps, createFirst),
   );
@@ -231,7 +231,7 @@ test.each<[string, (map: SnapshotMap<string, Nested>) => Nested | undefined]>([
 });
 
 test('marks in objects are invisible, and separate for concurrent and later users', () => {
-  const filler = Array.from({ length: mappedObjectsMax }, () => ({}));
+  const filler = Array.from({ length: marksInMapMax }, () => ({}));
   const createFull = (): ObjectMarks => {
     const marks = new ObjectMarks();
     for (const object of filler) marks.set(object, 0);

@@ -23,7 +23,7 @@ import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
 import type { Damage, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
-import { recordReadError } from './walk-segment.ts';
+import { reportDamageOrRethrow } from './walk-segment.ts';
 
 /** A segment file can be missed while it is being renamed, so a listing with a gap is retried. */
 const listAttemptsMax = 5;
@@ -141,7 +141,7 @@ function inspectIdentity(
   try {
     text = fs.readFileSync(file, 'utf8');
   } catch (error) {
-    recordReadError(error, file, 0, damage);
+    reportDamageOrRethrow(error, file, 0, damage);
     return undefined;
   }
   const identity = parseIdentity(text);

@@ -15,7 +15,7 @@ import type {
   LogTail,
 } from '@rsl/storage/inspect';
 import { RecordCollector, type LostSlotsByOwner } from './record-collector.ts';
-import { recordReadError, walkSegment } from './walk-segment.ts';
+import { reportDamageOrRethrow, walkSegment } from './walk-segment.ts';
 
 const listAttemptsMax = 20;
 
@@ -158,7 +158,7 @@ class ScanPass {
       return readFirstBlock(file);
     } catch (error) {
       if (!fs.existsSync(file)) return 'gone';
-      recordReadError(error, file, 0, this.#damage);
+      reportDamageOrRethrow(error, file, 0, this.#damage);
       return undefined;
     }
   }

@@ -35,7 +35,7 @@ export async function walkSegment(
   try {
     return await walker.run();
   } catch (error) {
-    recordReadError(error, segment.file, walker.offset, damage);
+    reportDamageOrRethrow(error, segment.file, walker.offset, damage);
     return { end: walker.offset, torn: false };
   }
 }
@@ -43,7 +43,7 @@ export async function walkSegment(
 const codesUnrelatedToDamage = /^(RSL_|ERR_|EACCES|EPERM|EMFILE|ENFILE|EPIPE)/;
 
 /** Records an error as damage if it indicates a bad disk. Rethrows any other error. */
-export function recordReadError(
+export function reportDamageOrRethrow(
   error: unknown,
   file: string,
   offset: number,

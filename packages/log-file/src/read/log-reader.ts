@@ -78,7 +78,7 @@ export class LogReader {
       if (segment.table === undefined) return undefined;
       const location = segment.table.find(slot);
       // Ignore undecided votes from before the replica became a new acceptor (got a new store ID).
-      if (location === undefined || !this.#state.isValueInEffect(segment, slot, location.ballot))
+      if (location === undefined || this.#state.isObsoleteVote(segment, slot, location.ballot))
         continue;
       if (location.ballot === undefined) return { segment, location };
       vote ??= { segment, location };
@@ -93,7 +93,7 @@ export class LogReader {
       if (!segment.coversSlot(slot)) continue;
       const table = await this.#getSlotTable(segment);
       const location = table.find(slot);
-      if (location === undefined || !this.#state.isValueInEffect(segment, slot, location.ballot))
+      if (location === undefined || this.#state.isObsoleteVote(segment, slot, location.ballot))
         continue;
       if (location.ballot === undefined) return { segment, location };
       vote ??= { segment, location };

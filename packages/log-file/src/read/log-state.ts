@@ -81,13 +81,11 @@ export class LogState extends SegmentCatalog {
   }
 
   /**
-   * Returns false for an old vote that was not known to be decided when the store ID changed.
-   * `ballot` is undefined for a decided value, which is always in effect.
+   * True for a vote cast under an earlier store ID, unless its slot was known to be decided when
+   * the ID changed. `ballot` is undefined for a decided value, which is never obsolete.
    */
-  isValueInEffect(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
-    return (
-      ballot === undefined || slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)
-    );
+  isObsoleteVote(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
+    return ballot !== undefined && slot > this.oldVotesValidThrough && this.hasOldStoreId(segment);
   }
 
   override changeStoreId(store: StoreId): void {
@@ -111,7 +109,7 @@ export class LogState extends SegmentCatalog {
   }
 
   /** Builds a new segment's first write group, which repeats the promise and other metadata. */
-  buildCarryOver(): WriteGroup {
+  buildMetadataCarryOver(): WriteGroup {
     return buildWriteGroup([...this.#metadata.records(), ...lostTailRecords(this.votes.lostTail)]);
   }
 
@@ -136,7 +134,7 @@ export class LogState extends SegmentCatalog {
   }
 
   /** A truncation needs no records of its own, as every write group header holds `firstSlot`. */
-  buildTruncationGroup(): undefined {
+  buildTruncationWriteGroup(): undefined {
     return undefined;
   }
 

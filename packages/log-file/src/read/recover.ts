@@ -93,7 +93,7 @@ export async function findIntactValues(state: LogState): Promise<void> {
     try {
       const markIntact: WriteGroupVisitor = (memory, at, header, lost) =>
         forEachValue(memory, at, header, lost, ({ slot, ballot }) => {
-          if (state.isValueInEffect(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
+          if (!state.isObsoleteVote(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
         });
       await reader.scan(blockBytes, segment.header.firstWriteGroupNumber, markIntact, segment.end);
     } finally {
@@ -161,7 +161,7 @@ export function findSegmentMismatch(
  * Stores each file's current ID (device, inode and birth time) in its header, so that the file no
  * longer looks like a copy. Used when the operator declares that the log was `moved`.
  */
-export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
+export function updateFileIdsInHeaders(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
     const fd = files.open(file, 'existing');

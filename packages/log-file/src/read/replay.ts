@@ -57,8 +57,7 @@ function replayRecord(
 ): void {
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
-    if (stored.slot < state.firstSlot || !state.isValueInEffect(segment, stored.slot, ballot))
-      return;
+    if (stored.slot < state.firstSlot || state.isObsoleteVote(segment, stored.slot, ballot)) return;
     // Mark a corrupt value as lost. The damage may have occurred since the log was opened.
     if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
   }

@@ -71,10 +71,10 @@ export abstract class SegmentCatalog {
   abstract oldestNeededSegment(): number;
 
   /** Builds a new segment's first write group, which repeats the metadata of older segments. */
-  abstract buildCarryOver(): WriteGroup;
+  abstract buildMetadataCarryOver(): WriteGroup;
 
   /** Builds a write group that records pending truncations. It must fit in one disk block. */
-  abstract buildTruncationGroup(): WriteGroup | undefined;
+  abstract buildTruncationWriteGroup(): WriteGroup | undefined;
 
   /**
    * True if a truncation is not on disk yet. `writtenFirstSlot` is the truncation point that the

@@ -31,7 +31,7 @@ import type { SharedLogState } from './shared-log-state.ts';
 /** Up to this many segments' worth of dead bytes is tolerated, unless space is low. */
 const deadSegmentsMax = 4;
 /** Copied records are appended in batches of about this size, or an eighth of a segment if less. */
-export const copyBytesMax = 1024 * 1024;
+export const copyBatchBytesMax = 1024 * 1024;
 
 export interface CompactorContext {
   readonly state: SharedLogState;
@@ -148,7 +148,7 @@ export class Compactor {
 
   async #copyLiveRecords(segment: Segment): Promise<void> {
     const reader = await this.#context.descriptorWaiter.run(() => SegmentReader.open(segment));
-    const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
+    const bytesMax = Math.min(copyBatchBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstWriteGroupNumber } = segment.header;
       const { end, offset, problem } = await reader.scan(

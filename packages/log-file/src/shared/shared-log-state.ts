@@ -79,7 +79,7 @@ export class SharedLogState extends SegmentCatalog {
     return this.current.sequence;
   }
 
-  buildCarryOver(): WriteGroup {
+  buildMetadataCarryOver(): WriteGroup {
     const records: FileRecord[] = [];
     const ownerIds: number[] = []; // One for each record.
     for (const owner of this.owners.values()) {
@@ -127,7 +127,7 @@ export class SharedLogState extends SegmentCatalog {
     return records;
   }
 
-  buildTruncationGroup(): WriteGroup | undefined {
+  buildTruncationWriteGroup(): WriteGroup | undefined {
     if (this.#pendingTruncations.size === 0) return undefined;
     const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
     const records = owners.map(

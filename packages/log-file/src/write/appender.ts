@@ -97,7 +97,7 @@ export class Appender {
     const acceptsAppends = !this.#catalog.hasOldStoreId(current);
     // An empty segment still needs its carry-over.
     if (current.end === blockBytes && acceptsAppends) {
-      this.#addCarryOver(this.#catalog.buildCarryOver());
+      this.#addCarryOver(this.#catalog.buildMetadataCarryOver());
     }
     this.#reclaimer = new SegmentReclaimer(context.catalog, context.pool, (error) => {
       if (error !== undefined) this.fail(fileOperationError(options.directory, error));
@@ -282,7 +282,7 @@ export class Appender {
     const batch = this.#filling;
     // A log that several replicas share stores truncations as records. If they do not fit, they
     // wait for a later write.
-    const truncations = this.#catalog.buildTruncationGroup();
+    const truncations = this.#catalog.buildTruncationWriteGroup();
     if (truncations && this.#space.fitsUsingReserve(batch, truncations.bytes))
       this.#addToBuffer(truncations);
     const length = batch.seal();

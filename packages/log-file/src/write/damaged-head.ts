@@ -33,7 +33,7 @@ interface Run {
   decidedThrough: Slot;
 }
 
-export const isDamage = (error: unknown): boolean =>
+export const isDamageError = (error: unknown): boolean =>
   error instanceof CorruptionError || (error as NodeJS.ErrnoException).code === 'EIO';
 
 /** Discards the head. Returns false, and changes nothing, if that would be unsafe. */
@@ -106,7 +106,7 @@ async function findIntactRuns(
       if (run.segment.header.discardedThrough !== undefined) break;
       if (run.first.number !== header.firstWriteGroupNumber) break;
     } catch (error) {
-      if (!isDamage(error)) throw error;
+      if (!isDamageError(error)) throw error;
       break;
     }
   }

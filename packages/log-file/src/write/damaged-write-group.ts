@@ -55,7 +55,7 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
   const holeNumber = previous.number + 1;
   // Give up if the end marker is older than the hole, because it could lack the hole's metadata.
   if (marker.position < holeNumber) return false;
-  const records = survey.buildSubstitute();
+  const records = survey.buildSubstituteRecords();
   if (records === undefined) return false;
   const substitute = buildWriteGroup(records);
   const offset = previous.offset + previous.length;
@@ -193,7 +193,7 @@ class Survey {
    * Returns the substitute's records. Returns undefined if too many slots are doubtful, or if the
    * end marker has no upper bounds on the slots and ballots of the log's votes.
    */
-  buildSubstitute(): FileRecord[] | undefined {
+  buildSubstituteRecords(): FileRecord[] | undefined {
     const markerRecords = this.#marker.records.get(soleOwnerId) ?? [];
     // The end marker reuses the `lost-tail` record format to store these bounds.
     const voteBounds = markerRecords.find((record) => record.kind === 'lost-tail');

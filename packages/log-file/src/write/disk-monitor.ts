@@ -20,7 +20,7 @@ export interface DiskMonitorOptions {
   activeFile(this: void): ActiveFile;
   /**
    * Returns the files that are being preallocated for the log. A poll counts their space as free,
-   * or else it would be deducted twice: `recordAllocation` deducts it once they are complete.
+   * or else it would be deducted twice: `deductFromFreeBytes` deducts it once they are complete.
    */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
@@ -35,7 +35,7 @@ export class DiskMonitor {
   #isPolling = false;
   /** Allocations that `#freeBytes` does not reflect yet. */
   #bytesToDeduct = 0;
-  /** Counts calls to `recordAllocation` and `measureNow`, which invalidate a poll in progress. */
+  /** Counts calls to `deductFromFreeBytes` and `measureNow`, which invalidate a poll in progress. */
   #updateCount = 0;
   #closed = false;
   /** How many more files the volume can hold, as of the last poll. */
@@ -56,7 +56,7 @@ export class DiskMonitor {
   /**
    * Deducts `bytes` from the free space until the next poll. For a deletion, `bytes` is negative.
    */
-  recordAllocation(bytes: number): void {
+  deductFromFreeBytes(bytes: number): void {
     this.#updateCount += 1;
     this.#bytesToDeduct += bytes;
     const filesAdded = Math.sign(bytes);

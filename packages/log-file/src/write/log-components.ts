@@ -12,7 +12,7 @@ import {
 } from '../format/directory.ts';
 import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
 import { readEndMarkers, type StoredEndMarker } from '../format/end-marker.ts';
-import { discardDamagedHead, isDamage } from './damaged-head.ts';
+import { discardDamagedHead, isDamageError } from './damaged-head.ts';
 import { replaceDamagedWriteGroup } from './damaged-write-group.ts';
 import { EndMarkerWriter } from './end-marker-writer.ts';
 import { repairLostTail, restoreSegmentFiles } from './lost-tail.ts';
@@ -21,14 +21,18 @@ import { createFileSystem, type FileSystem } from '../format/file-system.ts';
 import { Appender } from './appender.ts';
 import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
-import { type CopyStatus, warnNotMoved } from '@rsl/storage';
+import { type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { DescriptorWaiter } from './descriptor-waiter.ts';
 import { segmentBytesFor } from '../format/segment-size.ts';
 import { DiskMonitor, freeBytesOf } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { type SegmentRecoveryResult, recordFileIds, recoverSegments } from '../read/recover.ts';
-import { isSpareSize, SegmentPool, type Spare } from './segment-pool.ts';
+import {
+  type SegmentRecoveryResult,
+  updateFileIdsInHeaders,
+  recoverSegments,
+} from '../read/recover.ts';
+import { isValidSpareSize, SegmentPool, type Spare } from './segment-pool.ts';
 import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.ts';
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
 
@@ -119,7 +123,8 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const { state, recovered } = await recoverState(setup, identity, newestEndMarker(markers));
   const spares = recoverSpares(setup);
   await setup.afterRecovery?.(state);
-  if (options.moved && recovered.copiedSegments.size === 0) warnNotMoved(context.logger, directory);
+  if (options.moved && recovered.copiedSegments.size === 0)
+    warnMovedOptionIgnored(context.logger, directory);
   const copyStatus = resolveCopyStatus(recovered, options, files);
   return { ...createComponents(setup, state, recovered, spares, markers), created, copyStatus };
 }
@@ -163,7 +168,7 @@ async function recoverState<S extends SegmentCatalog>(
   const repair = { directory, identity, marker, files, writeBytesMax, logger, random };
   restoreSegmentFiles(repair);
   const result = await read().catch(async (error: unknown) => {
-    if (!isDamage(error)) throw error;
+    if (!isDamageError(error)) throw error;
     // Discard the start of the log, including the damage, if that is safe. Otherwise, try to
     // replace only the damaged write.
     const isRepaired =
@@ -186,7 +191,7 @@ function recoverSpares({ directory, options, files }: LockedDirectory): readonly
   const usable: Spare[] = [];
   for (const file of spares) {
     const bytes = fs.statSync(file).size;
-    if (isSpareSize(bytes, options.segmentBytes)) usable.push({ file, bytes });
+    if (isValidSpareSize(bytes, options.segmentBytes)) usable.push({ file, bytes });
     else files.remove(file);
   }
   return usable;
@@ -202,7 +207,7 @@ function resolveCopyStatus(
   files: FileSystem,
 ): CopyStatus {
   if (moved) {
-    recordFileIds(copiedSegments.keys(), files);
+    updateFileIdsInHeaders(copiedSegments.keys(), files);
     return 'original';
   }
   const statuses = [...copiedSegments.values()];

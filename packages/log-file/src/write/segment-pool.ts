@@ -52,7 +52,10 @@ export interface SegmentPoolOptions {
   readonly isDirect: boolean;
   readonly logger: Logger;
   readonly spares: readonly Spare[];
-  readonly disk: Pick<DiskMonitor, 'freeBytes' | 'freeInodes' | 'measureNow' | 'recordAllocation'>;
+  readonly disk: Pick<
+    DiskMonitor,
+    'freeBytes' | 'freeInodes' | 'measureNow' | 'deductFromFreeBytes'
+  >;
   /** Returns the total size of the segments in use. */
   bytesInSegments(this: void): number;
   /** Returns the space left in the active segment. */
@@ -207,11 +210,11 @@ export class SegmentPool {
     const shouldRecycle = isUrgent
       ? this.#needsSpare(this.spareBytes)
       : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
-    const recycle = shouldRecycle && isSpareSize(bytes, this.#options.segmentBytes);
+    const recycle = shouldRecycle && isValidSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
-      else if (error === undefined && isUrgent) disk.recordAllocation(-bytes);
+      else if (error === undefined && isUrgent) disk.deductFromFreeBytes(-bytes);
       // Space was freed, so the next preallocation may succeed.
       this.#hasAllocationFailed = false;
       done(error);
@@ -270,7 +273,7 @@ export class SegmentPool {
     this.#isDeletingSpare = true;
     this.#writer.run({ kind: 'retire', file, spare: undefined, isUrgent: true }, (err) => {
       this.#isDeletingSpare = false;
-      if (err === undefined) disk.recordAllocation(-bytes);
+      if (err === undefined) disk.deductFromFreeBytes(-bytes);
       else logger.warn({ err, file }, 'failed to delete a spare segment');
       done();
     });
@@ -312,12 +315,12 @@ export class SegmentPool {
     this.#writer.run({ kind: 'preallocate', temp, file, bytes, isDirect }, (error) => {
       this.#allocatingBytes -= bytes;
       this.#tempFiles.delete(temp);
-      if (error === undefined) disk.recordAllocation(bytes);
+      if (error === undefined) disk.deductFromFreeBytes(bytes);
       done(error, error === undefined ? { file, bytes } : undefined);
     });
   }
 }
 
 /** True if `bytes` is a valid size for a spare. `segmentBytes` is the maximum segment size. */
-export const isSpareSize = (bytes: number, segmentBytes: number): boolean =>
+export const isValidSpareSize = (bytes: number, segmentBytes: number): boolean =>
   bytes >= smallestSegmentBytes(segmentBytes) && bytes <= segmentBytes && bytes % blockBytes === 0;

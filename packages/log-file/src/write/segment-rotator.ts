@@ -70,7 +70,7 @@ export class SegmentRotator {
     const { catalog, pool, random } = this.#context;
     const { directory, writeBytesMax } = this.#options;
     const previous = catalog.current;
-    const carryOver = catalog.buildCarryOver();
+    const carryOver = catalog.buildMetadataCarryOver();
     // The first block holds the segment header.
     const neededBytes =
       blockBytes + roundUp(carryOver.bytes, blockBytes) + roundUp(bytes, blockBytes);

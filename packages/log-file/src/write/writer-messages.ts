@@ -44,7 +44,7 @@ export interface WriterResponse {
 }
 
 /** The response to a successful write. A number is much cheaper to send than an object. */
-export const writeSucceeded = 0;
+export const successfulWriteResponse = 0;
 
 export interface WriterThreadData {
   readonly control: SharedArrayBuffer;

@@ -6,7 +6,7 @@ import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../form
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import type { WriterFailure, WriterRequest, WriterResponse } from './writer-messages.ts';
 import type { WriterThreadData, WriteTarget } from './writer-messages.ts';
-import { controlIndex, writeSucceeded } from './writer-messages.ts';
+import { controlIndex, successfulWriteResponse } from './writer-messages.ts';
 
 const { control: memory, port, durability } = workerData as WriterThreadData;
 const control = new Int32Array(memory);
@@ -144,7 +144,7 @@ function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boole
     // The cause may be a full disk or an exceeded quota, so free the deleted files' space at once.
     deleter.freeNow(allBytes);
   }
-  if (kind === 'write' && failure === undefined) port.postMessage(writeSucceeded);
+  if (kind === 'write' && failure === undefined) port.postMessage(successfulWriteResponse);
   else port.postMessage({ kind, failure } satisfies WriterResponse);
   return true;
 }

@@ -7,7 +7,7 @@ import { workerEntryOf, resolveWorkerModule } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
-import { controlBytes, controlIndex, writeSucceeded } from './writer-messages.ts';
+import { controlBytes, controlIndex, successfulWriteResponse } from './writer-messages.ts';
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
@@ -125,9 +125,9 @@ export class ThreadWriter implements Writer {
     const workerData = { control: this.#control.buffer, port: port2, durability };
     const options = { workerData, transferList: [port2], name: 'rsl-log-writer' };
     this.#worker = new Worker(workerEntryOf(file), options);
-    port1.on('message', (response: WriterResponse | typeof writeSucceeded) =>
+    port1.on('message', (response: WriterResponse | typeof successfulWriteResponse) =>
       this.#onResponse(
-        response === writeSucceeded ? { kind: 'write', failure: undefined } : response,
+        response === successfulWriteResponse ? { kind: 'write', failure: undefined } : response,
       ),
     );
     this.#worker.on('error', (error) => this.#onExit(error));

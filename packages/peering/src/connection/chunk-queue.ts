@@ -103,7 +103,7 @@ export class ChunkQueue {
   }
 
   /** Appends a control message whose body is a single number, such as a ping. */
-  pushNumber(type: NumberType, number: number): void {
+  pushNumericControl(type: NumberType, number: number): void {
     const bytes = envelopeBytes + numberBodyBytes;
     const slab = this.#reserve(bytes);
     writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], /* channel */ 0, numberBodyBytes);

@@ -94,7 +94,7 @@ export class Connection<Hello = Handshake> {
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
   #isAdmitted = false;
-  /** The bytes that may still be sent and received. See `limitUntilAdmitted`. */
+  /** The bytes that may still be sent and received. See `limitBytesUntilAdmitted`. */
   #allowedBytes = Infinity;
 
   constructor(
@@ -128,7 +128,7 @@ export class Connection<Hello = Handshake> {
    * Ends the handshake and starts framing. If `channels` is given, the connection carries control
    * messages and one numbered channel per Paxos group. Otherwise all frames use channel 0.
    */
-  startFrames(
+  startFraming(
     peerFrameBytesMax: number,
     channels?: Pick<SplitterEvents, 'control' | 'offset' | 'acceptsLargeFrame'>,
   ): void {
@@ -150,15 +150,15 @@ export class Connection<Hello = Handshake> {
 
   /**
    * Makes this a bulk lane, whose flow control messages are sent on `votes`. Call before
-   * `startFrames`.
+   * `startFraming`.
    */
-  paceWith(votes: Connection<Hello>): void {
+  useFlowControlLane(votes: Connection<Hello>): void {
     const scheduler = votes.#scheduler;
     this.#pacer = new Pacer({
       // This clock excludes local stalls, which would inflate the measured round trips.
       nowMs: () => this.#context.time.readUnstalledMs(),
       write: (chunks, done) => this.#writeChunks(chunks, done),
-      sendOffset: (type, offset) =>
+      sendFlowControl: (type, offset) =>
         type === 'mark' ? scheduler.sendMark(offset) : scheduler.sendReached(offset),
     });
   }
@@ -167,7 +167,7 @@ export class Connection<Hello = Handshake> {
    * Handles a flow control message about this bulk lane, received on the votes lane. A sender
    * announces a byte offset with `mark`, and the receiver answers `reached` after reading that far.
    */
-  onOffset(type: OffsetType, offset: number): void {
+  onFlowControl(type: OffsetType, offset: number): void {
     if (this.#closed) return;
     if (type === 'mark') return this.#pacer?.onMark(offset);
     const answersOurMark = this.#pacer?.onReached(offset);
@@ -178,7 +178,7 @@ export class Connection<Hello = Handshake> {
    * Closes the connection if it carries more than `bytesMax` before it is first admitted. Until
    * then, its write buffers are also kept small.
    */
-  limitUntilAdmitted(bytesMax: number): void {
+  limitBytesUntilAdmitted(bytesMax: number): void {
     this.#allowedBytes = bytesMax;
     this.#scheduler.usesSmallSlabs = true;
   }
@@ -334,7 +334,7 @@ export class Connection<Hello = Handshake> {
     if (refusalHandshake !== undefined) this.sendHandshake(refusalHandshake);
     this.#closed = true;
     this.#splitter?.stop();
-    this.#pacer?.releaseAll();
+    this.#pacer?.flushIgnoringWindow();
     for (;;) {
       // No need to wait for the write in progress: the socket preserves order.
       this.#scheduler.isWriting = false;

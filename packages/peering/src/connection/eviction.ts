@@ -8,7 +8,7 @@ const candidatesMax = 256;
  * connections therefore loses its own first, so a slow handshake from another host can finish.
  * `connections` must be ordered oldest first.
  */
-export function chooseEvicted<T extends { readonly remoteAddress?: string | undefined }>(
+export function chooseConnectionToEvict<T extends { readonly remoteAddress?: string | undefined }>(
   connections: Iterable<T>,
   isEvictable: (connection: T) => boolean = () => true,
 ): T | undefined {

@@ -56,16 +56,16 @@ export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
 /** The size of the fields before the group name in a `refused` message. See `encodeRefused`. */
-export const refusedFixedBytes = 6;
+export const refusalHeaderBytes = 6;
 /** The size of the reason code, which is the only required field of a `refused` message. */
 const refusedCodeBytes = 2;
 /** The longest group name, in UTF-8 bytes. */
-export const groupBytesMax = 128;
+export const groupNameBytesMax = 128;
 /** The name and the minimum and maximum body length of each control message. */
 const controlFormats = new Map<number, readonly [ControlType, number, number]>([
-  [envelopeTypes.join, ['join', joinIdentityBytes + 1, joinIdentityBytes + groupBytesMax]],
+  [envelopeTypes.join, ['join', joinIdentityBytes + 1, joinIdentityBytes + groupNameBytesMax]],
   [envelopeTypes.joined, ['joined', joinIdentityBytes, joinIdentityBytes]],
-  [envelopeTypes.refused, ['refused', refusedCodeBytes, refusedFixedBytes + groupBytesMax]],
+  [envelopeTypes.refused, ['refused', refusedCodeBytes, refusalHeaderBytes + groupNameBytesMax]],
   [envelopeTypes.opened, ['opened', 0, 0]],
   [envelopeTypes.leave, ['leave', 0, 0]],
   [envelopeTypes.guest, ['guest', 0, 0]],

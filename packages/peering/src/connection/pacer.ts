@@ -55,7 +55,7 @@ export interface PacerPorts {
   /** Writes to the bulk lane's socket. */
   write(chunks: readonly Pick<Chunk, 'bytes'>[], done?: () => void): void;
   /** Sends a message on the votes lane. */
-  sendOffset(type: OffsetType, offset: number): void;
+  sendFlowControl(type: OffsetType, offset: number): void;
 }
 
 export class Pacer {
@@ -97,7 +97,7 @@ export class Pacer {
   }
 
   /** Writes all held data regardless of the window. Called when the connection is closing. */
-  releaseAll(): void {
+  flushIgnoringWindow(): void {
     this.#release(Infinity);
   }
 
@@ -109,7 +109,7 @@ export class Pacer {
     // `| 0` compares the offsets modulo 2^32.
     while (marks.length > 0 && ((this.#receivedOffset - (marks[0] ?? 0)) | 0) >= 0)
       reached = marks.shift();
-    if (reached !== undefined) this.#ports.sendOffset('reached', reached);
+    if (reached !== undefined) this.#ports.sendFlowControl('reached', reached);
   }
 
   onMark(offset: number): void {
@@ -208,7 +208,7 @@ export class Pacer {
         atMs: this.#ports.nowMs(),
         inFlightBytes: offset - this.#reachedOffset,
       });
-      this.#ports.sendOffset('mark', offset >>> 0);
+      this.#ports.sendFlowControl('mark', offset >>> 0);
     }
   }
 }

@@ -2,7 +2,7 @@
 import { FrameError } from '@rsl/core';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { HandshakeContext } from './context.ts';
-import { chooseEvicted } from './eviction.ts';
+import { chooseConnectionToEvict } from './eviction.ts';
 import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
@@ -39,7 +39,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   /** Closes one pending connection if there are more than `keepCount`. Returns whether it did. */
   evictConnectionIfMoreThan(keepCount: number): boolean {
     if (this.#deadlines.size <= keepCount) return false;
-    chooseEvicted(this.#deadlines.keys())?.evict('too-many-handshakes');
+    chooseConnectionToEvict(this.#deadlines.keys())?.evict('too-many-handshakes');
     return true;
   }
 

@@ -17,7 +17,7 @@ export class RateLimitedLog {
   }
 
   /** If a message with `key` was logged recently, counts one more repeat and returns true. */
-  trySuppress(key: string): boolean {
+  suppressIfRepeated(key: string): boolean {
     const entry = this.#recent.get(key);
     if (entry === undefined || this.#nowMs() >= entry.untilMs) return false;
     entry.suppressed += 1;
@@ -26,7 +26,7 @@ export class RateLimitedLog {
 
   /** Logs `message` unless one with the same `key` (peer and kind of failure) was just logged. */
   writeLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
-    if (this.trySuppress(key)) return;
+    if (this.suppressIfRepeated(key)) return;
     const previous = this.#recent.get(key);
     // A peer can create any number of keys by varying its address or group name. Once the table
     // is full, drop messages: evicting live entries would defeat the rate limit.

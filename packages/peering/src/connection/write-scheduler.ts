@@ -104,7 +104,7 @@ export class SendQueue {
       scheduler.waitingBytes += totalBytes;
     } else {
       scheduler.nextWrite.pushFrame(this.channel, parts, bytes);
-      if (this.#writingBytes === 0) scheduler.addQueueInWrite(this);
+      if (this.#writingBytes === 0) scheduler.addQueueToNextWrite(this);
       this.#writingBytes += totalBytes;
     }
     scheduler.counters.framesOut += 1;
@@ -132,7 +132,7 @@ export class SendQueue {
     const chunks = this.#chunks.takeFrames(channelQuantumBytes);
     let movedBytes = 0;
     for (const chunk of chunks) movedBytes += chunk.frameBytes;
-    if (this.#writingBytes === 0 && movedBytes > 0) this.#scheduler.addQueueInWrite(this);
+    if (this.#writingBytes === 0 && movedBytes > 0) this.#scheduler.addQueueToNextWrite(this);
     this.#waitingBytes -= movedBytes;
     this.#writingBytes += movedBytes;
     this.#scheduler.waitingBytes -= movedBytes;
@@ -231,7 +231,7 @@ export class WriteScheduler {
   /** Sends a flow control `mark`, which the peer answers once it has read up to `offset`. */
   sendMark(offset: number): void {
     if (this.isClosed) return;
-    (this.isWriting ? this.#controlQueue : this.nextWrite).pushNumber('mark', offset);
+    (this.isWriting ? this.#controlQueue : this.nextWrite).pushNumericControl('mark', offset);
     this.scheduleFlush();
   }
 
@@ -248,7 +248,7 @@ export class WriteScheduler {
     this.#waitingQueues.add(queue);
   }
 
-  addQueueInWrite(queue: SendQueue): void {
+  addQueueToNextWrite(queue: SendQueue): void {
     this.#queuesInWrite.push(queue);
   }
 
@@ -264,10 +264,10 @@ export class WriteScheduler {
   ): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15: only one write is in progress at a time');
     const { nextWrite } = this;
-    if (pongNumber !== undefined) nextWrite.pushNumber('pong', pongNumber);
-    if (pingNumber !== undefined) nextWrite.pushNumber('ping', pingNumber);
+    if (pongNumber !== undefined) nextWrite.pushNumericControl('pong', pongNumber);
+    if (pingNumber !== undefined) nextWrite.pushNumericControl('ping', pingNumber);
     if (this.#unansweredMarkOffset !== undefined)
-      nextWrite.pushNumber('reached', this.#unansweredMarkOffset);
+      nextWrite.pushNumericControl('reached', this.#unansweredMarkOffset);
     this.#unansweredMarkOffset = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Serve the queues round-robin: deleting and re-adding a queue moves it to the end of the set.

@@ -141,7 +141,7 @@ export function reportJoinRefused(
   const level = logLevelOf(reason, responder);
   const key = `${group} ${id} ${reason} ${level}`;
   // Return early so that a flood of bad joins does not build an error for each.
-  if (context.untrustedPeerLog.trySuppress(key)) return;
+  if (context.untrustedPeerLog.suppressIfRepeated(key)) return;
   const { description } = refusalReasons[reason];
   const peer = `replica ${id} of group '${escapeText(group)}' at ${remote}`;
   const reached = responder && `replica ${responder.id} of group '${responder.group}'`;

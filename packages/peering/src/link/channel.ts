@@ -32,7 +32,7 @@ export interface ChannelLink {
   /** Called when the channel's `isAdmitted` has changed. */
   updateAdmission(channel: Channel): void;
   /** Counts a guest's join. Returns false if guests have joined too often on this link. */
-  allowGuestJoin(): boolean;
+  tryCountGuestJoin(): boolean;
   /** Pings the peer. Calls `owner.onProbeAnswered` on an answer, or else closes the link. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;

@@ -44,7 +44,7 @@ export interface DialerOwner {
    */
   onWelcome(connection: Connection, welcome: Handshake, address: HostPort): Link;
   /** Returns the link to the process that answered on `connection`, if there is one. */
-  linkTo(processId: string, connection: Connection): Link | undefined;
+  findLinkTo(processId: string, connection: Connection): Link | undefined;
 }
 
 /** Dials only while a subscriber is waiting for a link, with backoff between attempts. */
@@ -176,7 +176,8 @@ export class Dialer implements ConnectionOwner {
     const { context } = this.#owner.linkDeps;
     reportRefusedByPeer(connection.remote, reasonName, context);
     // The refusal `connected` means that the peer already has a link to this process.
-    const link = reasonName === 'connected' ? this.#owner.linkTo(processId, connection) : undefined;
+    const link =
+      reasonName === 'connected' ? this.#owner.findLinkTo(processId, connection) : undefined;
     if (link === undefined) {
       this.#failAttempt(describeRefusal(reasonName));
       return;

@@ -2,9 +2,9 @@
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import {
-  groupBytesMax,
+  groupNameBytesMax,
   joinIdentityBytes,
-  refusedFixedBytes,
+  refusalHeaderBytes,
   WireViolation,
 } from '../connection/framing.ts';
 
@@ -32,7 +32,7 @@ export function isStoreId(text: string): boolean {
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
   requires(
-    () => 0 < group.length && group.length <= groupBytesMax,
+    () => 0 < group.length && group.length <= groupNameBytesMax,
     'peering-16: a group name fits',
   );
   return Buffer.concat([encodeJoinIdentity(local, targetId), group]);
@@ -103,9 +103,9 @@ export function encodeRefused(code: number, responder?: Responder): Uint8Array {
  * used only in diagnostics, so malformed data is not an error.
  */
 export function decodeResponder(body: Uint8Array): Responder | undefined {
-  if (body.length < refusedFixedBytes) return undefined;
+  if (body.length < refusalHeaderBytes) return undefined;
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
-  const group = bytes.toString('utf8', refusedFixedBytes);
+  const group = bytes.toString('utf8', refusalHeaderBytes);
   return { groupCount: bytes.readUInt16LE(2), id: bytes.readUInt16LE(4), group };
 }
 

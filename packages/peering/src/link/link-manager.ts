@@ -88,7 +88,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     return this.#getOrAddProcess(welcome.processId, voteLane).onWelcome(voteLane, welcome, address);
   }
 
-  linkTo(processId: string, connection: Connection): Link | undefined {
+  findLinkTo(processId: string, connection: Connection): Link | undefined {
     return this.#processes.get(processKeyOf(processId, connection))?.link;
   }
 

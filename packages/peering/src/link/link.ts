@@ -107,7 +107,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       this.#onControl(type, number, body),
     offset: (type: OffsetType, offset: number) => {
       if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes are up`);
-      this.#bulk?.onOffset(type, offset);
+      this.#bulk?.onFlowControl(type, offset);
     },
     acceptsLargeFrame: (number: number, length: number) => this.#acceptsLargeFrame(number, length),
   };
@@ -123,7 +123,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   attachBulk(bulk: Connection): void {
     invariant(() => this.#bulk === undefined, 'peering-3: a link has one connection for each lane');
     this.#bulk = bulk;
-    bulk.paceWith(this.votesLane);
+    bulk.useFlowControlLane(this.votesLane);
     this.#adopt(bulk);
   }
 
@@ -227,7 +227,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.votesLane.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
   }
 
-  allowGuestJoin(): boolean {
+  tryCountGuestJoin(): boolean {
     const { time, settings, groupCount } = this.#owner.context;
     // Do not reset the count while our replies are still unsent. Queued data is freed only once it
     // is written, so a guest that keeps joining but never reads could exhaust our memory.
@@ -258,7 +258,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       this.abort(problem);
       return;
     }
-    bulk.startFrames(reply.frameBytesMax, this.channelEvents);
+    bulk.startFraming(reply.frameBytesMax, this.channelEvents);
     this.markUp();
     // The dialer paused the votes lane while it waited for this handshake.
     this.votesLane.resume();
@@ -335,7 +335,7 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   #adopt(connection: Connection): void {
     connection.owner = this;
-    connection.limitUntilAdmitted(unadmittedBytesMax(this.#owner.context.groupCount()));
+    connection.limitBytesUntilAdmitted(unadmittedBytesMax(this.#owner.context.groupCount()));
   }
 
   #acceptsLargeFrame(number: number, length: number): boolean {

@@ -7,7 +7,7 @@
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
-import { chooseEvicted } from '../connection/eviction.ts';
+import { chooseConnectionToEvict } from '../connection/eviction.ts';
 import { type Handshake, HandshakeReader, processIdOf } from '../connection/handshake.ts';
 import { checkHello, refuseConnection } from './admission.ts';
 import type { LinkManager } from './link-manager.ts';
@@ -54,7 +54,7 @@ export class PeerHandshakeHandler implements PeerHandler {
   }
 
   #evictOne(): boolean {
-    const evicted = chooseEvicted(this.#connections, isEvictable);
+    const evicted = chooseConnectionToEvict(this.#connections, isEvictable);
     if (evicted === undefined) return false;
     this.#connections.delete(evicted);
     evicted.evict('too-many-connections');

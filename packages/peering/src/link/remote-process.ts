@@ -84,7 +84,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     existing?.abort('replaced by a new link');
     this.#heldHello = held;
     const link = this.#createLink('outbound', votes, welcome.link);
-    votes.startFrames(welcome.frameBytesMax, link.channelEvents);
+    votes.startFraming(welcome.frameBytesMax, link.channelEvents);
     // Pause reading until the bulk lane's welcome arrives. The peer's first frames may overtake
     // that welcome, and the link rejects frames until both lanes are up.
     votes.pause();
@@ -196,7 +196,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     const { limits } = this.#owner.linkDeps;
     const reply = createHandshake(this.context, limits, { kind: 'welcome', lane, link: number });
     connection.sendHandshake(encodeHandshake(reply));
-    connection.startFrames(frameBytesMax, link.channelEvents);
+    connection.startFraming(frameBytesMax, link.channelEvents);
   }
 
   #dropHeldHello(): Connection | undefined {

@@ -12,7 +12,7 @@ import { tickMs } from '../connection/pause-tolerant-clock.ts';
 import { closeUnusedResolver } from '../host-lookup.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
-import { groupBytesMax } from '../connection/framing.ts';
+import { groupNameBytesMax } from '../connection/framing.ts';
 import { checkCertificate, checkJoin, reportJoinRefused } from '../link/admission.ts';
 import { processIdOf } from '../connection/handshake.ts';
 import { isStoreId, undisclosedResponder } from '../link/join-codec.ts';
@@ -177,8 +177,11 @@ export class PeerTransport implements Transport {
 
 function validateIdentity({ group, id, store, instance }: LocalIdentity): void {
   const bytes = Buffer.byteLength(group);
-  if (bytes < 1 || bytes > groupBytesMax) {
-    throw new InvalidOptionError('group', `must be 1 to ${groupBytesMax} bytes long, got ${bytes}`);
+  if (bytes < 1 || bytes > groupNameBytesMax) {
+    throw new InvalidOptionError(
+      'group',
+      `must be 1 to ${groupNameBytesMax} bytes long, got ${bytes}`,
+    );
   }
   if (!Number.isInteger(id) || id < 1 || id > 65_535) {
     throw new InvalidOptionError('self', `must be an integer from 1 to 65535, got ${id}`);

@@ -408,7 +408,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       this.#refuse(join, 'no-such-group');
       return;
     }
-    if (!this.#isAdmitted && !join.link.allowGuestJoin()) {
+    if (!this.#isAdmitted && !join.link.tryCountGuestJoin()) {
       this.#refuse(join, 'busy');
       this.#owner.scheduleTicks(this);
       return;

@@ -44,7 +44,8 @@ export type CreateSnapshotOptions<S = unknown> = RestoreTarget & NewContent<S>;
 /** Options for `rewriteSnapshot`. */
 export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & ContentChange<S>;
 
-const defaultSlot = 1;
+/** The slot of the empty state that `createSnapshot` starts from. */
+const emptyStateSlot = 1;
 const applicationVersionMax = 65_535;
 
 const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
@@ -72,12 +73,12 @@ export async function createSnapshot<S>(
   checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
   const editOptions = editOptionsOf<S>(options, 'data');
   const instance = editOptions?.machine.create({ checks: false });
-  const { slot = defaultSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
+  const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkIntegerOption('version', version, 1, instance?.version ?? applicationVersionMax);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
-    yield createEmptyImage(defaultSlot, timeMs, version);
+    yield createEmptyImage(emptyStateSlot, timeMs, version);
   }
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
@@ -87,7 +88,7 @@ export async function createSnapshot<S>(
     await editOptions.edit(instance.state);
     yield* instance.save(version);
   }
-  return writeInitialState(options, { from: undefined, slot: defaultSlot, image, body });
+  return writeInitialState(options, { from: undefined, slot: emptyStateSlot, image, body });
 }
 
 /**

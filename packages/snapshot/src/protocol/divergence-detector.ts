@@ -13,7 +13,7 @@ import type {
   StateDigest,
 } from '../messages.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
-import { digestsMax } from './snapshot-codec.ts';
+import { recentDigestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
 /** A safety limit on the number of peers whose digests are stored. */
@@ -48,13 +48,13 @@ export class DivergenceDetector {
   }
 
   /** Called when this replica starts to compute the digest of `slot`. */
-  onHashing(slot: Slot): void {
+  onHashingStarted(slot: Slot): void {
     this.#hashingSlot = slot;
   }
 
   onLocalDigest(local: StateDigest, nowMs: number, out: SnapshotOutbox): void {
     this.#hashingSlot = 0;
-    this.#localDigests = [...this.#localDigests, local].slice(-digestsMax);
+    this.#localDigests = [...this.#localDigests, local].slice(-recentDigestsMax);
     this.#sendDigests(this.#context.peers(), { isRequest: false }, out);
     this.#compare(nowMs, out);
   }

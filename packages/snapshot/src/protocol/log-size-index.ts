@@ -46,7 +46,7 @@ export class LogSizeIndex {
    * Estimates the lowest slot S such that the slots from S to `through` fit in `bytesMax`. Returns
    * 0 if all slots up to `through` fit.
    */
-  firstSlotWithin(bytesMax: number, through: Slot): Slot {
+  firstSlotWithinBytes(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
     if (endBytes <= bytesMax) return 0;
     const startSample = this.#samples.find(({ bytes }) => endBytes - bytes <= bytesMax);

@@ -28,17 +28,19 @@ test('notifies the membership before the first slot of each configuration (R8)',
     fromSlot,
     membership,
   });
-  expect(notifier.notificationBefore(execute(5, first))).toEqual(membershipChanged(5, first));
-  expect(notifier.notificationBefore(execute(6, first))).toBeUndefined();
-  expect(notifier.notificationBefore(execute(7, second))).toEqual(membershipChanged(7, second));
-  expect(notifier.notificationBefore(execute(8, second))).toBeUndefined();
+  expect(notifier.notificationToSendBefore(execute(5, first))).toEqual(membershipChanged(5, first));
+  expect(notifier.notificationToSendBefore(execute(6, first))).toBeUndefined();
+  expect(notifier.notificationToSendBefore(execute(7, second))).toEqual(
+    membershipChanged(7, second),
+  );
+  expect(notifier.notificationToSendBefore(execute(8, second))).toBeUndefined();
 });
 
 test('notifies again after a stop, even if the membership is the same', () => {
   const notifier = new MembershipNotifier();
-  notifier.notificationBefore(execute(1, first));
-  expect(notifier.notificationBefore(execute(2, first, stop))).toBeUndefined();
-  expect(notifier.notificationBefore(execute(3, first))).toEqual({
+  notifier.notificationToSendBefore(execute(1, first));
+  expect(notifier.notificationToSendBefore(execute(2, first, stop))).toBeUndefined();
+  expect(notifier.notificationToSendBefore(execute(3, first))).toEqual({
     kind: 'membership-changed',
     fromSlot: 3,
     membership: first,
@@ -49,7 +51,7 @@ test('notifies leadership only when it changes', () => {
   const notifier = new MembershipNotifier();
   const following: Effect = { kind: 'following', leader: undefined };
   const notifications = [following, { kind: 'leading', ballot } as const, following, following].map(
-    (effect) => notifier.notificationBefore(effect),
+    (effect) => notifier.notificationToSendBefore(effect),
   );
   const leadershipChanged = (isLeader: boolean) => ({ kind: 'leadership-changed', isLeader });
   expect(notifications).toEqual([
@@ -58,5 +60,5 @@ test('notifies leadership only when it changes', () => {
     leadershipChanged(false),
     undefined,
   ]);
-  expect(notifier.notificationBefore({ kind: 'truncate-log', before: 3 })).toBeUndefined();
+  expect(notifier.notificationToSendBefore({ kind: 'truncate-log', before: 3 })).toBeUndefined();
 });

@@ -13,7 +13,7 @@ export class MembershipNotifier {
   #isLeader = false;
 
   /** The notification to send to `SnapshotService` just before this effect, if any. */
-  notificationBefore(effect: Effect): SnapshotRequest | undefined {
+  notificationToSendBefore(effect: Effect): SnapshotRequest | undefined {
     switch (effect.kind) {
       case 'execute':
         return this.#onExecute(effect);

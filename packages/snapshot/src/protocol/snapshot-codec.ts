@@ -17,7 +17,7 @@ import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
 /** How many recent digests of its state a replica retains and sends. */
-export const digestsMax = 4;
+export const recentDigestsMax = 4;
 const sha256Bytes = 32;
 /** The limit on a membership's JSON size. */
 const membershipBytesMax = 256 * 1024;
@@ -121,8 +121,8 @@ function writeDigests(message: DigestsMessage, { fields }: FrameWriter): void {
 function readDigests({ fields }: Frame): DigestsMessage {
   const [requestFlag, hashingSlot, count] = [fields.u8(), fields.u64(), fields.u8()];
   if (requestFlag > 1) throw new FrameError(`invalid isRequest flag ${requestFlag}`);
-  if (count > digestsMax)
-    throw new FrameError(`expected at most ${digestsMax} digests, got ${count}`);
+  if (count > recentDigestsMax)
+    throw new FrameError(`expected at most ${recentDigestsMax} digests, got ${count}`);
   const readDigest = (): StateDigest => ({
     slot: fields.slot(),
     layout: fields.u16(),

@@ -105,11 +105,11 @@ export class SnapshotFetcher {
   }
 
   /** Starts a `store` fetch of a snapshot at or after `neededSlot`, unless a fetch is running. */
-  startStoreFetch(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
+  startFetchWithoutInstall(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
   }
 
-  cancelStoreFetch(nowMs: number, out: SnapshotOutbox): void {
+  cancelFetchWithoutInstall(nowMs: number, out: SnapshotOutbox): void {
     if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);
   }
 

@@ -181,7 +181,7 @@ export class SnapshotLayer implements Protocol {
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
       // The application must learn of a membership or leadership change before the effect runs.
-      const request = this.#notifier.notificationBefore(effect);
+      const request = this.#notifier.notificationToSendBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
       this.#out.sendToApplication(request);
@@ -265,7 +265,7 @@ export class SnapshotLayer implements Protocol {
       this.#pressure.verifiedDigest = response.digest;
       return this.#truncateLog(nowMs);
     }
-    if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
+    if (response.kind === 'hashing') return this.#divergence.onHashingStarted(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
     if (
@@ -289,14 +289,14 @@ export class SnapshotLayer implements Protocol {
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
     // Download a snapshot without installing it. First cancel any earlier download of that kind,
     // which may be waiting for a snapshot that no peer has yet.
-    this.#fetcher.cancelStoreFetch(nowMs, this.#out);
-    this.#fetcher.startStoreFetch(neededSlot, nowMs, this.#out);
+    this.#fetcher.cancelFetchWithoutInstall(nowMs, this.#out);
+    this.#fetcher.startFetchWithoutInstall(neededSlot, nowMs, this.#out);
   }
 
   #endRequestedFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
     if (outcome === undefined) return;
     this.#requestedFetch = undefined;
-    this.#fetcher.cancelStoreFetch(nowMs, this.#out);
+    this.#fetcher.cancelFetchWithoutInstall(nowMs, this.#out);
     this.#out.sendToApplication({ kind: 'fetch-ended', outcome });
   }
 
@@ -353,9 +353,14 @@ export class SnapshotLayer implements Protocol {
     const { executedThrough, firstSlot } = this.#inner.view;
     const pressure = this.#pressure;
     const regular = computeTruncationPoint(retention, this.#options);
-    const slotsThatFit = pressure.slotsThatFit(executedThrough + 1 - firstSlot);
+    const estimateRetainableSlots = pressure.estimateRetainableSlots(
+      executedThrough + 1 - firstSlot,
+    );
     const pinned = pressure.isCritical ? [] : retention.pinned;
-    const reduced = computeTruncationPoint({ ...retention, slotsThatFit, pinned }, this.#options);
+    const reduced = computeTruncationPoint(
+      { ...retention, estimateRetainableSlots, pinned },
+      this.#options,
+    );
     if (reduced <= Math.max(regular, firstSlot)) return regular;
     if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
       this.#out.sendToApplication({ kind: 'verify-newest' });
@@ -385,12 +390,12 @@ export class SnapshotLayer implements Protocol {
     const { executedThrough: through, role } = this.#inner.view;
     const bySlots = downloadAfterSlots > 0 ? through - downloadAfterSlots + 1 : 0;
     const byBytes =
-      downloadAfterBytes > 0 ? this.#logSizes.firstSlotWithin(downloadAfterBytes, through) : 0;
+      downloadAfterBytes > 0 ? this.#logSizes.firstSlotWithinBytes(downloadAfterBytes, through) : 0;
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newestSlot < neededSlot && role === 'phase2';
     const wantedSlot = this.#requestedFetch?.neededSlot ?? (isStale ? neededSlot : undefined);
-    if (wantedSlot === undefined) this.#fetcher.cancelStoreFetch(nowMs, this.#out);
-    else this.#fetcher.startStoreFetch(wantedSlot, nowMs, this.#out);
+    if (wantedSlot === undefined) this.#fetcher.cancelFetchWithoutInstall(nowMs, this.#out);
+    else this.#fetcher.startFetchWithoutInstall(wantedSlot, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {

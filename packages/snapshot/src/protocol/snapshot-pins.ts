@@ -86,7 +86,7 @@ export class SnapshotPins {
   }
 
   /** Records that `peer` has finished its download. The log stays pinned for another `pinMs`. */
-  markDone(peer: ReplicaId, digest: string, nowMs: number): void {
+  markDownloadDone(peer: ReplicaId, digest: string, nowMs: number): void {
     const download = this.#pins.get(digest)?.downloads.get(peer);
     if (download === undefined || download.isDone) return;
     download.isDone = true;

@@ -167,7 +167,7 @@ export class SnapshotServer {
 
   #onDone(from: ReplicaId, digest: string, nowMs: number, out: SnapshotOutbox): void {
     this.#cancel((request) => request.peer === from && request.digest === digest);
-    this.#pins.markDone(from, digest, nowMs);
+    this.#pins.markDownloadDone(from, digest, nowMs);
     this.#releaseUnusedSnapshots(nowMs, out);
     this.#startReads(nowMs, out);
   }

@@ -65,7 +65,7 @@ export class SpacePressure {
    * Estimates how many old slots the log may retain: as many as fit in half of the room.
    * `slotCount` is the number of slots now in the log.
    */
-  slotsThatFit(slotCount: number): number {
+  estimateRetainableSlots(slotCount: number): number {
     if (this.isCritical) return 0;
     const { bytesUsed } = this.#context.logUsage();
     const budgetBytes = this.#roomBytes / 2;

@@ -44,7 +44,7 @@ export class RequestedSaves {
   /** Assigns `membership` to each waiting save that has none yet, if it applies to that save. */
   onMembership(membership: Membership): void {
     for (const save of this.#waiting) {
-      if (isInEffectAt(membership, save)) save.membership ??= membership;
+      if (membershipAppliesToSave(membership, save)) save.membership ??= membership;
     }
   }
 
@@ -65,7 +65,7 @@ export class RequestedSaves {
 }
 
 /** True if the membership began after the last stop, and no later than the saved slot. */
-export function isInEffectAt(
+export function membershipAppliesToSave(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
 ): boolean {

@@ -17,7 +17,12 @@ import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
-import { isInEffectAt, type StateImage, discardImage, RequestedSaves } from './requested-saves.ts';
+import {
+  membershipAppliesToSave,
+  type StateImage,
+  discardImage,
+  RequestedSaves,
+} from './requested-saves.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
@@ -248,7 +253,7 @@ export class SnapshotSaver {
     const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded;
     if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
-    return startupMembership && isInEffectAt(startupMembership, position)
+    return startupMembership && membershipAppliesToSave(startupMembership, position)
       ? startupMembership
       : undefined;
   }

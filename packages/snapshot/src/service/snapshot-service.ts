@@ -91,7 +91,7 @@ export class SnapshotService implements ApplicationLayer {
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
-  /** Log bytes replayed at startup but not yet reported. Undefined once the engine is running. */
+  /** The log bytes replayed at startup but not yet reported. Undefined once the engine runs. */
   #unreportedReplayBytes: number | undefined = 0;
 
   constructor(store: SnapshotStore, options: SaveOptions, context: OpenContext) {

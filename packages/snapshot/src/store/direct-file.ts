@@ -6,7 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
 
 /** The largest direct write. It limits how long a write can delay a Paxos log on the same disk. */
-export const directBytesMax = 256 * 1024;
+export const directWriteBytesMax = 256 * 1024;
 /**
  * Smaller writes go through the page cache. For them, direct I/O is not worth the two extra system
  * calls that write the unaligned start and end.
@@ -48,8 +48,8 @@ export class DirectFile implements WritableHandle {
     const misalignment = position % directBlockBytes;
     if (misalignment > 0)
       return this.#buffered.write(bytes, offset, directBlockBytes - misalignment, position);
-    const alignedBytes = Math.min(directBytesMax, length - (length % directBlockBytes));
-    this.#alignedBuffer ??= allocateAlignedBytes(directBytesMax);
+    const alignedBytes = Math.min(directWriteBytesMax, length - (length % directBlockBytes));
+    this.#alignedBuffer ??= allocateAlignedBytes(directWriteBytesMax);
     this.#alignedBuffer.set(bytes.subarray(offset, offset + alignedBytes));
     try {
       return await this.#direct.write(this.#alignedBuffer, 0, alignedBytes, position);

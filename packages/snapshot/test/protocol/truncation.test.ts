@@ -103,7 +103,7 @@ test('the size index is accurate to within a few sampling intervals', () => {
   const index = new LogSizeIndex(100);
   for (let slot = 1; slot <= 1_000; slot += 1) index.add(slot, 7);
   for (const max of [500, 1_000, 3_000]) {
-    const first = index.firstSlotWithin(max, 900);
+    const first = index.firstSlotWithinBytes(max, 900);
     const bytesBetween = (900 - first + 1) * 7;
     expect(bytesBetween).toBeLessThanOrEqual(max);
     expect(bytesBetween).toBeGreaterThan(max - 3 * 107);
@@ -114,18 +114,18 @@ test('the size index stays correct after a truncation', () => {
   const index = new LogSizeIndex(1);
   for (let slot = 1; slot <= 1_000; slot += 1) index.add(slot, 10);
   index.truncateBefore(901);
-  expect(index.firstSlotWithin(500, 1_000)).toBe(951);
-  expect(index.firstSlotWithin(9_999, 1_000)).toBeLessThanOrEqual(901);
+  expect(index.firstSlotWithinBytes(500, 1_000)).toBe(951);
+  expect(index.firstSlotWithinBytes(9_999, 1_000)).toBeLessThanOrEqual(901);
 });
 
 test('an empty size index imposes no limit', () => {
-  expect(new LogSizeIndex().firstSlotWithin(0, 100)).toBe(0);
+  expect(new LogSizeIndex().firstSlotWithinBytes(0, 100)).toBe(0);
 });
 
 test('the size index stays accurate when it thins out its marks on a long log', () => {
   const index = new LogSizeIndex(1);
   for (let slot = 1; slot <= 50_000; slot += 1) index.add(slot, 10);
-  const first = index.firstSlotWithin(10_000, 50_000);
+  const first = index.firstSlotWithinBytes(10_000, 50_000);
   expect(first).toBeGreaterThanOrEqual(49_001);
   expect(first).toBeLessThan(49_100);
 });

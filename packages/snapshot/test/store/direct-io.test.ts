@@ -3,7 +3,11 @@ import fs from 'node:fs';
 import { snapshotStoreCases } from '@rsl/core/conformance';
 import { directBlockBytes, supportsDirectIo } from '@rsl/storage/direct-io';
 import { describe, expect, test } from 'vitest';
-import { DirectFile, directBytesMax, type WritableHandle } from '../../src/store/direct-file.ts';
+import {
+  DirectFile,
+  directWriteBytesMax,
+  type WritableHandle,
+} from '../../src/store/direct-file.ts';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
 import { resolveStoreOptions, type FileSnapshotsOptions } from '../../src/store/store-options.ts';
 import { descriptorOf, sampleBytes } from '../sample-content.ts';
@@ -79,7 +83,7 @@ test.each([0, 1, 4_095])('writes only aligned blocks directly, from offset %i', 
   const { directFile, calls, write } = createFakeFile();
   await write(from);
   expect(calls.direct.flat().filter((number) => number % directBlockBytes !== 0)).toEqual([]);
-  expect(calls.direct.map(([, length]) => length)).toEqual(Array(12).fill(directBytesMax));
+  expect(calls.direct.map(([, length]) => length)).toEqual(Array(12).fill(directWriteBytesMax));
   await directFile.close();
   expect(calls.closed).toEqual(['direct', 'cached']);
 });

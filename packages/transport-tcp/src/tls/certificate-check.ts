@@ -28,7 +28,7 @@ export interface Verified {
 
 export const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
 
-export const nameOf = ({ subject }: X509Certificate): string =>
+export const subjectNameOf = ({ subject }: X509Certificate): string =>
   JSON.stringify((subject ?? '').replaceAll('\n', ', ').slice(0, 200));
 
 /** Returns a phrase such as `expired at …` if the certificate is not valid at `nowMs`. */
@@ -47,7 +47,7 @@ export function checkChain(
   { authorities, rules }: Trust,
   nowMs: number,
 ): Verified | TlsProblem {
-  const name = `its certificate ${nameOf(certificate)}`;
+  const name = `its certificate ${subjectNameOf(certificate)}`;
   // On Deno, require X.509 version 3. With an older certificate, Deno completes the handshake even
   // if the other end lacks the private key.
   if ('deno' in process.versions && ![certificate, ...intermediates].every(isVersion3)) {

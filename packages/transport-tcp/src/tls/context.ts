@@ -9,8 +9,8 @@ import type { DetailedPeerCertificate, SecureContext, TLSSocket } from 'node:tls
 import type { Clock, Logger } from '@rsl/core';
 import { RateLimitedLog } from '@rsl/peering';
 import type { AuthorizeRequest, TlsIdentity } from './api.ts';
-import { checkChain, expiryOf, nameOf, type PresentedChain } from './certificate-check.ts';
-import { describeIdentities, describeIdentity, hasMember } from './identity.ts';
+import { checkChain, expiryOf, subjectNameOf, type PresentedChain } from './certificate-check.ts';
+import { describeIdentities, describeIdentity, hasMemberIdentity } from './identity.ts';
 import type { TlsProblem } from './refusals.ts';
 import { TlsSession } from './session.ts';
 import { checkOwnChain, createSecureContextFor, type TlsSettings } from './settings.ts';
@@ -111,10 +111,12 @@ export class TlsContext {
     const { hasAuthorizeHook, rules } = this.#settings;
     const result = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
     // The rules may cover only the other members. In that case, our certificate cannot be checked.
-    const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
+    const isUnlisted = rules.member?.every(
+      ({ identity }) => !hasMemberIdentity([identity], group, id),
+    );
     if (result === undefined || isUnlisted === true) return;
     const isRefused = 'reason' in result;
-    if (!isRefused && (hasAuthorizeHook || hasMember(result.identities, group, id))) return;
+    if (!isRefused && (hasAuthorizeHook || hasMemberIdentity(result.identities, group, id))) return;
     const problem = isRefused
       ? result.detail
       : `its certificate identifies ${describeIdentities(result.identities)}`;
@@ -173,7 +175,7 @@ export class TlsContext {
   }
 
   async #runHook(request: AuthorizeRequest): Promise<readonly TlsIdentity[] | TlsProblem> {
-    const name = `its certificate ${nameOf(request.certificate)}`;
+    const name = `its certificate ${subjectNameOf(request.certificate)}`;
     try {
       const detail = `the authorize hook refused ${name}`;
       return (await this.#authorize(request)) ?? { reason: 'not-authorized', detail };
@@ -223,7 +225,7 @@ export class TlsContext {
       const expiresAt = new Date(expiresAtMs).toISOString();
       const kind = certificate === chain[0] ? 'TLS certificate' : 'CA certificate';
       const verb = nowMs < expiresAtMs ? 'expires' : 'expired';
-      const message = `the ${kind} ${nameOf(certificate)} ${verb} at ${expiresAt}; replace it`;
+      const message = `the ${kind} ${subjectNameOf(certificate)} ${verb} at ${expiresAt}; replace it`;
       logger.warn({ event: 'tls-expiry', expiresAt }, message);
     }
   }

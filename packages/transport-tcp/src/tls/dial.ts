@@ -3,7 +3,7 @@ import { isIP, type OnReadOpts, type Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { DialError, type HostPort, lingerMs, withHostLookup } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
-import { encodeNotice, type TlsProblem } from './refusals.ts';
+import { encodeRefusalNotice, type TlsProblem } from './refusals.ts';
 import type { TlsSession } from './session.ts';
 
 export interface TlsDial {
@@ -40,7 +40,7 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
   );
   const refuse = (problem: TlsProblem): void => {
     tls.report('refused', remote, problem);
-    socket.end(dial.sendsRefusalReason ? encodeNotice(problem.reason) : '');
+    socket.end(dial.sendsRefusalReason ? encodeRefusalNotice(problem.reason) : '');
     socket.resume(); // Discard incoming data until the socket closes.
     setTimeout(() => socket.destroy(), lingerMs).unref();
     // A failure of the user's `authorize` hook may be temporary. Report it as a closed connection

@@ -1,7 +1,7 @@
 /** Runs the TLS handshakes of inbound connections, within limits on their number, size and time. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { chooseEvicted } from '@rsl/peering';
+import { chooseConnectionToEvict } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
@@ -152,7 +152,7 @@ export class TlsHandshakes {
   }
 
   #evict(): void {
-    const oldest = chooseEvicted(this.#pending);
+    const oldest = chooseConnectionToEvict(this.#pending);
     const detail = `more than ${this.#limits.handshakesMax} TLS handshakes are pending`;
     if (oldest !== undefined) this.#fail(oldest, 'too-many-handshakes', detail);
   }

@@ -130,7 +130,7 @@ const isValidInGroup = (identity: TlsIdentity, group: string): boolean =>
   identity.group === undefined || identity.group === group;
 
 /** True if `identities` includes member `id` of `group`. An omitted argument matches any value. */
-export const hasMember = (
+export const hasMemberIdentity = (
   identities: readonly TlsIdentity[],
   group?: string,
   id?: number,
@@ -143,7 +143,7 @@ export const hasMember = (
   );
 
 /** Returns the first client identity that is valid in `group`. */
-export function findClient(
+export function findClientIdentity(
   identities: readonly TlsIdentity[],
   group: string,
 ): ClientIdentity | undefined {

@@ -29,8 +29,8 @@ export const describeTlsRefusal = (reason: TlsRefusalReason): string =>
  * listener's certificate, it sends this notice instead of its first message. It cannot use a TLS
  * alert, because Node cannot send one after the TLS handshake has completed.
  */
-export const encodeNotice = (reason: TlsRefusalReason): Uint8Array =>
+export const encodeRefusalNotice = (reason: TlsRefusalReason): Uint8Array =>
   Buffer.from([...Buffer.from('RSL'), refusalReasons[reason].code]);
 
-export const decodeNotice = (bytes: Buffer): TlsRefusalReason | undefined =>
-  tlsRefusalReasons.find((reason) => bytes.subarray(0, 4).equals(encodeNotice(reason)));
+export const decodeRefusalNotice = (bytes: Buffer): TlsRefusalReason | undefined =>
+  tlsRefusalReasons.find((reason) => bytes.subarray(0, 4).equals(encodeRefusalNotice(reason)));

@@ -1,10 +1,10 @@
 /** Checks an inbound connection against the port's TLS settings, once its protocol is known. */
-import { refuseClient } from '../client-handshake.ts';
+import { createClientRefusal } from '../client-handshake.ts';
 import type { Inbound, Protocol, Refusal } from '../protocol-detector.ts';
-import { refusePeer } from '../refuse-peer.ts';
+import { createPeerRefusal } from '../refuse-peer.ts';
 import type { TlsContext } from './context.ts';
 import { tlsFirstByte } from './handshakes.ts';
-import { decodeNotice, describeTlsRefusal } from './refusals.ts';
+import { decodeRefusalNotice, describeTlsRefusal } from './refusals.ts';
 
 /** Returns the buffered bytes of a paused stream without consuming them. */
 function peek({ stream }: Inbound): Buffer {
@@ -48,7 +48,7 @@ export function findTlsPortRefusal(
   if (session === undefined) throw new Error('a connection bypassed the TLS handshake');
   if (protocol === 'unknown') {
     // If the other end refused our certificate, it sends a notice with the reason.
-    const notice = session.isEncrypted ? decodeNotice(peek(inbound)) : undefined;
+    const notice = session.isEncrypted ? decodeRefusalNotice(peek(inbound)) : undefined;
     if (notice !== undefined) {
       const detail = describeTlsRefusal(notice);
       tls.report('refused by', inbound.remote, { reason: notice, detail });
@@ -65,7 +65,7 @@ export function findTlsPortRefusal(
   if (problem === undefined) return undefined;
   tls.report('refused', inbound.remote, problem);
   return {
-    ...(session.isClient ? refuseClient : refusePeer)(problem.reason),
+    ...(session.isClient ? createClientRefusal : createPeerRefusal)(problem.reason),
     isAlreadyLogged: true,
   };
 }

@@ -6,7 +6,12 @@ import type { ClientIdentity } from '@rsl/core';
 import type { SocketSecurity } from '@rsl/peering';
 import type { TlsIdentity } from './api.ts';
 import type { PresentedChain } from './certificate-check.ts';
-import { describeGroup, describeIdentities, findClient, hasMember } from './identity.ts';
+import {
+  describeGroup,
+  describeIdentities,
+  findClientIdentity,
+  hasMemberIdentity,
+} from './identity.ts';
 import type { TlsProblem } from './refusals.ts';
 import type { TlsSettings } from './settings.ts';
 
@@ -74,7 +79,7 @@ export class TlsSession implements SocketSecurity {
     if (handshake.version !== 'TLSv1.3')
       return { reason: 'tls-version', detail: `it uses ${handshake.version} instead of TLSv1.3` };
     if (handshake.chain === undefined) return noCertificate;
-    if (hasMember(this.identities, group, id)) return undefined;
+    if (hasMemberIdentity(this.identities, group, id)) return undefined;
     const member = id === undefined ? 'a member' : `member ${id}`;
     return this.#wrongCertificate(`${member} of ${describeGroup(group)}`);
   }
@@ -83,7 +88,7 @@ export class TlsSession implements SocketSecurity {
   checkClient(group: string): TlsProblem | undefined {
     if (this.handshake?.chain === undefined || this.problem !== undefined)
       return this.checkClientIgnoringGroup();
-    if (this.clientOf(group) !== undefined) return undefined;
+    if (this.clientIdentityIn(group) !== undefined) return undefined;
     return this.#wrongCertificate(`a client of ${describeGroup(group)}`);
   }
 
@@ -94,8 +99,8 @@ export class TlsSession implements SocketSecurity {
     return this.checkConnection();
   }
 
-  clientOf(group: string): ClientIdentity | undefined {
-    return findClient(this.identities, group);
+  clientIdentityIn(group: string): ClientIdentity | undefined {
+    return findClientIdentity(this.identities, group);
   }
 
   #wrongCertificate(expected: string): TlsProblem {

@@ -8,13 +8,13 @@ import {
   checkChain,
   describeInvalidity,
   expiryOf,
-  nameOf,
+  subjectNameOf,
   type Trust,
   type Verified,
 } from './certificate-check.ts';
 import {
   describeIdentities,
-  hasMember,
+  hasMemberIdentity,
   type IdentityRule,
   isMemberId,
   isRole,
@@ -104,7 +104,7 @@ function parseCredentials(
   const privateKey = parseKey(key, passphrase);
   const chain = parseCertificates('cert', cert);
   for (const [index, certificate] of chain.entries()) {
-    const name = `the certificate ${nameOf(certificate)}`;
+    const name = `the certificate ${subjectNameOf(certificate)}`;
     const invalidity = describeInvalidity(certificate, nowMs);
     check(invalidity === undefined, 'cert', `${name} ${invalidity}; renew it, or fix the clock`);
     const isMatch = index > 0 || certificate.checkPrivateKey(privateKey);
@@ -231,9 +231,9 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
     const problem = `peers would refuse this member, because ${after.detail}; ${advice}`;
     throw new InvalidOptionError('tls.cert', problem);
   }
-  if (next.hasAuthorizeHook || !hasMember(before.identities)) return;
+  if (next.hasAuthorizeHook || !hasMemberIdentity(before.identities)) return;
   const isSameMember = before.identities.some(
-    (old) => old.kind === 'member' && hasMember(after.identities, old.group, old.id),
+    (old) => old.kind === 'member' && hasMemberIdentity(after.identities, old.group, old.id),
   );
   const [newName, oldName] = [after, before].map(({ identities }) =>
     describeIdentities(identities),
@@ -248,7 +248,7 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
 const earliestExpiry = (certificates: readonly X509Certificate[]): number =>
   Math.min(...certificates.map(expiryOf));
 
-export function statusOf({ authorities, chain, mode }: TlsSettings): TlsStatus {
+export function tlsStatusOf({ authorities, chain, mode }: TlsSettings): TlsStatus {
   const [expiresAt, caExpiresAt] = [chain, authorities].map((certificates) =>
     certificates.length === 0 ? undefined : new Date(earliestExpiry(certificates)),
   );

@@ -18,7 +18,7 @@ import { systemClock } from '../system-clock.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
 import { type ReadySocket, TlsHandshakes } from './handshakes.ts';
-import { hasMember } from './identity.ts';
+import { hasMemberIdentity } from './identity.ts';
 import { describeTlsRefusal } from './refusals.ts';
 
 /** Options for {@link tlsAcceptor}. */
@@ -110,12 +110,17 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
       const { remoteAddress: host = 'unknown', remotePort: port = 0 } = raw;
       handshakes.add(raw, formatAddress({ host, port }), (socket) => {
         const { security: session } = socket;
-        const isMember = acceptsMembers && hasMember(session.identities, group);
+        const isMember = acceptsMembers && hasMemberIdentity(session.identities, group);
         const problem = isMember ? session.checkConnection() : session.checkClient(group);
         session.isClient = true;
         if (problem === undefined) {
           const { isEncrypted } = session;
-          return onAccepted({ socket, identity: session.clientOf(group), isEncrypted, isMember });
+          return onAccepted({
+            socket,
+            identity: session.clientIdentityIn(group),
+            isEncrypted,
+            isMember,
+          });
         }
         tls.report('refused', session.remote, problem);
         refuse(socket, formatRefusal(describeTlsRefusal(problem.reason)));

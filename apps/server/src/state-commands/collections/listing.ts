@@ -5,14 +5,14 @@
  */
 import { globSteps, matchesGlob } from '../../glob.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import { smallItemsMax } from '../../state/collections/item-table.ts';
+import { smallTableSizeMax } from '../../state/collections/item-table.ts';
 import { compareScored } from '../../state/collections/sorted-set.ts';
 import type { Collection } from '../../state/entry.ts';
 import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
-import { tryChargeSteps, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeSteps, type Planner, zeroCostPlan, scoreReplyBytes, stepsTo } from './plan.ts';
 
 /** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
@@ -20,7 +20,7 @@ const stepsPerIntegerScore = 2;
 const stepsPerScannedItem = 2;
 
 /** Adds to `work` the cost of returning the hash value or score at `position`. */
-export function estimateValue(work: Work, items: Collection, position: number): void {
+export function estimateValueReply(work: Work, items: Collection, position: number): void {
   if (items.type === 'hash') {
     work.itemSteps++;
     work.addString(items.valueAt(position));
@@ -69,11 +69,11 @@ export const planScan =
     const entry = keyspace.find(args.text(0));
     const items = collectionOf(entry, Type);
     if (entry === undefined || items === undefined) {
-      return replyOnly((reply) => writePage(reply, 0, new Type(), []));
+      return zeroCostPlan((reply) => writePage(reply, 0, new Type(), []));
     }
     const { count, pattern } = parseScanOptions(args, 'collection');
     // As in Redis, a small collection is returned whole and in order.
-    const isSmall = items.size <= smallItemsMax && entry.itemTextBytes <= smallTextBytesMax;
+    const isSmall = items.size <= smallTableSizeMax && entry.itemTextBytes <= smallTextBytesMax;
     const end = cursor === 0 ? items.size : Math.min(cursor, items.size);
     const first = isSmall ? 0 : Math.max(0, end - count);
     return {
@@ -83,7 +83,7 @@ export const planScan =
         for (let i = first; i < end; i++) {
           nameBytes += items.nameAt(i).length;
           work.addString(items.nameAt(i));
-          estimateValue(work, items, i);
+          estimateValueReply(work, items, i);
         }
         if (pattern !== undefined) work.itemSteps += globSteps(pattern, end - first, nameBytes);
       },

@@ -32,7 +32,9 @@ export interface Plan {
 export type Planner = (keyspace: Keyspace, args: Args) => Plan;
 
 /** Builds a command's `estimate` and `execute` from a planner. A rejected command costs nothing. */
-export const planned = (planner: Planner): Pick<StateCommand, 'estimate' | 'execute'> => ({
+export const handlersFromPlanner = (
+  planner: Planner,
+): Pick<StateCommand, 'estimate' | 'execute'> => ({
   estimate(keyspace, args, work) {
     try {
       planner(keyspace, args).estimate(work);
@@ -43,7 +45,7 @@ export const planned = (planner: Planner): Pick<StateCommand, 'estimate' | 'exec
   execute: (keyspace, args, reply) => planner(keyspace, args).execute(reply),
 });
 
-export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
+export const zeroCostPlan = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
 
 /**
  * Call this before an estimate loops over items, with the cost of that loop. Returns false if the

@@ -10,8 +10,8 @@ import { requireAtLeast } from '../lists/requests.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { collectionOf, requireInteger, setOf } from '../values.ts';
 import { removeItems } from './changes.ts';
-import { estimateValue, positionsFrom } from './listing.ts';
-import { tryChargeSteps, type Planner, replyOnly, stepsTo } from './plan.ts';
+import { estimateValueReply, positionsFrom } from './listing.ts';
+import { tryChargeSteps, type Planner, zeroCostPlan, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
@@ -58,7 +58,7 @@ export const planRandomPick =
     const [hasCount, hasValues] = [args.count > 1, args.count > 2];
     const items = collectionOf(keyspace.find(args.text(0)), Type);
     if (items === undefined)
-      return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
+      return zeroCostPlan((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
         const pickCount = count < 0 ? -count : Math.min(count, items.size);
@@ -67,7 +67,7 @@ export const planRandomPick =
         // A copy of the generator predicts the choices of `execute` without changing the state.
         for (const position of pickPositions(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
-          if (hasValues) estimateValue(work, items, position);
+          if (hasValues) estimateValueReply(work, items, position);
         }
       },
       execute(reply) {
@@ -90,7 +90,8 @@ export const planRandomPop: Planner = (keyspace, args) => {
   const [key, hasCount] = [args.text(0), args.count === 2];
   const count = hasCount ? requireAtLeast(0, args.text(1), notPositive) : 1;
   const members = setOf(keyspace.find(key));
-  if (members === undefined) return replyOnly((reply) => (hasCount ? reply.set(0) : reply.null()));
+  if (members === undefined)
+    return zeroCostPlan((reply) => (hasCount ? reply.set(0) : reply.null()));
   const choose = (random: ReplicatedRandom): string[] =>
     pickPositions(random, members.size, count).map((position) => members.nameAt(position));
   return {

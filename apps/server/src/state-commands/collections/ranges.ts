@@ -12,7 +12,7 @@ import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
 import { tryChargeSteps, type Planner, stepsTo } from './plan.ts';
-import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
+import { parseRange, type RangeKind, type Ranks, rangeLookupSteps } from './range-bounds.ts';
 
 /** A range of the sorted set `members`: `count` items, starting at rank `first`. */
 export interface Selection extends Ranks {
@@ -74,7 +74,7 @@ function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: Implie
   return { members, first, count, kind, isReversed, withScores };
 }
 
-export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
+export const selectedItemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
   members.range(first, count);
 
 /**
@@ -82,7 +82,7 @@ export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
  * exceeds the work limit.
  */
 export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
-  tryChargeSteps(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+  tryChargeSteps(work, selection.count * stepsTo.walkTree) ? selectedItemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);
@@ -121,14 +121,14 @@ export const planRange =
     const { withScores, isReversed, kind } = selection;
     return {
       estimate(work) {
-        work.itemSteps += searchSteps[kind];
+        work.itemSteps += rangeLookupSteps[kind];
         for (const { member, score } of itemsForEstimate(work, selection)) {
           work.addString(member);
           if (withScores) estimateScore(work, score);
         }
       },
       execute(reply) {
-        const items = itemsOf(selection);
+        const items = selectedItemsOf(selection);
         writeMembers(
           reply,
           isReversed ? items.reverse() : items,
@@ -142,11 +142,11 @@ export const planRangeStore: Planner = (keyspace, args) => {
   const selection = select(keyspace, args, /* keyIndex */ 1, {});
   return {
     estimate(work) {
-      work.itemSteps += searchSteps[selection.kind];
+      work.itemSteps += rangeLookupSteps[selection.kind];
       estimateStore(work, 'zset', selection.count, textBytesOf(itemsForEstimate(work, selection)));
     },
     execute(reply) {
-      const result = createSortedEntry(args.text(0), itemsOf(selection));
+      const result = createSortedEntry(args.text(0), selectedItemsOf(selection));
       reply.integer(store(keyspace, result, 'zrangestore'));
     },
   };
@@ -156,7 +156,7 @@ export const planRangeCount =
   (kind: RangeKind): Planner =>
   (keyspace, args) => ({
     estimate(work) {
-      work.itemSteps += searchSteps[kind];
+      work.itemSteps += rangeLookupSteps[kind];
     },
     execute: (reply) => reply.integer(select(keyspace, args, /* keyIndex */ 0, { kind }).count),
   });
@@ -178,7 +178,7 @@ export function removeRange(
   const entry = keyspace.find(key);
   if (entry === undefined || selection.count === 0) return;
   if (selection.count === selection.members.size) return removeAll(keyspace, entry, event);
-  const names = itemsOf(selection).map(({ member }) => member);
+  const names = selectedItemsOf(selection).map(({ member }) => member);
   removeItems(keyspace, key, SortedSet, names, event);
 }
 
@@ -188,7 +188,7 @@ export const planRangeRemoval =
     const selection = select(keyspace, args, /* keyIndex */ 0, { kind });
     return {
       estimate(work) {
-        work.itemSteps += searchSteps[kind];
+        work.itemSteps += rangeLookupSteps[kind];
         estimateRemoval(work, selection);
       },
       execute(reply) {

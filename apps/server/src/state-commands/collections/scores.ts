@@ -51,7 +51,7 @@ function nextScore(
 }
 
 /** Returns the handler for ZADD, or for ZINCRBY if `implied` is INCR. */
-export const addScores =
+export const createZaddHandler =
   (...implied: Option[]) =>
   (keyspace: Keyspace, args: Args, reply: ReplySink): void => {
     const options = new Set(implied);

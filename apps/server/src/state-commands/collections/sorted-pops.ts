@@ -7,8 +7,14 @@ import { findFirstExisting, type PopRequest, requireAtLeast } from '../lists/req
 import { formatDouble } from '../parsing/floats.ts';
 import { sortedSetOf } from '../values.ts';
 import { estimateScore } from './listing.ts';
-import { type Plan, type Planner, replyOnly } from './plan.ts';
-import { estimateRemoval, itemsOf, removeRange, itemsForEstimate, writeMembers } from './ranges.ts';
+import { type Plan, type Planner, zeroCostPlan } from './plan.ts';
+import {
+  estimateRemoval,
+  selectedItemsOf,
+  removeRange,
+  itemsForEstimate,
+  writeMembers,
+} from './ranges.ts';
 
 /**
  * The format of the reply:
@@ -24,7 +30,7 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Re
   const members = sortedSetOf(entry);
   const replyIncludesKey = shape === 'key-and-pairs' || shape === 'key-member-score';
   if (entry === undefined || members === undefined) {
-    return replyOnly((reply) => (replyIncludesKey ? reply.nullArray() : reply.array(0)));
+    return zeroCostPlan((reply) => (replyIncludesKey ? reply.nullArray() : reply.array(0)));
   }
   // The request type is shared with lists. The left end has the lowest scores.
   const isMin = request.end === 'left';
@@ -40,7 +46,7 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Re
       }
     },
     execute(reply) {
-      const items = isMin ? itemsOf(selection) : itemsOf(selection).reverse();
+      const items = isMin ? selectedItemsOf(selection) : selectedItemsOf(selection).reverse();
       removeRange(keyspace, entry.key, selection, isMin ? 'zpopmin' : 'zpopmax');
       if (!replyIncludesKey) return writeMembers(reply, items, shape);
       reply.array(shape === 'key-and-pairs' ? 2 : 3);

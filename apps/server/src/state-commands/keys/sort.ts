@@ -35,7 +35,9 @@ const lookedUpBytesPerStep = 16;
 
 const noExpiry = 0;
 
-export function createSort(kind: 'read' | 'write'): Pick<StateCommand, 'estimate' | 'execute'> {
+export function createSortHandlers(
+  kind: 'read' | 'write',
+): Pick<StateCommand, 'estimate' | 'execute'> {
   return {
     estimate: ignoreCommandErrors((keyspace, args, work) =>
       estimateSort(keyspace, parseRequest(keyspace, args, kind), work),

@@ -75,7 +75,7 @@ export function pop(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySi
 }
 
 /** Pops from the first list that exists. Replies with its key, and an item or an array of items. */
-export function popFirst(
+export function popFromFirstExisting(
   keyspace: Keyspace,
   request: PopRequest,
   shape: 'item' | 'array',

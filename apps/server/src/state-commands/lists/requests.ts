@@ -56,7 +56,7 @@ export function requireAtLeast(min: number, text: string, message: string): numb
 }
 
 /** Combines `parse` and `estimate` into a cost estimator. An invalid command costs nothing. */
-export const estimateWith =
+export const createEstimator =
   <Request>(
     parse: (args: Args) => Request,
     estimate: (keyspace: Keyspace, request: Request, work: Work) => void,

@@ -160,7 +160,7 @@ export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 /** Estimates LINSERT or LREM, which pop items to reach the matches and then push them back. */
-export function estimateEdit(keyspace: Keyspace, search: Search, work: Work): void {
+export function estimateLinsertOrLrem(keyspace: Keyspace, search: Search, work: Work): void {
   const items = listOf(keyspace.find(search.key));
   if (items === undefined) return;
   const indexes = estimateSearch(items, search, work);

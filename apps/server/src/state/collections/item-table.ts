@@ -2,7 +2,7 @@
 import { indexKeyOf, NameIndex } from './name-index.ts';
 
 /** Up to this size, a hash keeps its fields in order when one is removed. */
-export const smallItemsMax = 128;
+export const smallTableSizeMax = 128;
 
 /** The array is split into shards of 2^`shardBits` items, which are the unit of copy-on-write. */
 const shardBits = 10;
@@ -79,7 +79,7 @@ export abstract class ItemTable<Value> {
     const value = this.valueAt(position);
     const last = --this.#size;
     this.#requireIndex().delete(key);
-    if (this.type === 'hash' && last < smallItemsMax) {
+    if (this.type === 'hash' && last < smallTableSizeMax) {
       for (let i = position; i < last; i++) this.#move(i + 1, i);
     } else if (position < last) this.#move(last, position);
     // Shrink the arrays by setting `length`. In optimized code, V8's `pop` never frees capacity.

@@ -17,7 +17,7 @@ export const isTopicId = (text: string): text is TopicId => /^[cps]/.test(text);
 
 export const subscriptionLimits = {
   nameBytesMax: 8 * 1024,
-  /** The maximum total weight (see `weightOf`) of one server's distinct topics. */
+  /** The maximum total weight (see `topicWeightOf`) of one server's distinct topics. */
   weightMax: 16 * 1024 * 1024,
   registrationsMax: 256,
   /**
@@ -37,7 +37,7 @@ export const subscriptionLimits = {
  * 256 plus the length of its name. A pattern weighs 4,096 plus 256 per byte, because every message
  * must be matched against it.
  */
-export const weightOf = (id: TopicId): number => {
+export const topicWeightOf = (id: TopicId): number => {
   const nameBytes = id.length - 1;
   return kindOfTopic(id) === topicKinds.pattern ? 4_096 + 256 * nameBytes : 256 + nameBytes;
 };
@@ -116,7 +116,7 @@ export class SubscriptionCounts {
     const [kind, name] = [kindOfTopic(id), id.slice(1)];
     const totals = this.#totals[kind];
     const previous = registration.counts.get(id) ?? 0;
-    registration.weight += putCount(registration.counts, id, count) * weightOf(id);
+    registration.weight += putCount(registration.counts, id, count) * topicWeightOf(id);
     const topicsAdded = putCount(totals, name, (totals.get(name) ?? 0) + count - previous);
     this.nameBytes[kind] += topicsAdded * name.length;
     if (kind !== topicKinds.pattern) return;

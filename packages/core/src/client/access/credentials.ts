@@ -1,8 +1,8 @@
 /** The user name and password of a client, and the rule for where the client may send them. */
 import { InvalidOptionError } from '../../errors/errors.ts';
 import type { ClientConnector } from '../../ports/client-transport.ts';
-import { isValidPassword, passwordRule } from './password-hash.ts';
-import { isValidUsername, usernameRule } from './users-file.ts';
+import { isValidPassword, passwordFormatText } from './password-hash.ts';
+import { isValidUsername, usernameFormatText } from './users-file.ts';
 
 /** The name and password of a user in the replicas' users file. */
 export interface Credentials {
@@ -36,9 +36,9 @@ export function checkCredentials(addresses: readonly string[], options: Credenti
   if (!isObject || Object.keys(auth).sort().join() !== 'password,username')
     throw new InvalidOptionError('auth', 'expected { username, password }');
   if (typeof auth.username !== 'string' || !isValidUsername(auth.username))
-    throw new InvalidOptionError('auth.username', `expected ${usernameRule}`);
+    throw new InvalidOptionError('auth.username', `expected ${usernameFormatText}`);
   if (typeof auth.password !== 'string' || !isValidPassword(Buffer.from(auth.password)))
-    throw new InvalidOptionError('auth.password', `expected a string of ${passwordRule}`);
+    throw new InvalidOptionError('auth.password', `expected a string of ${passwordFormatText}`);
   const exposed = addresses.find((address) => !isSafeToDial(address, options));
   if (exposed !== undefined) throw exposedPasswordError(exposed);
 }

@@ -14,13 +14,13 @@ export interface PasswordHash {
 
 const costMin = 10;
 const costMax = 17;
-export const defaultCost = 15;
+export const defaultScryptCost = 15;
 export const saltBytes = 16;
 export const keyBytes = 32;
 const passwordBytesMax = 1024;
 
-export const passwordRule = `1 to ${passwordBytesMax} bytes without a NUL character`;
-export const hashRule = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
+export const passwordFormatText = `1 to ${passwordBytesMax} bytes without a NUL character`;
+export const hashFormatText = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
 
 /** Checks the length, and rejects NULs because scrypt hashes `a\0` and `a` alike. */
 export const isValidPassword = (password: Uint8Array): boolean =>
@@ -36,11 +36,11 @@ export async function hashPassword(
   options: { readonly cost?: number } = {},
 ): Promise<string> {
   checkOptionNames(options, { cost: true });
-  const { cost = defaultCost } = options;
+  const { cost = defaultScryptCost } = options;
   checkInteger('cost', cost, costMin, costMax);
   const bytes = typeof password === 'string' ? Buffer.from(password) : password;
   if (!(bytes instanceof Uint8Array) || !isValidPassword(bytes))
-    throw new InvalidOptionError('password', `expected ${passwordRule}`);
+    throw new InvalidOptionError('password', `expected ${passwordFormatText}`);
   const salt = randomBytes(saltBytes);
   const key = await deriveKey(bytes, salt, cost);
   return `$scrypt$ln=${cost},r=8,p=1$${toBase64(salt)}$${toBase64(key)}`;

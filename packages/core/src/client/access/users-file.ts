@@ -5,7 +5,7 @@
 import { InvalidOptionError } from '../../errors/errors.ts';
 import type { Role } from '../../ports/client-transport.ts';
 import { isRole, roles } from '../../ports/roles.ts';
-import { hashRule, type PasswordHash, parsePasswordHash } from './password-hash.ts';
+import { hashFormatText, type PasswordHash, parsePasswordHash } from './password-hash.ts';
 
 export interface UserRecord {
   readonly name: string;
@@ -16,7 +16,7 @@ export interface UserRecord {
 
 const usersMax = 10_000;
 
-export const usernameRule = '1 to 64 ASCII letters, digits and the characters . _ @ + -';
+export const usernameFormatText = '1 to 64 ASCII letters, digits and the characters . _ @ + -';
 export const isValidUsername = (name: string): boolean => /^[\w.@+-]{1,64}$/.test(name);
 
 /** Returns the users by name. Throws InvalidOptionError. */
@@ -45,11 +45,11 @@ function parseLine(fields: readonly string[], line: number): UserRecord {
     const advice = mayBePath ? "; if this is a path, pass the file's contents instead" : '';
     throw lineError(line, `expected 3 fields (NAME ROLE HASH), got ${fields.length}${advice}`);
   }
-  if (!isValidUsername(name)) throw lineError(line, `the name must be ${usernameRule}`);
+  if (!isValidUsername(name)) throw lineError(line, `the name must be ${usernameFormatText}`);
   if (!isRole(role)) throw lineError(line, `the role must be one of ${roles.join(', ')}`);
   const hash = parsePasswordHash(hashText);
   if (hash === undefined)
-    throw lineError(line, `the third field must be a password hash of the form ${hashRule}`);
+    throw lineError(line, `the third field must be a password hash of the form ${hashFormatText}`);
   return { name, role, hash, line };
 }
 

@@ -5,7 +5,7 @@ import { AbortedError, AuthenticationError, OverloadedError } from '../../errors
 import type { Role } from '../../ports/client-transport.ts';
 import { CheckQueue, type QueuedCheck } from './check-queue.ts';
 import {
-  defaultCost,
+  defaultScryptCost,
   isValidPassword,
   keyBytes,
   matchesHash,
@@ -204,7 +204,7 @@ class UserTable implements Users {
   #decoyHash(username: string): PasswordHash {
     const index =
       this.#digestOf(username, new Uint8Array(0)).readUInt32LE() % this.#scryptCosts.length;
-    const cost = this.#scryptCosts[index] ?? defaultCost;
+    const cost = this.#scryptCosts[index] ?? defaultScryptCost;
     return { cost, salt: new Uint8Array(saltBytes), key: new Uint8Array(keyBytes) };
   }
 

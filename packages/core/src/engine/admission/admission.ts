@@ -245,8 +245,8 @@ export class Admission {
     classes: ReadonlySet<PeerClass>,
     envelope: Envelope,
   ): void {
-    const { latestNumber, membership } = this.#tracker;
-    if (envelope.configuration <= latestNumber || envelope.group === noGroup) return;
+    const { latestConfigNumber, membership } = this.#tracker;
+    if (envelope.configuration <= latestConfigNumber || envelope.group === noGroup) return;
     if (membership.number > 0 && envelope.group !== membership.group) return;
     if (isAllowed(trustedSourceClasses, classes)) return void this.#peersAhead.add(from);
     if (classes.has('seed')) return;
@@ -257,8 +257,8 @@ export class Admission {
   /** Tells a connected peer why it is not admitted. Does nothing if the peer is authorized. */
   #refuse(from: ReplicaId, classes: ReadonlySet<PeerClass>, { group }: Envelope): void {
     if (isAllowed(logReaderClasses, classes) || !this.#connections.has(from)) return;
-    const { membership, latestNumber } = this.#tracker;
-    let reason: RefusalReason = latestNumber === 1 ? 'not-initial-member' : 'not-member';
+    const { membership, latestConfigNumber } = this.#tracker;
+    let reason: RefusalReason = latestConfigNumber === 1 ? 'not-initial-member' : 'not-member';
     if (classes.has('former')) reason = 'removed';
     if (membership.number === 0) {
       if (classes.has('seed')) return; // The seed is waiting for the group, like this replica.
@@ -298,11 +298,11 @@ export class Admission {
     from: ReplicaId,
     { kind, membership }: EngineMessage & { membership: Membership },
   ) {
-    const { latestNumber, membership: own } = this.#tracker;
+    const { latestConfigNumber, membership: own } = this.#tracker;
     if (own.number > 0 && membership.group !== own.group) return;
     this.#receivedRefusals.onAdmitted(from);
-    this.#tracker.onReported(membership);
-    if (this.#tracker.latestNumber > latestNumber) this.#claim = undefined;
+    this.#tracker.onMembershipReported(membership);
+    if (this.#tracker.latestConfigNumber > latestConfigNumber) this.#claim = undefined;
     if (kind === 'reconfiguration-complete')
       this.#tracker.onReconfigurationComplete(membership.number);
     this.#reclassify();

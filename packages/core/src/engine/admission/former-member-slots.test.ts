@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { sealValue } from '../../codec/checksum.ts';
 import { emptyMembership } from '../../paxos/membership.ts';
-import { withEarlierSlotsOnly } from './former-member-slots.ts';
+import { trimToEarlierConfigurations } from './former-member-slots.ts';
 
 test('a reply ends with the slot that removed the member', () => {
   const values = [8, 9, 10].map((slot) => sealValue(Uint8Array.of(slot)));
@@ -15,6 +15,6 @@ test('a reply ends with the slot that removed the member', () => {
   } as const;
   const membership = { ...emptyMembership, firstSlot: 10 };
   const earlier = { ...reply, values: values.slice(0, 2), decidedThrough: 9 };
-  expect(withEarlierSlotsOnly(reply, membership)).toEqual(earlier);
-  expect(withEarlierSlotsOnly({ ...reply, fromSlot: 10 }, membership)).toBeUndefined();
+  expect(trimToEarlierConfigurations(reply, membership)).toEqual(earlier);
+  expect(trimToEarlierConfigurations({ ...reply, fromSlot: 10 }, membership)).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import type { Membership } from '../../paxos/membership.ts';
 import type { LearnReply } from '../../paxos/messages.ts';
 
 /** Trims `reply` to the slots before the configuration began. Returns undefined if none remain. */
-export function withEarlierSlotsOnly(
+export function trimToEarlierConfigurations(
   reply: LearnReply,
   { firstSlot }: Membership,
 ): LearnReply | undefined {

@@ -61,7 +61,7 @@ export class Compatibility {
   }
 
   /** True if every other member is connected and has reported its status. */
-  get areMembersKnown(): boolean {
+  get haveAllMembersReported(): boolean {
     return this.#areMembersKnown;
   }
 
@@ -86,7 +86,7 @@ export class Compatibility {
   }
 
   /** Given a member's status reply, returns why this replica is incompatible, or undefined. */
-  findProblem(reply: StatusReply, membership: Membership): string | undefined {
+  findIncompatibility(reply: StatusReply, membership: Membership): string | undefined {
     return (
       versionProblemOf(reply.settings, this.#applicationVersion) ??
       this.#findMissingLayerProblem(membership)

@@ -117,14 +117,17 @@ export class DivergenceDetector {
     for (const peer of this.#peers.values()) compare(local, peer);
   }
 
-  /** Like `quorumAgreesIn`, but remembers a true result in `difference`. */
+  /** Like `quorumAgreesOnRange`, but remembers a true result in `difference`. */
   #isPeerOutvoted(difference: Difference, quorum: Quorum): boolean {
-    difference.isPeerOutvoted ||= this.quorumAgreesIn(difference, quorum);
+    difference.isPeerOutvoted ||= this.quorumAgreesOnRange(difference, quorum);
     return difference.isPeerOutvoted;
   }
 
   /** True if `check` found that a quorum agrees with this replica in `(suspectAfter, slot]`. */
-  quorumAgreesIn(difference: Pick<Difference, 'suspectAfter' | 'slot'>, quorum: Quorum): boolean {
+  quorumAgreesOnRange(
+    difference: Pick<Difference, 'suspectAfter' | 'slot'>,
+    quorum: Quorum,
+  ): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
       if (equalAfter <= difference.suspectAfter && difference.slot <= equalThrough)

@@ -187,7 +187,7 @@ export class MemberMonitor implements GroupView {
   /** True if no quorum of clocks agrees on the time. */
   get isTimeDisputed(): boolean {
     const { clock } = this.#context;
-    return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
+    return !this.#quorumClock.hasQuorumInSync(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
   /**
@@ -212,7 +212,7 @@ export class MemberMonitor implements GroupView {
   }
 
   get hasUnknownLimits(): boolean {
-    return !this.#compatibility.areMembersKnown;
+    return !this.#compatibility.haveAllMembersReported;
   }
 
   /** What a peer supported when it last replied. */
@@ -221,15 +221,15 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
-  get ownElection(): ElectionStatus {
+  get ownElectionStatus(): ElectionStatus {
     const { election, userData } = this.#options;
     const self = { id: this.#context.self.id, leaderCookie: userData.leaderCookie };
     return electionStatusOf(election.policy, self, this.#membership);
   }
 
   /** A member's election settings, as of its last reply. */
-  electionOf(id: ReplicaId): ElectionStatus | undefined {
-    return id === this.#context.self.id ? this.ownElection : this.lastReplyOf(id)?.election;
+  electionStatusOfMember(id: ReplicaId): ElectionStatus | undefined {
+    return id === this.#context.self.id ? this.ownElectionStatus : this.lastReplyOf(id)?.election;
   }
 
   lastReplyOf(id: ReplicaId): StatusReply | undefined {
@@ -294,10 +294,10 @@ export class MemberMonitor implements GroupView {
     this.#membership = membership;
     this.#quorum = new Quorum(membership);
     this.#forgetFormerPeers();
-    this.requestAll();
+    this.requestAllStatuses();
   }
 
-  onPeer(id: ReplicaId, isUp: boolean): void {
+  onConnection(id: ReplicaId, isUp: boolean): void {
     const status = this.#statuses.get(id);
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
@@ -351,7 +351,7 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
-  requestAll(): void {
+  requestAllStatuses(): void {
     for (const [id, poll] of this.#polls) this.#request(id, poll);
   }
 
@@ -388,7 +388,7 @@ export class MemberMonitor implements GroupView {
       executedThrough,
       isLogFull: !this.#context.hasFreeSpace(),
       votePayload: userData.votePayload,
-      election: this.#hasMemberId(from) ? this.ownElection : undefined,
+      election: this.#hasMemberId(from) ? this.ownElectionStatus : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
       metadata: this.#hasMemberId(from) ? this.metadata : undefined,
     });
@@ -409,7 +409,7 @@ export class MemberMonitor implements GroupView {
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
     else this.#membersWithFullLog.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
-    const problem = this.#compatibility.findProblem(reply, this.#membership);
+    const problem = this.#compatibility.findIncompatibility(reply, this.#membership);
     if (problem !== undefined) {
       if (this.#hasMemberId(this.#context.self.id)) throw new IncompatibleError(problem);
       this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
@@ -450,7 +450,7 @@ export class MemberMonitor implements GroupView {
   }
 
   /** Raises an alarm about a frame from another group with the same name. */
-  onOtherGroup(from: ReplicaId, group: GroupId): void {
+  onFrameFromOtherGroup(from: ReplicaId, group: GroupId): void {
     if (group === noGroup || this.#otherGroups.has(from)) return;
     this.#otherGroups.set(from, group);
     this.#updateAlarms();
@@ -485,7 +485,7 @@ export class MemberMonitor implements GroupView {
     else if (this.#unresolvedSinceMs === undefined) {
       this.#unresolvedSinceMs = nowMs;
       this.#context.wake();
-      this.requestAll();
+      this.requestAllStatuses();
     }
     if (isChanged) this.#updateAlarms();
     if (divergence?.verdict !== 'unknown') this.#recheckEarlierDifference();
@@ -509,7 +509,7 @@ export class MemberMonitor implements GroupView {
     record.clearIfResolved(
       (suspectAfter, slot) =>
         application.progress.checksums.through >= slot &&
-        this.#divergenceDetector.quorumAgreesIn({ suspectAfter, slot }, this.#quorum),
+        this.#divergenceDetector.quorumAgreesOnRange({ suspectAfter, slot }, this.#quorum),
     );
     if (record.fromEarlierRun === undefined) application.setDivergence(undefined);
   }

@@ -88,7 +88,7 @@ export class QuorumClock {
   }
 
   /** True if a quorum of clocks agrees with the clock of some voter. */
-  hasAgreement(quorum: Quorum, nowMs: number, wallMs: number): boolean {
+  hasQuorumInSync(quorum: Quorum, nowMs: number, wallMs: number): boolean {
     return quorum.voters.some((id) => this.#isConfirmed(id, quorum, nowMs, wallMs));
   }
 

@@ -51,7 +51,7 @@ export class BundleResults implements BatchResults {
     try {
       const writer = this.#writer;
       if (writer !== undefined && !writer.tryAddToRun(resultKinds.value, value))
-        writer.add(this.#codec.resultTokens(value));
+        writer.add(this.#codec.tokenizeResult(value));
       this.#offset += 1;
     } catch {
       // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.

@@ -38,7 +38,7 @@ const bundleBytesMax = alwaysFitsBytes;
 export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
   propose(call: unknown): Promise<unknown>;
   /** Returns how many more commands the replica would accept now, and how large one may be. */
-  proposalRoom(): { readonly commands: number; readonly bytes: number };
+  remainingCapacity(): { readonly commands: number; readonly bytes: number };
   /** Calls `flush` once, before the replica accepts any other command. */
   beforeNextProposal(flush: () => void): void;
 }
@@ -94,7 +94,7 @@ export class CallBundler {
     const args = validateArgument(handler, call.args);
     const open = this.#openBundle;
     const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
-    if (!isAdded && !this.#addEntry(this.codec.callTokens(call.name, args), target))
+    if (!isAdded && !this.#addEntry(this.codec.tokenizeCall(call.name, args), target))
       return target.propose(new ValidatedCall(call.name, args));
     this.#pendingCalls += 1;
     return new Promise(this.#addPromiseToBundle);
@@ -116,7 +116,7 @@ export class CallBundler {
 
   /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full-size bundle. */
   #measureRoom(target: BundleTarget): boolean {
-    const { bytes, commands } = target.proposalRoom();
+    const { bytes, commands } = target.remainingCapacity();
     // The replica has subtracted one from `commands` for each pending bundle. Undo that, because
     // `#pendingCalls` already includes the calls in those bundles.
     this.#pendingCallsMax = commands + this.#pendingBundles;

@@ -80,7 +80,7 @@ export class MachineChecks {
   }
 
   /** Runs `read`. Throws StateChangedError if `read` changed the state, even if `read` threw. */
-  runReader<T>(name: string, state: object, read: () => T): T {
+  runReadOnly<T>(name: string, state: object, read: () => T): T {
     if (!this.#isPlainData) return read();
     const watch = this.#watch(name, state);
     let result: T;
@@ -98,7 +98,7 @@ export class MachineChecks {
   runWakeAtMs<T>(state: object, read: () => T): T {
     if (this.#hasCheckedWakeAtMs) return read();
     this.#hasCheckedWakeAtMs = true;
-    return this.runReader('wakeAtMs', state, () => runDeterministically('wakeAtMs', read));
+    return this.runReadOnly('wakeAtMs', state, () => runDeterministically('wakeAtMs', read));
   }
 
   #watch(name: string, state: object): StateWatch {

@@ -154,7 +154,7 @@ export class LeadershipTransfer {
   }
 
   /** Begins a transfer on the leader's own initiative. The target defaults to the best voter. */
-  offer(to: ReplicaId | undefined, nowMs: number, out: Outbox): void {
+  initiate(to: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     const candidates = to === undefined ? this.#otherVoters : [to];
     if (candidates.length > 0) this.#begin(to, candidates, nowMs, out);
   }

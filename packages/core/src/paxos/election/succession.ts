@@ -58,7 +58,7 @@ export class Succession {
     if (!this.#transfer.isIdle) return false;
     const leader = { priority: willingness.priority, dispatchedThrough: learner.dispatchedThrough };
     const preferred = this.priorities.choose(this.#transfer.healthyVoters(nowMs), leader, nowMs);
-    if (preferred !== undefined) this.#transfer.offer(preferred, nowMs, out);
+    if (preferred !== undefined) this.#transfer.initiate(preferred, nowMs, out);
     return false;
   }
 
@@ -88,8 +88,8 @@ export class Succession {
     this.#vetoedSinceMs ??= nowMs;
     const graceMs = vetoGraceTimeouts * this.#settings.timings.electionTimeoutMsMin;
     if (nowMs - this.#vetoedSinceMs >= graceMs) return true;
-    // With no target, `offer` chooses the best voter.
-    if (this.#transfer.isIdle) this.#transfer.offer(undefined, nowMs, out);
+    // With no target, `initiate` chooses the best voter.
+    if (this.#transfer.isIdle) this.#transfer.initiate(undefined, nowMs, out);
     return false;
   }
 }

@@ -168,7 +168,7 @@ export class LogCatchUp {
       this.#learn(reply.fromSlot + i, value, isFromSelf, nowMs, out);
     if (!madeProgress) return;
     learner.dispatchDecided(acceptor.votes, out);
-    acceptor.forgetDispatched();
+    acceptor.forgetDispatchedVotes();
     // Stop requesting if the leader's 2a messages already deliver the slots from `nextSlot` on.
     const nextSlot = learner.dispatchedThrough + 1;
     if (this.#lowest2aSlot <= nextSlot && !learner.backlog.has(nextSlot)) return;
@@ -195,7 +195,7 @@ export class LogCatchUp {
     acceptor.forget(slot);
     ensures(
       () =>
-        persistEffectsIn(out.since(outboxStart)).some(({ records }) =>
+        persistEffectsIn(out.effectsSince(outboxStart)).some(({ records }) =>
           isDecidedRecord(records[0], slot, value),
         ),
       'learn-4: a learned value is written as a decided record (P11)',

@@ -67,7 +67,7 @@ test('a group of one needs no replies', () => {
   reads.enqueue(request(1));
   startRound(reads, 2);
   expect(reads.takeConfirmedRound()).toMatchObject({ readIndex: 2 });
-  expect(reads.quorumContactMs()).toBe(Infinity);
+  expect(reads.lastQuorumContactMs()).toBe(Infinity);
 });
 
 test('dates quorum contact from the newest heartbeat that a quorum has replied to', () => {
@@ -75,14 +75,14 @@ test('dates quorum contact from the newest heartbeat that a quorum has replied t
   // from when its heartbeat was sent. A new leader starts with the current time.
   const reads = createReads(5);
   for (const nowMs of [2_000, 3_000, 5_000]) reads.nextRound(nowMs);
-  expect(reads.quorumContactMs()).toBe(1_000);
+  expect(reads.lastQuorumContactMs()).toBe(1_000);
   reads.onHeartbeatReply(2, 3);
-  expect(reads.quorumContactMs()).toBe(1_000);
+  expect(reads.lastQuorumContactMs()).toBe(1_000);
   reads.onHeartbeatReply(3, 2);
-  expect(reads.quorumContactMs()).toBe(3_000);
+  expect(reads.lastQuorumContactMs()).toBe(3_000);
   reads.onHeartbeatReply(9, 3);
   reads.onHeartbeatReply(3, 1);
-  expect(reads.quorumContactMs()).toBe(3_000);
+  expect(reads.lastQuorumContactMs()).toBe(3_000);
 });
 
 test('a reply to a very old heartbeat does not count as contact', () => {
@@ -90,7 +90,7 @@ test('a reply to a very old heartbeat does not count as contact', () => {
   const reads = createReads();
   for (let i = 0; i < 1_100; i += 1) reads.nextRound(2_000 + i);
   reads.onHeartbeatReply(2, 1);
-  expect(reads.quorumContactMs()).toBe(1_000);
+  expect(reads.lastQuorumContactMs()).toBe(1_000);
 });
 
 test('drains each unanswered request once', () => {

@@ -71,7 +71,7 @@ export class LeaderReads {
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
     for (const voter of this.#quorum.voters) this.#lastContactMs.set(voter, nowMs);
-    ensures(() => this.quorumContactMs() >= nowMs, 'woken-1: the quorum timer restarts (L2)');
+    ensures(() => this.lastQuorumContactMs() >= nowMs, 'woken-1: the quorum timer restarts (L2)');
     ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2: waking renews no lease (Q2)');
   }
 
@@ -151,7 +151,7 @@ export class LeaderReads {
   }
 
   /** When this leader last had contact with a quorum, or Infinity if it is the only voter. */
-  quorumContactMs(): number {
+  lastQuorumContactMs(): number {
     const contactOf = (id: ReplicaId): number =>
       id === this.#self ? Infinity : this.lastContactMs(id);
     return this.#quorum.highestReached(contactOf);

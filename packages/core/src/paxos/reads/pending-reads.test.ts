@@ -8,7 +8,7 @@ const leader = (id: number, round = 1) => ({ id, ballot: ballot(round, id) });
 
 const readyReads = (reads: PendingReads, executedThrough: number): readonly unknown[] => {
   const out = new Outbox();
-  reads.emitReady(executedThrough, out);
+  reads.emitReadyReads(executedThrough, out);
   return out.drain().map((e) => (e.kind === 'read-ready' ? e.read : e.kind));
 };
 
@@ -126,7 +126,7 @@ test('a late reply answers the reads of its request and no others', () => {
   expect(reads.nextRequest(slowLeader, 300)).toBe(1);
   reads.onReply(1, 5);
   const out = new Outbox();
-  reads.emitReady(5, out);
+  reads.emitReadyReads(5, out);
   expect(out.drain()).toEqual([{ kind: 'read-ready', read: 7 }]);
   expect(reads.nextRequest(slowLeader, 400)).toBe(2);
 });

@@ -87,7 +87,7 @@ export class PendingReads {
     ensures(() => sameReads(pending, this.#allReads()), 'pending-2: a reply preserves all reads');
   }
 
-  emitReady(executedThrough: Slot, out: Outbox): void {
+  emitReadyReads(executedThrough: Slot, out: Outbox): void {
     if (this.#answered.length === 0) return;
     const ready = this.#answered.filter((answer) => answer.target <= executedThrough);
     if (ready.length === 0) return;

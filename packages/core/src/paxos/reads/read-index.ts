@@ -69,7 +69,7 @@ export class ReadIndex {
     // next request is sent as soon as the previous one is answered.
     do this.#sendRequest(leader, nowMs, out);
     while (this.#serveRequests(nowMs, out));
-    this.#localReads.emitReady(this.#executor.executedThrough, out);
+    this.#localReads.emitReadyReads(this.#executor.executedThrough, out);
   }
 
   #sendRequest(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {

@@ -58,7 +58,7 @@ export class BacktrackingList<T> {
    * Returns a short string that identifies the set of taken items. For example, `2:5` stands for
    * two words of all ones (items 0 to 63), followed by the word 0b101 (items 64 and 66).
    */
-  takenKey(): string {
+  keyOfTakenSet(): string {
     const first = this.#after(this.all.length) >>> 5;
     const last = (this.#highestTaken.at(-1) ?? -1) >> 5;
     return `${first}:${this.#takenBits.subarray(first, last + 1).join()}`;

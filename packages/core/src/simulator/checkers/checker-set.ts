@@ -47,7 +47,7 @@ export class CheckerSet {
 
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
-      this.versions.checkSupport(id, executed);
+      this.versions.checkVersionSupported(id, executed);
       if (!this.alteredChecksums.has(executed.checksum))
         this.decisions.onExecuted(id, executed.slot, executed.checksum);
       // Stop comparing digests once a fault has changed a value, because that alters all later
@@ -89,8 +89,8 @@ export class CheckerSet {
     const isNewConfiguration =
       record.kind === 'configuration' &&
       record.membership.number > this.decisions.configurations.length;
-    if (record.kind === 'promise') this.decisions.checkVoter(id, store, record.ballot);
-    if (record.kind === 'vote') this.decisions.checkVoter(id, store, record.vote.ballot);
+    if (record.kind === 'promise') this.decisions.checkIsVoter(id, store, record.ballot);
+    if (record.kind === 'vote') this.decisions.checkIsVoter(id, store, record.vote.ballot);
     if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
     if (isNewConfiguration) this.onNewConfiguration(process);

@@ -5,7 +5,7 @@
  * decision before any replica learns of it. A "stop" is the value that ends a configuration and
  * lists the members of the next one.
  */
-import { encodeMembership, readStop } from '../../codec/membership-codec.ts';
+import { encodeMembership, decodeStopValue } from '../../codec/membership-codec.ts';
 import {
   type Ballot,
   compareBallots,
@@ -68,7 +68,7 @@ export class DecisionChecker {
       .filter(
         ({ slot, value }) => (this.decidedChecksumOf(slot) ?? value.checksum) === value.checksum,
       )
-      .map(({ value }) => readStop(value).members);
+      .map(({ value }) => decodeStopValue(value).members);
   }
 
   /** The highest ballot that the member has ever durably promised or voted in. */
@@ -149,7 +149,7 @@ export class DecisionChecker {
    * Checks that a replica that promised or voted is a voter in the ballot's configuration. Both its
    * replica ID and `store`, the ID of its log, must match the member's entry.
    */
-  checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
+  checkIsVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');
     check(entry?.role === 'voter', () => {

@@ -310,7 +310,7 @@ class Search<State, Input, Output> {
 
   /** Records this pair of state and linearized operations. Returns true if it was seen before. */
   #testAndSetVisited(state: State): boolean {
-    const taken = `${this.#known.takenKey()} ${this.#unknown.takenKey()}`;
+    const taken = `${this.#known.keyOfTakenSet()} ${this.#unknown.keyOfTakenSet()}`;
     const states = this.#visited.get(taken);
     const key = this.#keyOf(state);
     if (states === undefined) this.#visited.set(taken, new Set([key]));

@@ -34,7 +34,7 @@ export class OutcomeChecker {
 
   /** Records an execution. Called only for the first replica that reaches `position`. */
   onExecuted(commandId: number, position: CommandPosition): void {
-    if (commandId === noCommandId) return this.countWithoutId('executed');
+    if (commandId === noCommandId) return this.countCommandWithoutId('executed');
     const previous = this.#executed.get(commandId);
     check(previous === undefined, () => {
       return `command ${commandId} executed twice: ${format(previous)} and ${format(position)}`;
@@ -46,7 +46,7 @@ export class OutcomeChecker {
   }
 
   /** Counts an event for a command that has no ID, and checks that the totals are consistent. */
-  countWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
+  countCommandWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
     const counts = this.#withoutId;
     if (event === 'proposed') counts.allowedToExecute += 1;
     else if (event === 'not-executed') counts.allowedToExecute -= 1;

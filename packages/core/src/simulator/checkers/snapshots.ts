@@ -8,7 +8,7 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { SnapshotMeta } from '../../ports/snapshot-store.ts';
 import type { RemovalReason } from '../../testing/memory-snapshot-disk.ts';
 import { check } from './check.ts';
-import { coversLogPrefix } from '../faults/snapshot-disk-faults.ts';
+import { coversTruncatedSlots } from '../faults/snapshot-disk-faults.ts';
 import type { SimProcess } from '../process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
 import { injectedDeviationOf } from '../sim-machine.ts';
@@ -125,7 +125,7 @@ export class SnapshotChecker {
     if (reason === 'quarantined') this.counts.quarantined += 1;
     if (reason === 'quarantined' && injectedDeviationOf(process.stateMachine) !== undefined) return;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
-    const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
+    const hasGap = !coversTruncatedSlots(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
     // A gap is acceptable only if every removed snapshot was already corrupt.
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
       const log = `its log starts at ${disk.firstSlot}`;
@@ -146,7 +146,7 @@ function undoFatalCorruption(
   intact: readonly Slot[],
   firstSlot: Slot,
 ): void {
-  if (snapshotDisk.isLossExpected || coversLogPrefix(intact, firstSlot)) return;
+  if (snapshotDisk.isLossExpected || coversTruncatedSlots(intact, firstSlot)) return;
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 

@@ -26,7 +26,7 @@ export class VersionChecker {
     return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));
   }
 
-  checkSupport(id: ReplicaId, { slot, version }: ExecutedBatch): void {
+  checkVersionSupported(id: ReplicaId, { slot, version }: ExecutedBatch): void {
     const current = this.#supported.get(id)?.current ?? 1;
     check(version <= current, () => {
       return `replica ${id} supports version ${current}, but executed slot ${slot} at ${version}`;

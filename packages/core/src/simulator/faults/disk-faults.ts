@@ -142,7 +142,7 @@ export class DiskFaults {
   #corruptLog(victim: SimProcess): void {
     const { lossBudget, random } = this.#context;
     const { disk, id } = victim;
-    if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
+    if (!lossBudget.mayLoseData(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('logCorruption', id);
     if (lossBudget.wasEverOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
@@ -159,7 +159,7 @@ export class DiskFaults {
   #loseTail(victim: SimProcess): void {
     const { lossBudget, random } = this.#context;
     const { disk, id } = victim;
-    if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
+    if (!lossBudget.mayLoseData(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('lostTail', id);
     if (lossBudget.wasEverOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
@@ -170,7 +170,7 @@ export class DiskFaults {
 
   #wipe(victim: SimProcess): void {
     const { lossBudget, random } = this.#context;
-    if (!lossBudget.canLose(victim.id)) return;
+    if (!lossBudget.mayLoseData(victim.id)) return;
     lossBudget.recordLoss(victim.id);
     lossBudget.recordWipe(victim.id);
     this.#context.recordFault('wipe', victim.id);
@@ -184,7 +184,7 @@ export class DiskFaults {
   /** Backs up the log and snapshot disks, so that `rollBackStore` can restore them later. */
   #backUpForRollback({ disk, id, snapshotDisk }: SimProcess): void {
     const { lossBudget } = this.#context;
-    if (!lossBudget.canLose(id) || lossBudget.isWiped(id)) return;
+    if (!lossBudget.mayLoseData(id) || lossBudget.isWiped(id)) return;
     this.#backups.set(id, { disk: disk.copy(), snapshotDisk: snapshotDisk.copy() });
   }
 
@@ -205,7 +205,7 @@ export class DiskFaults {
       this.#backups.delete(id);
       const victim = processes.find((process) => process.id === id);
       // Skip non-voters. Rolling one back is harmless, so it would test nothing.
-      if (victim === undefined || !lossBudget.canLose(id) || !lossBudget.isVoter(id)) continue;
+      if (victim === undefined || !lossBudget.mayLoseData(id) || !lossBudget.isVoter(id)) continue;
       const { disk, snapshotDisk } = backup;
       const isSameStore = disk.store === victim.disk.store;
       const isBackupCurrent = disk.position === victim.disk.position;

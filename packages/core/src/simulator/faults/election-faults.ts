@@ -85,7 +85,7 @@ export class ElectionFaults {
     }
   }
 
-  isLost(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
+  shouldDropFrame(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const loss = this.#messageLoss;
     if (loss === undefined || this.#context.world.nowMs >= loss.untilMs) return false;
     return (loss.lost === '2a' ? from : to) === loss.id && hasKind(frame, loss.lost);

@@ -54,7 +54,7 @@ export class ForgeryFaults {
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
-    // Record ordinary traffic. Check only the frames that the victim sends to the attacker.
+    // Remember ordinary traffic. Check only the frames that the victim sends to the attacker.
     if (attack?.attacker.id !== to || attack.victim.local.id !== from)
       return void this.#recordedFrames.set(codeOfFrame(frame), frame);
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);

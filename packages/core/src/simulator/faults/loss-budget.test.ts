@@ -20,12 +20,12 @@ test('a member whose store was lost counts as lost even though it has a new disk
   });
   budget.recordLoss(1);
   stores.set(1, 'new 1');
-  expect(budget.canTolerate(members, [])).toBe(true);
+  expect(budget.allowsNextVoters(members, [])).toBe(true);
   budget.recordLoss(2);
   stores.set(2, 'new 2');
-  expect(budget.canTolerate(members, [])).toBe(false);
+  expect(budget.allowsNextVoters(members, [])).toBe(false);
   // Their new stores have lost nothing.
-  expect(budget.canTolerate(members.slice(2), [1, 2])).toBe(true);
+  expect(budget.allowsNextVoters(members.slice(2), [1, 2])).toBe(true);
 });
 
 test('allows no further loss after a delayed change adds a lost store', () => {
@@ -44,9 +44,9 @@ test('allows no further loss after a delayed change adds a lost store', () => {
   budget.enable();
   budget.recordLoss(4);
   budget.recordLoss(2);
-  expect(budget.canLose(2)).toBe(true);
+  expect(budget.mayLoseData(2)).toBe(true);
   configurations.push(configurationOf(2, [1, 2, 4]));
-  expect(budget.canLose(2)).toBe(false);
+  expect(budget.mayLoseData(2)).toBe(false);
 });
 
 test('protects the voters of a stop that has a vote and may still be decided', () => {
@@ -60,5 +60,5 @@ test('protects the voters of a stop that has a vote and may still be decided', (
     allowsMajorityLoss: false,
   });
   budget.enable();
-  expect([1, 2, 3].filter((id) => budget.canLose(id))).toEqual([2]);
+  expect([1, 2, 3].filter((id) => budget.mayLoseData(id))).toEqual([2]);
 });

@@ -57,7 +57,7 @@ export class LossBudget {
   }
 
   /** Returns true if at most a minority of a proposed configuration's voters have lost data. */
-  canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
+  allowsNextVoters(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
     const lost = keys.filter((key) => this.#lostStores.has(key));
     return this.#options.allowsMajorityLoss || lost.length <= Math.floor((keys.length - 1) / 2);
@@ -87,12 +87,12 @@ export class LossBudget {
    * Records that the members of configuration `number` have every slot that precedes it. Earlier
    * configurations are then no longer needed.
    */
-  markCaughtUp(number: number): void {
+  markConfigurationCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }
 
   /** Returns true if a fault may destroy data on this replica now. */
-  canLose(id: ReplicaId): boolean {
+  mayLoseData(id: ReplicaId): boolean {
     if (!this.#isEnabled || this.#isChanging) return false;
     // A wiped replica may become a voter again at any time, so its new store must stay intact.
     if (this.isWiped(id) && !this.#options.allowsMajorityLoss) return false;

@@ -75,7 +75,7 @@ export class MembershipFaults {
     if (!faultContext.lossBudget.tryBeginChange(timeoutMs)) return;
     const edit = this.#randomEdit(membership);
     const [retainedVoters, newVoterIds] = votersAfter(membership, edit);
-    if (!faultContext.lossBudget.canTolerate(retainedVoters, newVoterIds)) return;
+    if (!faultContext.lossBudget.allowsNextVoters(retainedVoters, newVoterIds)) return;
     const { membershipChanger, id } = this.#random.pick(candidates);
     faultContext.recordFault('membershipChange', id);
     this.#requestChange(membershipChanger as MembershipChanger, edit, timeoutMs);
@@ -170,7 +170,7 @@ export class MembershipFaults {
     changer.change(edit, timeoutMs).then(
       ({ waitingFor, number }) => {
         this.completedChanges += 1;
-        if (waitingFor.length === 0) lossBudget.markCaughtUp(number);
+        if (waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(number);
       },
       // Rejected changes are expected.
       () => undefined,
@@ -221,7 +221,7 @@ export class MembershipFaults {
   #destroyReplica(victim: SimProcess): void {
     const { faultContext } = this.#options;
     const { lossBudget } = faultContext;
-    if (this.#options.activeProcesses.length < 2 || !lossBudget.canLose(victim.id)) return;
+    if (this.#options.activeProcesses.length < 2 || !lossBudget.mayLoseData(victim.id)) return;
     lossBudget.recordLoss(victim.id);
     faultContext.recordFault('replicaLoss', victim.id);
     victim.kill();

@@ -90,7 +90,7 @@ export class SnapshotDiskFaults {
     const isOpen = (slot: Slot): boolean => snapshotDisk.openSlots.includes(slot);
     const slot = slots.find(isOpen) ?? (random.chance(60) ? latest : random.pick(slots));
     const others = snapshotDisk.intactSlots.filter((other) => other !== slot);
-    if (!coversLogPrefix(others, disk.firstSlot)) return;
+    if (!coversTruncatedSlots(others, disk.firstSlot)) return;
     this.#context.recordFault('snapshotCorruption', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
     snapshotDisk.damage(slot, random.nextInt(bitIndexLimit));
@@ -103,7 +103,7 @@ export class SnapshotDiskFaults {
   #corruptAll(victim: SimProcess): void {
     const { disk, id, snapshotDisk } = victim;
     const { lossBudget } = this.#context;
-    if (disk.firstSlot === 1 || !lossBudget.canLose(id)) return;
+    if (disk.firstSlot === 1 || !lossBudget.mayLoseData(id)) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('snapshotLoss', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
@@ -169,5 +169,5 @@ export class SnapshotDiskFaults {
 }
 
 /** Returns true if the log is complete, or one of the snapshots covers its truncated prefix. */
-export const coversLogPrefix = (snapshots: readonly Slot[], firstSlot: Slot): boolean =>
+export const coversTruncatedSlots = (snapshots: readonly Slot[], firstSlot: Slot): boolean =>
   firstSlot === 1 || snapshots.some((slot) => slot >= firstSlot - 1);

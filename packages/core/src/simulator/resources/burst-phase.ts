@@ -82,7 +82,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
 
 /** True if replica `id` can be stopped without leaving the group short of a quorum. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
-  faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.wasEverOnlyVoter(id);
+  faultContext.lossBudget.mayLoseData(id) && !faultContext.lossBudget.wasEverOnlyVoter(id);
 
 const logFullDropsOf = (process: SimProcess | undefined): number =>
   process?.replica?.status().counters['framesDroppedLogFull'] ?? 0;

@@ -49,7 +49,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
 
   execute(batch: Batch, results: BatchResults): void {
     this.#stateVersion = batch.version;
-    for (const { bytes, errorCode } of this.#takeStep(stepOfBatch(batch), batch.live)) {
+    for (const { bytes, errorCode } of this.#runAndCheckStep(stepOfBatch(batch), batch.live)) {
       if (errorCode !== undefined) results.recordError(errorCode);
       results.push(bytes);
     }
@@ -78,16 +78,16 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   ): void {
     const context = contextOf(slot);
     const run: Step['run'] = (machine, live) => call(machine, { ...context, live });
-    this.#takeStep({ context, commands: [], hook, run }, slot.live);
+    this.#runAndCheckStep({ context, commands: [], hook, run }, slot.live);
   }
 
-  #takeStep(step: Step, live: boolean): Result[] {
+  #runAndCheckStep(step: Step, live: boolean): Result[] {
     const { slot } = step.context;
     this.#stepsInSlot = slot === this.#slot ? this.#stepsInSlot + 1 : 1;
     this.#slot = slot;
     const key = `${slot} ${this.#stepsInSlot}`;
     const [record, results] = this.#reportErrors(() =>
-      this.#checker.takeStep(this, key, step, live),
+      this.#checker.runAndCheckStep(this, key, step, live),
     );
     this.#lastStep = record;
     return results;
@@ -103,7 +103,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     const expected = this.#reportErrors(() =>
       this.#lastStep === undefined
         ? SavedState.of(this.instance)
-        : this.#checker.compareState(this, this.#lastStep),
+        : this.#checker.saveAndCompareState(this, this.#lastStep),
     );
     const saved = new SavedState();
     try {

@@ -22,7 +22,7 @@ const attemptsMax = 1_000;
  * Returns the names of the machine's commands or queries. `commands()` and `queries()` expect a
  * replica, but `{}` is enough, because only the keys of their result are used.
  */
-export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
+export const operationNamesOf = (instance: MachineInstance, kind: Kind): string[] =>
   Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
 
 const generatorMistake = (message: string, options?: ErrorOptions): Finding =>
@@ -40,7 +40,7 @@ function generate(
   } catch (cause) {
     throw generatorMistake(`The ${kind} generator threw ${showError(cause)}`, { cause });
   }
-  const names = namesOf(instance, kind);
+  const names = operationNamesOf(instance, kind);
   // A promise is reported below as an invalid result. Avoid an unhandled rejection as well.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');

@@ -92,7 +92,7 @@ export class MachineChecker {
    * Runs and checks a step on one replica. `live` is false during log replay. Returns the step's
    * record and results.
    */
-  takeStep(
+  runAndCheckStep(
     subject: InstanceUnderTest,
     key: string,
     step: Step,
@@ -113,7 +113,8 @@ export class MachineChecker {
       this.#comparisonBudgetBytes += comparedBytesPerSlot;
       record.comparesState = this.#comparisonBudgetBytes > 0;
     }
-    const saved = record.comparesState === true ? this.compareState(subject, record) : undefined;
+    const saved =
+      record.comparesState === true ? this.saveAndCompareState(subject, record) : undefined;
     if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
     this.#compareWakeTime(subject, record);
     if (!subject.isMigrated) return;
@@ -166,7 +167,7 @@ export class MachineChecker {
    * Saves and returns the state of a replica whose latest step is `record`. Checks that it equals
    * the state that other replicas had after that step.
    */
-  compareState(subject: InstanceUnderTest, record: StepRecord): SavedState {
+  saveAndCompareState(subject: InstanceUnderTest, record: StepRecord): SavedState {
     const saved = SavedState.of(subject.instance);
     const first = (record.state ??= observe(subject, saved));
     if (first.value.equals(saved)) return saved;

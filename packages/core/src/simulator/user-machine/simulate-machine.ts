@@ -9,7 +9,7 @@ import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
 import { CheckedMachine } from './checked-machine.ts';
 import { Finding, showError, SimulationFailedError } from './failure.ts';
-import { generateCommand, namesOf } from './generators.ts';
+import { generateCommand, operationNamesOf } from './generators.ts';
 import { MachineChecker } from './machine-checker.ts';
 import {
   type AnyMachine,
@@ -45,7 +45,7 @@ export async function simulateMachineWithLayers(
     throw new InvalidOptionError('machine', reason);
   }
   const counts = new Map(
-    namesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
+    operationNamesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
   );
   const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
   const faults: Record<string, number> = {};
