@@ -117,14 +117,14 @@ export class ChangeService implements ApplicationLayer {
     const hasGroup = this.#replica?.group !== undefined;
     const waitMs = hasGroup ? timeoutMs : Math.min(timeoutMs, bootstrapWaitMs);
     const startMs = clock.nowMs();
-    const waitedMs = (): number => Math.floor(clock.nowMs() - startMs);
+    const elapsedMs = (): number => Math.floor(clock.nowMs() - startMs);
     const stopTimer = clock.everyMs(pollIntervalMs, () => {
-      if (waitedMs() < waitMs) return;
+      if (elapsedMs() < waitMs) return;
       stopTimer();
       this.#deferred.delete(requestId);
       this.#reject(requestId, hasGroup ? unfinishedError([]) : noGroupError());
     });
-    const remainingMs = (): number => Math.max(1, timeoutMs - waitedMs());
+    const remainingMs = (): number => Math.max(1, timeoutMs - elapsedMs());
     this.#deferred.set(requestId, { stopTimer, submit: () => submit(remainingMs()) });
   }
 

@@ -275,7 +275,7 @@ export interface ReplicaStatus {
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
-  /** The leader's `leaderCookie`, if it has one. Undefined until this replica is a member. */
+  /** The leader's application-defined text, if any. Undefined until this replica is a member. */
   readonly leaderCookie: string | undefined;
   /**
    * Set while there is no leader because `ElectionControls` keep some members from leading or from

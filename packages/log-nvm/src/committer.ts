@@ -166,7 +166,7 @@ export class Committer {
     if (count === 0 && first !== undefined) {
       // The ring is full. A commit cannot write into space that it frees itself, so first advance
       // the head in a commit without appends.
-      if (canAdvanceHead && this.#commit(0, newHead)) return;
+      if (canAdvanceHead && this.#commit(/* count */ 0, newHead)) return;
       return this.#complete(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
     const bytes = this.#encodeAppends(count);

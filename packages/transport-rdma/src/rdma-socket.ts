@@ -243,7 +243,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       message: encryption.sealer.seal(part),
       plaintextBytes: part.length,
     };
-    const isSent = this.#network.send(lane, sealed.message, 0) > 0;
+    const isSent = this.#network.send(lane, sealed.message, /* offset */ 0) > 0;
     this.#unsentEncrypted = isSent ? undefined : sealed;
     return isSent ? sealed.plaintextBytes : 0;
   }

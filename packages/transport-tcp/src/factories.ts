@@ -56,8 +56,8 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 /** The client's end of its connections, returned by {@link tcpConnector}. */
 export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
   /**
-   * True if the connector uses TLS. Without TLS, true only if `address` is a loopback address and
-   * the `resolve` option is not set.
+   * True if other machines cannot read what is sent to `address`. That requires either TLS, or a
+   * loopback address with the `resolve` option unset.
    */
   isConfidential(address: string): boolean;
 }

@@ -71,7 +71,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#frameBytesMax = Math.min(frameBytesMax, this.#frameBytesMax);
     connection.owner = this;
     // A client connection has only one channel, number 0.
-    this.#queue = connection.createQueue(0, () => this.#events?.drain());
+    this.#queue = connection.createQueue(/* channel */ 0, () => this.#events?.drain());
     connection.startFraming(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
   }
 

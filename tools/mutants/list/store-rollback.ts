@@ -81,8 +81,8 @@ const rollbackDetector: readonly Mutant[] = inFile(
       name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
       find:
-        "if (this.#positionGrowth > 0 && this.#state === 'passed') " +
-        'this.#persistVersions(Infinity);',
+        "if (this.#positionGrowth > 0 && this.#state === 'passed')\n" +
+        '      this.#persistVersions(/* nowMs */ Infinity);',
       replace: '',
     },
     {

@@ -85,7 +85,11 @@ export class KeyValueCommands implements CommandSource {
       const queries = this.#keys.map((key) => encodeRead('GET', key));
       const result = (i: number, bytes: Uint8Array): void =>
         recordOutcome(bulkString(this.#values[i] as Buffer).equals(bytes));
-      this.#client.queryMany(queries, { result, error: () => recordOutcome(false) }, { timeoutMs });
+      this.#client.queryMany(
+        queries,
+        { result, error: () => recordOutcome(/* isCorrect */ false) },
+        { timeoutMs },
+      );
     });
   }
 }

@@ -251,7 +251,7 @@ function installShutdown(
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.on(signal, () => {
       if (isStopping) process.exit(1);
-      void stop(signal, 0);
+      void stop(signal, /* exitCode */ 0);
     });
   }
   void stopped.then((error) => {

@@ -60,7 +60,10 @@ const overheadBytes = { queuedCommand: 8, watchedKey: 16, topic: 64, argument: 1
 export interface Admission {
   /** Who the client is before it sends a password. */
   readonly principal: Principal;
-  /** Counts the connection towards `connectionsMax`. Returns false if there is no room for it. */
+  /**
+   * Counts the connection towards the server's connection limit. Returns false if there is no room
+   * for it.
+   */
   admit(): boolean;
   /** Keeps a surplus connection open because an operator is using it, and restarts its timeout. */
   admitOperator(): void;
@@ -271,10 +274,10 @@ export class Connection implements ClientContext {
         if (this.#parser.next()) this.#dispatch();
         else if (this.#inputHasEnded) this.#isEnding = true;
         else break;
-        this.#checkGuestUsage(this.#parser.bufferedBytes);
+        this.#checkGuestUsage(/* exemptBytes */ this.#parser.bufferedBytes);
       }
-      // The unparsed bytes, if any, are now an incomplete command. Count them too.
-      if (this.#hasCapacity) this.#checkGuestUsage(0);
+      // The unparsed bytes, if any, are now an incomplete command, so they are no longer exempt.
+      if (this.#hasCapacity) this.#checkGuestUsage(/* exemptBytes */ 0);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       if (this.#guestUsage === undefined) this.#closeWithError(error.message);
@@ -335,14 +338,14 @@ export class Connection implements ClientContext {
   }
 
   /**
-   * Throws ProtocolError if a guest has sent too much. The last `unparsedBytes` of input are not
+   * Throws ProtocolError if a guest has sent too much. The last `exemptBytes` of input are not
    * counted, because they may hold AUTH and many commands pipelined after it.
    */
-  #checkGuestUsage(unparsedBytes: number): void {
+  #checkGuestUsage(exemptBytes: number): void {
     const usage = this.#guestUsage;
     if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
     const { guestBytesMax, guestCommandsMax } = this.server.limits;
-    if (usage.bytes - unparsedBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
+    if (usage.bytes - exemptBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
     throw new ProtocolError(
       `at most ${guestCommandsMax} commands and ${guestBytesMax} bytes are allowed`,
     );
@@ -428,7 +431,7 @@ export class Connection implements ClientContext {
       this.isSurplus = false;
       return true;
     }
-    // Refuse data commands, such as GET and SET. Only they have an `execute` method.
+    // Refuse unknown commands and those that the state machine can execute, such as GET and SET.
     if (command === undefined || 'execute' in command) return false;
     const { name } = command;
     const { args } = this.#parser;

@@ -138,7 +138,7 @@ export class LuaReplyWriter implements ReplySink {
   }
 
   null(): void {
-    this.#writeHeader(tags.null, 0);
+    this.#writeHeader(tags.null, /* count */ 0);
   }
 
   nullArray(): void {

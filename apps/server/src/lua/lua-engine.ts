@@ -190,9 +190,9 @@ export class LuaEngine {
       // Returns an empty result: address 0, length 0.
       host_redis_props: (resultAddress) => void this.#view(resultAddress, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setRespVersion(version === 3 ? 3 : 2),
-      // Implements `redis.log`, which does nothing in a script. The setup code in prelude.ts uses
-      // it to make tables read-only: `redis.log(1, 'table: 0x1a2b')` sets the read-only flag of the
-      // table at address 0x1a2b.
+      // Sets a table's read-only flag for the setup code in prelude.ts, and does nothing in a
+      // script. It borrows `redis.log` because the prebuilt engine has no import for this purpose.
+      // For example, `redis.log(1, 'table: 0x1a2b')` makes the table at address 0x1a2b read-only.
       host_redis_log: (flag, address, length) => {
         const isInScript = this.#host !== undefined;
         if (isInScript) return;

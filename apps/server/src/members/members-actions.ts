@@ -71,16 +71,15 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
 
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
-  const {
-    changeWaitingFor: behindBeforeChange = [],
-    members = [],
-    waitingFor: idsBehindAfterChange = [],
-  } = (await fetchMembersReport(server)) ?? {};
-  const behindAfterChange = members
-    .filter(({ id }) => idsBehindAfterChange.includes(id))
+  const report = await fetchMembersReport(server);
+  const blockingPendingChange = report?.changeWaitingFor ?? [];
+  // These members are still catching up after the last change took effect.
+  const { members = [], waitingFor: stragglerIds = [] } = report ?? {};
+  const stragglers = members
+    .filter(({ id }) => stragglerIds.includes(id))
     .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
   const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
-  const [slowest] = [...behindBeforeChange, ...behindAfterChange].toSorted(
+  const [slowest] = [...blockingPendingChange, ...stragglers].toSorted(
     (a, b) => lagOf(b) - lagOf(a),
   );
   if (slowest === undefined) return showProgress({ label: 'changing the members' });

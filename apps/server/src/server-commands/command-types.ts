@@ -143,7 +143,7 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** The number of open connections that count toward `connectionsMax`. */
+  /** The number of open connections that count toward the server's connection limit. */
   connections: number;
   /** Totals since startup: connections accepted, connections rejected, and commands. */
   accepted: number;

@@ -1,6 +1,7 @@
 /**
- * Checks that a membership change would not make a running replica stop with RSL_INCOMPATIBLE.
- * Compares the replicas' plug-ins (layers), `membersMax` limits and supported versions.
+ * Checks that a membership change would not make a running replica stop because it is incompatible
+ * with the group. Compares the replicas' plug-ins (layers), `membersMax` limits and supported
+ * versions.
  */
 import type { Capabilities, GroupSettings, LayerContext, Membership } from '@rsl/core/protocol';
 import { changeLayerName } from '../messages.ts';

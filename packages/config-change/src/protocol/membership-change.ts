@@ -124,7 +124,10 @@ export class MembershipChange {
     return memberOf(current, id, this.#targetStore(id) ?? placeholderStoreId)?.role === 'voter';
   }
 
-  /** True if the store ID is known. Unless forced, a new voter must also have caught up. */
+  /**
+   * True if the change need not wait for `member`. The member's store ID must be known. A new voter
+   * must also have caught up, unless the change is forced.
+   */
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
     const isStoreKnown = store !== placeholderStoreId || resolveStore(id, context) !== undefined;

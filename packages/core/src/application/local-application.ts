@@ -313,7 +313,7 @@ export class LocalApplication implements Application, ProposalSink {
     const { clock, group, self: replica } = this.#options;
     const startMs = clock.nowMs();
     const { commandsExecuted } = this.#runner;
-    this.#runner.execute(slot, value, true);
+    this.#runner.execute(slot, value, /* isNew */ true);
     const commands = this.#runner.commandsExecuted - commandsExecuted;
     const durationMs = clock.nowMs() - startMs;
     slotDiagnostics.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);

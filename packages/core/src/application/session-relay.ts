@@ -96,7 +96,7 @@ export class LocalSessionRelay implements SessionRelay {
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const skipsValidation = (admitCommand ?? decodeCommand) === undefined;
-    if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, 0, commands);
+    if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, /* from */ 0, commands);
     else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
   }
 

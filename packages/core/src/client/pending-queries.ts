@@ -114,7 +114,7 @@ export class PendingQueries {
 
   /** Marks every query as unsent, so that it is resent after a reconnect. */
   requeueAll(): void {
-    for (const batch of this.#sent.values()) this.#requeue(batch, 0);
+    for (const batch of this.#sent.values()) this.#requeue(batch, /* from */ 0);
   }
 
   /**
@@ -145,7 +145,7 @@ export class PendingQueries {
     const batch = this.#sent.get(number);
     if (batch === undefined) return false;
     if (isRetryableDenial(error)) {
-      this.#requeue(batch, 0);
+      this.#requeue(batch, /* from */ 0);
       return true;
     }
     const failure = fromWireError(error);

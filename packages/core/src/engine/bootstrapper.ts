@@ -530,8 +530,9 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
     .join(', ');
 
 /**
- * True if the caller's list is consistent with the existing group. After a membership change any
- * list is accepted, because the initial members may no longer be the current ones.
+ * True if the caller listed the group's members, or if the membership has changed since bootstrap.
+ * After a change the list cannot be checked, because the initial members may no longer be the
+ * current ones.
  */
 const isCompatible = (membership: Membership, addresses: readonly PeerAddress[]): boolean =>
   membership.number > 1 || idsOf(membership.members) === idsOf(addresses);

@@ -33,7 +33,10 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly detectSuspends: boolean;
   /** The application versions and layers that this replica supports. */
   readonly support: Support;
-  /** Application-defined values to send to peers. */
+  /**
+   * Application-defined values. A leader sends the cookie to its followers, and a follower sends
+   * the payload to its leader.
+   */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
   readonly election: ElectionState;
 }

@@ -107,7 +107,7 @@ export class GroupCommit {
   /** Appends the writes that fit in the log's queue. The rest follow as earlier ones complete. */
   flush(): void {
     if (this.#callbacks.length > 0) {
-      const { callbacks } = this.#findOrAddWrite(0);
+      const { callbacks } = this.#findOrAddWrite(/* bytes */ 0);
       for (const run of this.#callbacks.splice(0)) callbacks.push(run);
     }
     for (let write = this.#waiting[0]; write !== undefined; write = this.#waiting[0]) {
@@ -135,8 +135,8 @@ export class GroupCommit {
   }
 
   /**
-   * True if the write fits in the log's queue. With no bytes in flight, any size is allowed, so
-   * that a write above the limit does not wait forever.
+   * True if the write may be appended now. The byte limit applies only while other bytes are in
+   * flight, so that a write above the limit does not wait forever.
    */
   #canAppend({ bytes }: Write): boolean {
     if (this.#isClosed || this.#appendsInFlight >= appendsInFlightMax) return false;

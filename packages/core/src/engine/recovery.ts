@@ -34,7 +34,7 @@ export interface RecoveredState {
   readonly skippedSlots: readonly Slot[];
   /** Set if the replica's state differed from another member's, and this is still unresolved. */
   readonly recordedDivergence: RecordedDivergence | undefined;
-  /** Set if this log was the source or the target of `migrateLog`. */
+  /** Set if this log was the source or the target of a migration between log stores. */
   readonly migration?: LogMigration | undefined;
 }
 

@@ -162,7 +162,8 @@ export class RollbackDetector {
   }
 
   close(): void {
-    if (this.#positionGrowth > 0 && this.#state === 'passed') this.#persistVersions(Infinity);
+    if (this.#positionGrowth > 0 && this.#state === 'passed')
+      this.#persistVersions(/* nowMs */ Infinity);
   }
 
   #passIfConfirmed(): void {

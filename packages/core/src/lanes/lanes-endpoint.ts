@@ -152,7 +152,7 @@ export class LanesEndpoint implements Endpoint {
     routes.peerByTransport[transport] = isUp ? peer : undefined;
     if (isActivePeerLost) routes.activePeer = undefined;
     routes.updateRoutes();
-    if (isActivePeerLost && activePeer !== undefined) this.#events.peer(activePeer, false);
+    if (isActivePeerLost && activePeer !== undefined) this.#events.peer(activePeer, /* up */ false);
     if (routes.activePeer === undefined) this.#markUpOrWait(peer, routes);
   }
 
@@ -169,7 +169,7 @@ export class LanesEndpoint implements Endpoint {
     routes.activePeer = peer;
     routes.ticksWaited = 0;
     routes.updateRoutes();
-    this.#events.peer(peer, true);
+    this.#events.peer(peer, /* up */ true);
     if (this.#peersAwaitingDrain.delete(peer.id)) this.#events.drain(peer.id);
   }
 

@@ -186,9 +186,9 @@ export interface MachineDefinition<S, C, Q, V> {
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
   readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
-   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the `context.slot` and
-   * `context.version` of the last slot whose changes are all durable. Execution resumes after that
-   * slot.
+   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the last slot whose
+   * changes are all durable, and the application version in effect at that slot. Execution resumes
+   * after that slot.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
   /**

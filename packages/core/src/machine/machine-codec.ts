@@ -234,8 +234,9 @@ export function applicationErrorOf(exception: unknown): ErrorFields | undefined 
 }
 
 /**
- * Returns an error's fields without `data`, for use when `data` cannot be encoded or decoded. The
- * caller then still gets the error, instead of an RSL_RESULT_GONE that would suggest success.
+ * Returns an error's fields without `data`, for use when `data` cannot be encoded or decoded.
+ * Otherwise the whole error would be lost, and the caller would learn only that the command
+ * executed, not that it failed.
  */
 export const withoutErrorData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
   code,
@@ -269,8 +270,8 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
   if (discardIfPromise(result)) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
     const reason =
-      'is asynchronous, which would reorder commands, or one of its functions threw; use ' +
-      'synchronous functions that report issues';
+      'is asynchronous, or one of its functions threw; a schema must be synchronous to keep ' +
+      'commands in order, and must report invalid input without throwing';
     throw new InvalidOptionError(`schemas.${name}`, reason);
   }
   if (result.issues === undefined) return result.value;

@@ -113,7 +113,7 @@ export class RunningMachine implements StateMachine {
     const { slot = Number.NaN, version = Number.NaN } = {
       ...(await this.#definition.open?.(this.#state)),
     };
-    checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
+    checkInteger('open().slot', slot, /* index */ 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
@@ -152,7 +152,7 @@ export class RunningMachine implements StateMachine {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
     this.#migrate(batch);
-    this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
+    this.#runHook('beginSlot', batch, /* index */ 0, this.#definition.beginSlot);
     this.#isMutatingState = true;
     const { count } = batch;
     this.#callCount = 0;
@@ -278,13 +278,13 @@ export class RunningMachine implements StateMachine {
   }
 
   endSlot(slot: SlotContext): void {
-    this.#runHook('endSlot', slot, 0, this.#definition.endSlot);
+    this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
     this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
     this.#migrate(slot);
-    this.#runHook('timeReset', slot, 0, (state, context) =>
+    this.#runHook('timeReset', slot, /* index */ 0, (state, context) =>
       this.#definition.timeReset?.(state, previousTimeMs, context),
     );
     // Record the slot here too. A slot that an operator has skipped can still reset the time, and

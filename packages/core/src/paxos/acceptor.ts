@@ -37,6 +37,7 @@ export interface AcceptorOptions {
   readonly voteAheadSlotsMax: number;
   readonly replyValueBytesMax: number;
   readonly learner: Learner;
+  /** Holds the application-defined number that is sent in every 2b. */
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
@@ -131,7 +132,7 @@ export class Acceptor {
     requires(() => ballot.configuration === configuration, 'campaign-3: same configuration (R6)');
     this.#promised = ballot;
     const sendsAfterWrite: Send<DurableMessage>[] = others.map((to) => ({ to, message }));
-    sendsAfterWrite.push(this.#create1b(ballot, fromSlot, Infinity));
+    sendsAfterWrite.push(this.#create1b(ballot, fromSlot, /* bytesMax */ Infinity));
     out.persist([{ kind: 'promise', ballot }], sendsAfterWrite);
     ensures(() => sameBallot(this.#promised, ballot), 'campaign-4: the ballot is promised (P1)');
   }

@@ -38,7 +38,7 @@ export class FollowerProgress implements FollowerView {
   sentThrough: Slot = 0;
   sentAtMs: number | undefined;
   executedThrough: Slot = 0;
-  /** The highest `decidedThrough` in any message to the follower. */
+  /** The highest slot announced as decided in any message to the follower. */
   announcedThrough: Slot = 0;
   /** Until this time, the follower wants to be told of each decision immediately. */
   subscribedUntilMs = -Infinity;

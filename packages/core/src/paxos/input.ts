@@ -14,7 +14,7 @@ export type ReadId = number;
 
 /** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** The timer that fires every `tickMs`. An idle replica skips ticks. */
+  /** A tick of the replica's periodic timer. An idle replica skips ticks. */
   | { readonly kind: 'tick' }
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }

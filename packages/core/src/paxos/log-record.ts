@@ -34,7 +34,7 @@ export type LogRecord =
    * earlier records of this kind.
    */
   | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined }
-  /** Written by `migrateLog`. Supersedes earlier records of this kind. */
+  /** Written when the log is migrated to another store. Supersedes earlier records of this kind. */
   | { readonly kind: 'migration'; readonly migration: LogMigration };
 
 /**

@@ -8,9 +8,9 @@ import type { LeaseTerms } from './reads/lease.ts';
 
 /** Values that the user may change at any time. Paxos sends them, but does not interpret them. */
 export interface UserData {
-  /** Sent in every 1a and heartbeat. */
+  /** Text for the followers, such as the leader's address. Sent in every 1a and heartbeat. */
   readonly leaderCookie: string | undefined;
-  /** Sent in every 2b. */
+  /** A number that the application reports to the leader. Sent in every 2b. */
   readonly votePayload: bigint;
 }
 

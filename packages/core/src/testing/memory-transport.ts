@@ -357,7 +357,7 @@ export class MemoryEndpoint implements Endpoint {
   #scheduleDrain(to: ReplicaId): void {
     const { clock, network } = this.#transport;
     if (this.#awaitingDrain.has(to))
-      network.schedule(0, clock, () => this.#dequeue(to, 'votes', 0));
+      network.schedule(0, clock, () => this.#dequeue(to, 'votes', /* bytes */ 0));
   }
 
   #emitPeer({ local }: MemoryEndpoint, state: 'up' | 'down'): void {

@@ -68,8 +68,8 @@ const roundingBytes = 1e-3;
 
 /**
  * Links with finite bandwidth. Every rate is in bytes per second, is `Infinity` until it is set,
- * and may change at any time. A frame that waits for the link counts toward `sendQueueBytesMax`,
- * and is lost if the connection breaks.
+ * and may change at any time. A frame that waits for the link counts toward the send queue's byte
+ * limit, and is lost if the connection breaks.
  *
  * ```ts
  * network.links = new SimulatedLinks(clock);

@@ -1,7 +1,7 @@
 /**
  * Sends execution progress, reads and commands from the state machine's thread (the application) to
  * the protocol's worker thread (the engine), through a ring buffer in shared memory. The engine
- * buffers at most `stagedBytesMax` of commands. Further commands wait on the application's thread,
+ * buffers commands only up to a byte limit. Further commands wait on the application's thread,
  * where they can still be canceled.
  */
 import { ByteWriter } from '../codec/bytes.ts';

@@ -88,7 +88,7 @@ export class Appender {
       onDue,
     );
     this.#rotator = new SegmentRotator(options, context);
-    this.#filling = new WriteBuffer(0, options.writeBytesMax, this.#catalog.current);
+    this.#filling = new WriteBuffer(/* index */ 0, options.writeBytesMax, this.#catalog.current);
     this.#standby = new WriteBuffer(1, options.writeBytesMax, this.#catalog.current);
     for (const buffer of [this.#filling, this.#standby]) {
       context.writer.setBuffer(buffer.index, buffer.sharedBuffer);

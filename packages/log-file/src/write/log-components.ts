@@ -198,7 +198,7 @@ function recoverSpares({ directory, options, files }: LockedDirectory): readonly
 }
 
 /**
- * Returns whether the log's files appear to be a copy. The `moved` option declares that the files
+ * Returns whether to treat the log's files as a copy. The `moved` option declares that the files
  * were moved on purpose, in which case they are recorded as the originals.
  */
 function resolveCopyStatus(

@@ -98,7 +98,7 @@ export class Pacer {
 
   /** Writes all held data regardless of the window. Called when the connection is closing. */
   flushIgnoringWindow(): void {
-    this.#release(Infinity);
+    this.#release(/* bytesMax */ Infinity);
   }
 
   /** Counts bytes read from the bulk lane, and answers the latest mark that has been reached. */
@@ -114,7 +114,7 @@ export class Pacer {
 
   onMark(offset: number): void {
     if (this.#peerMarks.push(offset) > peerMarksMax) this.#peerMarks.shift();
-    this.onReceived(0);
+    this.onReceived(/* bytes */ 0);
   }
 
   /** Handles the peer's answer to a mark. Returns false if no pending mark has this offset. */

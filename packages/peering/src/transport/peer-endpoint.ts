@@ -149,12 +149,12 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
 
   onPeerUp(peer: ConnectedPeer): void {
     if (this.#closed) return;
-    this.#events.peer(peer, true);
+    this.#events.peer(peer, /* up */ true);
     if (this.#peersAwaitingDrain.has(peer.id)) this.onDrain(peer.id);
   }
 
   onPeerDown(peer: ConnectedPeer): void {
-    if (!this.#closed) this.#events.peer(peer, false);
+    if (!this.#closed) this.#events.peer(peer, /* up */ false);
   }
 
   onDrain(to: ReplicaId): void {

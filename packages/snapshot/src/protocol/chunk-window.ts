@@ -28,7 +28,7 @@ export class ChunkWindow {
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
   /** Limits the unanswered requests according to the measured network speed. */
-  readonly #congestionWindow = new SendWindow(Infinity);
+  readonly #congestionWindow = new SendWindow(/* bytesMax */ Infinity);
   #requested: number;
   #drained: number;
   #written: number;

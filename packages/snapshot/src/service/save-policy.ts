@@ -72,7 +72,7 @@ export class SavePolicy {
     this.#options = options;
     this.#slotTrigger = new IntervalTrigger(options.everySlots);
     this.#timeTrigger = new IntervalTrigger(options.everyMs);
-    this.#slotTrigger.onSaved(0);
+    this.#slotTrigger.onSaved(/* slot */ 0);
     this.#bytesThreshold = options.everyBytes;
   }
 

@@ -285,7 +285,7 @@ export class SnapshotSaver {
     } catch (cause) {
       const nowMs = clock.nowMs();
       this.#earlyRetryAtMs = nowMs + Math.max(earlyRetryMsMin, nowMs - startMs);
-      this.#context.onSaveProgress(0);
+      this.#context.onSaveProgress(/* bytes */ 0);
       this.#context.reporter.end('saving');
       this.#onFailure(slot, toError(cause), waiters);
     }

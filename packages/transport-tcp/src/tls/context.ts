@@ -251,7 +251,9 @@ interface SocketWithHandle {
 
 function readChain(socket: TLSSocket): PresentedChain | undefined {
   const certificates: X509Certificate[] = [];
-  let entry: Partial<DetailedPeerCertificate> | null | undefined = socket.getPeerCertificate(true);
+  let entry: Partial<DetailedPeerCertificate> | null | undefined = socket.getPeerCertificate(
+    /* detailed */ true,
+  );
   while (entry?.raw !== undefined && certificates.length <= intermediatesMax) {
     certificates.push(new X509Certificate(entry.raw));
     entry = entry.issuerCertificate === entry ? undefined : entry.issuerCertificate;

@@ -69,7 +69,7 @@ export const planScan =
     const entry = keyspace.find(args.text(0));
     const items = collectionOf(entry, Type);
     if (entry === undefined || items === undefined) {
-      return zeroCostPlan((reply) => writePage(reply, 0, new Type(), []));
+      return zeroCostPlan((reply) => writePage(reply, /* cursor */ 0, new Type(), []));
     }
     const { count, pattern } = parseScanOptions(args, 'collection');
     // As in Redis, a small collection is returned whole and in order.

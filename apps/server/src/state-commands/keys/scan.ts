@@ -35,7 +35,7 @@ export const estimateScan = ignoreCommandErrors((keyspace, args, work) => {
 });
 
 export function scan(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const page = findPage(keyspace, args, Infinity);
+  const page = findPage(keyspace, args, /* stepsAvailable */ Infinity);
   reply.array(2);
   reply.bulk(String(page.start));
   writePage(keyspace, page, reply);
@@ -106,7 +106,7 @@ export function estimateRandomKey(keyspace: Keyspace, _: Args, work: Work): void
 }
 
 export function randomKey(keyspace: Keyspace, _: Args, reply: ReplySink): void {
-  const { entry } = drawEntry(keyspace, keyspace.random, Infinity);
+  const { entry } = drawEntry(keyspace, keyspace.random, /* skippedMax */ Infinity);
   if (entry === undefined) reply.null();
   else reply.bulk(entry.key);
 }

@@ -202,10 +202,10 @@ export class Admission {
       connection !== undefined && isAllowed(logReaderClasses, connection.classes);
     if (isAuthorized && previous !== connection.peer) {
       this.connectedAuthorizedPeers.set(id, connection.peer);
-      this.#options.onAuthorizedPeerChange(connection.peer, true);
+      this.#options.onAuthorizedPeerChange(connection.peer, /* up */ true);
     } else if (!isAuthorized && previous !== undefined) {
       this.connectedAuthorizedPeers.delete(id);
-      this.#options.onAuthorizedPeerChange(previous, false);
+      this.#options.onAuthorizedPeerChange(previous, /* up */ false);
     }
   }
 

@@ -9,6 +9,10 @@ import {
 import type { Membership, ReplicaId } from '../../paxos/membership.ts';
 import { quorumSizeOf } from '../../paxos/quorum.ts';
 
+/**
+ * Returns this replica's election settings, for status reports. `leaderCookie` is
+ * application-defined text, such as an address, that the replica sends to followers when it leads.
+ */
 export function electionStatusOf(
   policy: ElectionPolicy,
   self: { readonly id: ReplicaId; readonly leaderCookie: string | undefined },

@@ -149,9 +149,9 @@ export class TransferCalls {
   }
 
   /**
-   * True if `leader` is the leader that the call asked for. Suppose that the call asks for replica
-   * 2, which already seems to lead. Replica 2 may have just crashed, so this returns false until it
-   * wins a new ballot. If it does still lead, it replies `leading`, and `onReply` ends the call.
+   * True if `leader` shows that the requested change of leader has happened. A call for replica
+   * `to` requires a new ballot, because a replica that already seemed to lead may have just
+   * crashed. If that replica does still lead, it replies `leading`, and `onReply` ends the call.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;

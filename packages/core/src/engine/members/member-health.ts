@@ -10,7 +10,10 @@ export interface HealthSources {
   /** The protocol's state. This replica must be the leader. */
   readonly view: ReplicaView;
   readonly endpoint: Endpoint | undefined;
-  /** The member's last reply to a status request. For the leader itself, its current values. */
+  /**
+   * The member's last reply to a status request. For the leader itself, its current values.
+   * `votePayload` is an application-defined number.
+   */
   readonly reported: Pick<StatusReply, 'executedThrough' | 'votePayload'> | undefined;
   readonly nowMs: number;
 }

@@ -38,7 +38,9 @@ export class BundleResults implements BatchResults {
     this.#results = results;
     this.#codec = codec;
     this.#failures = failures;
-    this.#writer = results.isWanted(i) ? new ValueListWriter(offset, Infinity) : undefined;
+    this.#writer = results.isWanted(i)
+      ? new ValueListWriter(offset, /* bytesMax */ Infinity)
+      : undefined;
     this.#offset = offset;
   }
 

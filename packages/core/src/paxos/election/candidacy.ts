@@ -17,7 +17,7 @@ export interface CandidacyOptions {
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
-  /** The application's `leaderCookie` option, which is sent in every 1a. */
+  /** Application-defined text, such as this replica's address, that is sent in every 1a. */
   readonly cookie?: string | undefined;
   /** The ballot of a leader that released its lease. Acceptors need not wait out that lease. */
   readonly releasedLeaseBallot: Ballot;

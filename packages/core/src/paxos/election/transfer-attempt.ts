@@ -162,8 +162,9 @@ export class TransferAttempt {
   }
 
   /**
-   * True if the target has all decided slots and no proposal is undecided. After half an election
-   * timeout, undecided proposals are ignored, because the target recovers them in its phase 1.
+   * True if the target has all decided slots, and the wait for undecided proposals is over. The
+   * wait lasts at most half an election timeout, because the target can recover those proposals in
+   * its phase 1.
    */
   #isDrained({ acceptedThrough }: FollowerProgress, pausedMs: number): boolean {
     const { learner, proposer, timings } = this.#context;

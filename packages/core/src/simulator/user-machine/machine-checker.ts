@@ -300,7 +300,7 @@ export class MachineChecker {
       return output.checksum;
     };
     try {
-      return replay(true) === replay(false);
+      return replay(/* live */ true) === replay(/* live */ false);
     } catch {
       return false; // The first run did not throw, so this replay behaved differently.
     }
