@@ -78,7 +78,7 @@ test('logs a listener that fails while the replica runs, and calls the others', 
   expect(history).toEqual(['an event listener failed', 'peer', 'an event listener failed']);
 });
 
-test('emits stopped once, after error, and no event after it', async () => {
+test('the `stopped` event is emitted once, after `error`, and is the last event', async () => {
   const { queue, replica, history, flush } = createFixture();
   replica.ended.addEventListener('abort', () => history.push('ended'));
   for (const event of ['peer', 'error', 'stopped']) replica.on(event, () => history.push(event));

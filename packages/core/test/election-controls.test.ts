@@ -40,7 +40,7 @@ const lease = { durationMs: 200, drift: 0.01 };
 const quiescent = { timings: { quiesceAfterMs: 300 } };
 
 describe('priority', () => {
-  test('the highest priority leads, also after a restart or setPriority', async () => {
+  test('the highest-priority replica leads, even after a restart or setPriority', async () => {
     await start({ lease, election: (id) => ({ priority: id }) });
     await untilLeader(3);
     await cluster.stop(3);
@@ -128,7 +128,7 @@ describe('canLead', () => {
 });
 
 describe('withheld votes', () => {
-  test('a minority keeps following the leader, and a majority evicts it', async () => {
+  test('the leader is replaced only once a majority withholds its votes', async () => {
     await startLed({ lease, ...quiescent });
     await cluster.replica(2).withholdVotes([1]);
     await pass(2_000);
@@ -173,7 +173,7 @@ describe('withheld votes', () => {
     await untilLeader(2);
   });
 
-  test('status explains why there is no leader until votes are restored', async () => {
+  test('status explains why there is no leader while votes are withheld', async () => {
     await startLed();
     for (const replica of othersOf(0)) await replica.withholdVotes('all');
     await pass(2_000);
@@ -184,7 +184,7 @@ describe('withheld votes', () => {
 });
 
 describe('setElectionTimeout', () => {
-  test('changes how long the followers wait', async () => {
+  test('a longer election timeout delays the replacement of a silent leader', async () => {
     await startLed();
     for (const replica of othersOf(1)) await replica.setElectionTimeout(2_000);
     expect(cluster.replica(2).status().election.electionTimeoutMsMin).toBe(2_000);

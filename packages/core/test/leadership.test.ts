@@ -42,7 +42,7 @@ async function startRecordedCluster(): Promise<Map<number, Recording>> {
   return recordings;
 }
 
-test('a deposed leader aborts its signal, and its successor has a higher token', async () => {
+test('a leader change aborts the leadership signal and raises the fencing token', async () => {
   const recordings = await startRecordedCluster();
   const leader = await cluster.leader();
   const oldRecording = recordings.get(leader.id) as Recording;

@@ -76,7 +76,7 @@ test('logs a warning with the slot when the state machine is slow', async () => 
   expect(slot).toBeGreaterThan(0);
 });
 
-test('measures the reads from the log: the replay at startup, and those for a peer', async () => {
+test('measures log reads, both at startup and when a peer catches up', async () => {
   cluster = await new Cluster({ limits: { cacheBytesMax: 1 } }).bootstrap();
   const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
   const bytesReadBy = (replica: Replica): number => {

@@ -69,7 +69,7 @@ async function attack(id: number) {
 test.each([
   ['a stranger', 99],
   ["a peer with a member's ID and another store", 3],
-])('%s cannot tell a replica what was decided', async (_, id) => {
+])('a replica ignores decided values sent by %s', async (_, id) => {
   const { denied, send, victim } = await attack(id);
   const before = victim.executedThrough;
   const fromSlot = before + 1;

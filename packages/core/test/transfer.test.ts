@@ -72,7 +72,7 @@ async function slotsOf(replica: Replica, from: number): Promise<string[][]> {
 const failure = (reason: string) => ({ code: 'RSL_TRANSFER_FAILED', reason });
 
 describe('transferLeadership', () => {
-  test.for([{}, { lease }])('runs each command once, with a short pause: %j', async (options) => {
+  test.for([{}, { lease }])('transfers are quick; commands run once: %j', async (options) => {
     const { cluster, leader, second, third } = await setUp(options);
     const from = (await leader.barrier('linearizable')) + 1;
     const stopWrites = startLoad([leader, second, third].map(writeThrough));
@@ -146,7 +146,7 @@ describe('transferLeadership', () => {
 });
 
 describe('campaign', () => {
-  test('wins after the leader has crashed', async () => {
+  test('a replica that calls campaign after the leader has crashed is elected', async () => {
     const { cluster, leader, third } = await setUp({ lease });
     await cluster.stop(leader.id);
     await third.campaign();
@@ -244,7 +244,7 @@ describe('exclusive and last commands', () => {
     await client.close();
   });
 
-  test.for([1, 3])('a last command ends the term in a group of %i', async (replicas) => {
+  test.for([1, 3])('`last: true` forces an election in a group of %i', async (replicas) => {
     const { cluster, leader, second } = await setUp({ replicas });
     const origin = replicas === 1 ? leader : second;
     const from = (await leader.barrier('linearizable')) + 1;

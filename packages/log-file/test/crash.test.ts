@@ -158,7 +158,7 @@ describe('a crash at every step, with any part of the write in flight on disk', 
   });
 });
 
-test('never mistakes the remains of a torn write for the continuation of a later one', async () => {
+test('records discarded after a torn write do not reappear after a second crash', async () => {
   // One write holds two groups; the first is lost and the second is intact. The next append has
   // exactly the size of the lost group, so the stale second group would follow it and look valid.
   const directory = createTempDirectory();

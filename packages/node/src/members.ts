@@ -38,6 +38,7 @@ export interface MembersChange {
   readonly promote?: ReplicaId | readonly ReplicaId[];
   readonly demote?: ReplicaId | readonly ReplicaId[];
   readonly move?: MemberAddresses;
+  /** Members that should vote again after their data was lost, copied or rolled back. */
   readonly renew?: ReplicaId | readonly ReplicaId[];
 }
 

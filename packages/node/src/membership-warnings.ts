@@ -36,8 +36,8 @@ export function logMembershipProblems(
     if (member.store !== store) {
       logger.warn(
         { event: 'non-voter', store, memberStore: member.store },
-        'the data of this member was lost or copied, so it does not vote until it is renewed; if ' +
-          `that does not happen automatically, renew member ${self} with node.members.renew() or ` +
+        'this member cannot vote, because its data was lost or is a copy; if voting does not ' +
+          `resume automatically, let member ${self} vote again with node.members.renew() or ` +
           '`rsl-server members renew`',
       );
     }

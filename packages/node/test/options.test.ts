@@ -72,7 +72,7 @@ test.each<[object, RegExp]>([
   expect(() => connect(all)).toThrow(message);
 });
 
-test('the data directory of another ID, another group or a running node is refused', async () => {
+test('a data directory is refused if it is in use or has another node ID or group', async () => {
   const group = await TestGroup.create();
   await group.start(1, [1, 2]);
   const asNode2 = () => group.start(2, [1, 2], { dataDir: group.dataDir(1) });

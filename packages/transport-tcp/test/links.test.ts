@@ -121,7 +121,7 @@ test('a dropped link is restored exactly once, whichever side dials first', asyn
   expect(peer1.peerEvents.length).toBe(11);
 });
 
-test('a peer that is cut off without a reset times out, and its queue is freed', async () => {
+test('a peer that silently becomes unreachable times out, and its queue is freed', async () => {
   const timeouts = { pingIntervalMs: 50, deadAfterMs: 200, reconnectDelayMsMax: 100 };
   const peer1 = await openTestPeer(1, timeouts);
   const peer2 = await openTestPeer(2, timeouts);

@@ -9,8 +9,8 @@ export const backlogMutants: readonly Mutant[] = [
     rule: 'P6',
     file: 'packages/core/src/paxos/follower-tracker.ts',
     killers: [backlogTest],
-    find: 'Math.max(progress.base, through + 1)',
-    replace: 'Math.max(progress.base, through + 2)',
+    find: 'Math.max(progress.base, skipThrough + 1)',
+    replace: 'Math.max(progress.base, skipThrough + 2)',
   },
   {
     name: 'moves a vote to the backlog without an announcement in its ballot',

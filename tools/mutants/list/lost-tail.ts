@@ -13,7 +13,7 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'does not abstain in the slots of a lost tail',
         rule: 'S3',
-        find: 'addLostTail(lost, info.lostTail, scan);',
+        find: 'addLostTail(lostVotes, info.lostTail, scan);',
         replace: 'addLostTail(new Map(), info.lostTail, scan);',
       },
       {

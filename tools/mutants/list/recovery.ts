@@ -54,7 +54,7 @@ export const recoveryMutants: readonly Mutant[] = inFile(
     {
       name: 'skips a lost decided value during recovery',
       rule: 'S3',
-      find: 'for (const slot of lost.keys()) firstMissing = Math.min(firstMissing, slot);',
+      find: 'for (const slot of lostVotes.keys()) firstMissing = Math.min(firstMissing, slot);',
       replace: '',
     },
     {

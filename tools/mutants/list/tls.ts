@@ -175,8 +175,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: 'keeps a connection whose certificate has lost an identity',
         rule: 'TLS',
-        find: 'else if (lost !== undefined) {',
-        replace: "else if (lost === '') {",
+        find: 'else if (lostIdentity !== undefined) {',
+        replace: "else if (lostIdentity === '') {",
       },
     ],
   ),

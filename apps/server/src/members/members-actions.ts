@@ -88,13 +88,15 @@ async function showCatchUp(server: AdminClient): Promise<void> {
     return showProgress({ label: `waiting for ${formatLag(slowest)}` });
   // While the member copies or loads a snapshot, it executes no slots, so show bytes instead.
   const overview = await server.requestJson<GroupOverview>('RSL.GROUP');
-  const { catchUp, report } = overview.members.find((member) => member.id === id) ?? {};
-  const transfer = report?.snapshotOperations.find(({ kind }) => kind !== 'saving');
+  const { catchUp, report: memberReport } =
+    overview.members.find((member) => member.id === id) ?? {};
+  const transfer = memberReport?.snapshotOperations.find(({ kind }) => kind !== 'saving');
   if (transfer !== undefined) {
     const label = `member ${id}: ${transfer.kind} a snapshot`;
     return showProgress({ label, done: transfer.bytes, total: transfer.bytesTotal });
   }
   const fromSlot = catchUp?.fromSlot ?? 0;
+  // Each member has reported having every slot up to its `through`.
   const highestSlot = Math.max(...members.map(({ through }) => through));
   const total = Math.max(behindSlots, highestSlot - fromSlot);
   const done = total - behindSlots;

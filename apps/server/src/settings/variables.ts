@@ -27,17 +27,17 @@ export function unknownVariableWarnings(flagsByScope: FlagsByScope): readonly st
     .filter(([name, value]) => !foreignVariables.some((regex) => regex.test(`${name}=${value}`)))
     .map(([name]) => name);
   if (names.length === 0) return [];
-  const known = [...flagsByScope]
+  const knownNames = [...flagsByScope]
     .flatMap(([scope, flags]) => [...flags].map((flag) => variableNameOf(scope, flag)))
     .concat('RSL_CONFIG', 'RSL_PASSWORD');
   return names
-    .filter((name) => !known.includes(name))
-    .map((name) => `ignoring ${name}: ${explainUnknown(name, known, flagsByScope)}`);
+    .filter((name) => !knownNames.includes(name))
+    .map((name) => `ignoring ${name}: ${explainUnknown(name, knownNames, flagsByScope)}`);
 }
 
 function explainUnknown(
   name: string,
-  known: readonly string[],
+  knownNames: readonly string[],
   flagsByScope: FlagsByScope,
 ): string {
   for (const [scope, flags] of flagsByScope) {
@@ -45,9 +45,9 @@ function explainUnknown(
     if (flag === undefined) continue;
     return `--${flag} must be set per command, as in ${variableNameOf(scope, flag)}`;
   }
-  return `it matches no flag; ${suggestNameOrHelp(name, known)}`;
+  return `it matches no flag; ${suggestNameOrHelp(name, knownNames)}`;
 }
 
 /** Suggests a similar name. If there is none, points to `--help` instead of listing all names. */
-export const suggestNameOrHelp = (name: string, known: readonly string[]): string =>
-  suggestName(name, known).replace(/^expected .*/, 'see the --help of the command');
+export const suggestNameOrHelp = (name: string, knownNames: readonly string[]): string =>
+  suggestName(name, knownNames).replace(/^expected .*/, 'see the --help of the command');

@@ -25,7 +25,7 @@ export const workLimits = {
    * timestamp.
    */
   stepsPerSlot: 4_096,
-  /** A command of at most this many steps is *cheap*. */
+  /** The most steps that a command can take and still count as cheap. */
   cheapStepsMax: 256,
   /** The burst size and rate of the separate budget for cheap replicated commands. */
   cheapBurstStepsMax: 400_000,

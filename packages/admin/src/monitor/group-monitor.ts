@@ -156,10 +156,12 @@ export class GroupMonitor {
   }
 
   #peerRecord(report: PeerReport): ReplicaRecord {
-    const known = this.#records.get(report.id);
-    if (known !== undefined && known.metadata === report.metadata) return { ...known, ...report };
+    const previous = this.#records.get(report.id);
+    if (previous !== undefined && previous.metadata === report.metadata)
+      return { ...previous, ...report };
     const announcement = parseAnnouncement(report.metadata);
-    if (announcement) this.timeline.onAnnouncement(announcement, known?.announcement, report.ageMs);
+    if (announcement)
+      this.timeline.onAnnouncement(announcement, previous?.announcement, report.ageMs);
     return { ...report, announcement, announcedAtMs: performance.now() - report.ageMs };
   }
 

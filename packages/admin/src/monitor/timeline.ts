@@ -64,13 +64,13 @@ export class Timeline {
 
   onMembers(members: readonly MemberOverview[]): void {
     // Skip members that have never replied, so that their startup is not recorded as an outage.
-    const known = members.filter(({ executedThrough }) => executedThrough !== undefined);
-    for (const { id, isReachable } of known) {
+    const responders = members.filter(({ executedThrough }) => executedThrough !== undefined);
+    for (const { id, isReachable } of responders) {
       if (isReachable === (this.#wasReachable.get(id) ?? true)) continue;
       const message = `Member ${id} ${isReachable ? 'is reachable again' : 'became unreachable'}.`;
       this.#add({ kind: 'connection', severity: isReachable ? 'info' : 'warning', message });
     }
-    this.#wasReachable = new Map(known.map(({ id, isReachable }) => [id, isReachable]));
+    this.#wasReachable = new Map(responders.map(({ id, isReachable }) => [id, isReachable]));
   }
 
   /** Adds the events that are new in a peer's latest announcement, which is `ageMs` old. */

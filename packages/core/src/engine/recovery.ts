@@ -64,17 +64,17 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
   const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
   // A vote with a corrupt value was still cast, so its ballot counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
-  const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
+  const lostVotes = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
   let firstMissing = decidedThrough + 1; // The first slot that is corrupt or not marked decided.
-  for (const slot of lost.keys()) firstMissing = Math.min(firstMissing, slot);
+  for (const slot of lostVotes.keys()) firstMissing = Math.min(firstMissing, slot);
   scan.backlog.add(firstMissing + 1, decidedThrough);
-  for (const slot of lost.keys()) scan.backlog.delete(slot);
-  if (info.lostTail !== undefined) addLostTail(lost, info.lostTail, scan);
+  for (const slot of lostVotes.keys()) scan.backlog.delete(slot);
+  if (info.lostTail !== undefined) addLostTail(lostVotes, info.lostTail, scan);
   const { startCount, lastStartNonce, storeVersions } = scan;
   const slots = { firstSlot, decidedThrough: firstMissing - 1, backlog: scan.backlog.ranges };
   return {
     info,
-    restored: { promised, votes, decided, lost, leaseMs, ...slots },
+    restored: { promised, votes, decided, lost: lostVotes, leaseMs, ...slots },
     membership,
     bootstrapMembership,
     startCount,

@@ -113,7 +113,7 @@ export class RunningMachine implements StateMachine {
     const { slot = Number.NaN, version = Number.NaN } = {
       ...(await this.#definition.open?.(this.#state)),
     };
-    checkInteger('open().slot', slot, /* index */ 0, Number.MAX_SAFE_INTEGER);
+    checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;

@@ -109,9 +109,9 @@ export class FollowerTracker {
       // - A follower that is far behind skips all decided slots.
       // - Any other follower skips the decided slots that it has acknowledged, because it may have
       //   forgotten one of them in a restart.
-      const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
-      if (hasReplied && executedThrough < through)
-        progress.base = Math.max(progress.base, through + 1);
+      const skipThrough = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
+      if (hasReplied && executedThrough < skipThrough)
+        progress.base = Math.max(progress.base, skipThrough + 1);
     }
   }
 

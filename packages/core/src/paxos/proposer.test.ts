@@ -273,7 +273,7 @@ test('resends from the first missing slot', () => {
   expect(slotsSentTo(fixture, 3)).toEqual([2]);
 });
 
-test('limits how far it sends beyond the last slot that a follower acknowledged', () => {
+test('a leader limits how many unacknowledged slots it sends to a follower', () => {
   // An unresponsive follower must not fill the send queue of its connection.
   const fixture = createLeader({ limits: { slotsInFlightMax: 2 } });
   for (let slot = 1; slot <= 6; slot += 1) {
@@ -301,7 +301,7 @@ test('does not resend values that have left the cache', () => {
   expect(slotsSentTo(fixture, 3)).toEqual([]);
 });
 
-test('sends heartbeats at the configured interval while it leads', () => {
+test('a leader sends heartbeats at the configured interval', () => {
   const fixture = createLeader();
   fixture.proposer.onTick(49, fixture.out);
   expect(fixture.out.drain()).toEqual([]);

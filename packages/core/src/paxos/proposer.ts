@@ -272,20 +272,20 @@ export class Proposer implements LeaderState {
   countVotes(): void {
     requires(() => this.isLeading, 'count-3: only a leader counts votes (P5)');
     const { learner, quorum } = this.#options;
-    const through = quorum.highestReached((m) => this.#watermarkOf(m));
+    const quorumWatermark = quorum.highestReached((m) => this.#watermarkOf(m));
     ensures(
-      () => this.#countVotersAt(through) >= quorum.size,
+      () => this.#countVotersAt(quorumWatermark) >= quorum.size,
       'count-1: every decided slot is durable on a quorum of distinct voters (P5)',
-      () => through >= this.#base,
+      () => quorumWatermark >= this.#base,
     );
     for (const [slot, value] of this.#proposed) {
-      if (slot > through) break;
+      if (slot > quorumWatermark) break;
       this.#proposed.delete(slot);
       this.#undecidedBytes -= value.bytes.length;
       learner.decide(slot, value);
     }
     ensures(
-      () => [...this.#proposed.keys()].every((slot) => slot > through),
+      () => [...this.#proposed.keys()].every((slot) => slot > quorumWatermark),
       'count-4: every slot that a quorum holds is decided immediately (P5)',
     );
   }

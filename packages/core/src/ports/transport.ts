@@ -58,7 +58,7 @@ export interface TransportEvents {
  * refuses a peer if a process with the same `id`, but a different `store` or `instance`, is already
  * connected.
  *
- * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of
+ * An *admitted* peer is one listed by the last `Endpoint.setPeers`. Any other peer is a *guest* of
  * that group, even if another group admits it. A guest causes `peer` and `frame` events too, but:
  *
  * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at

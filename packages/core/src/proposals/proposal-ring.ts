@@ -11,7 +11,7 @@ import { isPacked } from './command-list.ts';
 export interface SessionRef {
   slot: number;
   offset: number;
-  /** The caller has received the results of the session's commands up to this sequence number. */
+  /** The caller has received all results up to this number in the session (not in the ring). */
   acknowledged: number;
 }
 

@@ -103,8 +103,8 @@ const typesInOtherRealms = new WeakMap<object, ObjectType>();
  * each of which has its own copies of the built-in classes.
  */
 function typeInOtherRealm(prototype: object): ObjectType | undefined {
-  const known = typesInOtherRealms.get(prototype);
-  if (known !== undefined || !isNative(prototype)) return known;
+  const cached = typesInOtherRealms.get(prototype);
+  if (cached !== undefined || !isNative(prototype)) return cached;
   const type = [...builtInTypes.values()].find(({ name }) => name === prototype.constructor.name);
   if (type !== undefined) typesInOtherRealms.set(prototype, type);
   return type;

@@ -65,7 +65,7 @@ test('sends dispatched slots through the ring without reading the log', () => {
   expect(reads).toEqual([]);
 });
 
-test('buffers nothing while the ring is full, then catches up from the log', async () => {
+test('slots that do not fit in the ring buffer are read from the log later', async () => {
   // A stalled state machine must not make the engine's memory grow.
   const { feed, reads, dispatch, settle, readNext } = createFixture();
   feed.start(0, 0);

@@ -197,7 +197,7 @@ describe('a change of settings', () => {
     expect(runner.settings).toMatchObject({ applicationVersion: 2, payloadBytesMax: 7 });
   });
 
-  test('stops the replica if the new protocol version is too high', () => {
+  test('a replica stops if it does not support the new protocol version of its group', () => {
     const [, execute] = createRunner();
     expect(() => execute({ protocolVersion: 2 })).toThrow(/runs protocol version 2, .* version 1/);
   });
@@ -240,7 +240,7 @@ test('a status with fields that a later version has appended is readable', () =>
   ).toEqual(request);
 });
 
-test('the versions follow the voters of the current configuration', () => {
+test('the group chooses the highest versions that all current voters support', () => {
   const newer = replyOf({ applicationVersion: 2, protocolVersion: 2 });
   const statuses = new Map([
     [2, { reply: newer, isCurrent: true }],

@@ -22,7 +22,7 @@ const leadersOf = (harness: PaxosHarness): number[] =>
 const termsOf = (harness: PaxosHarness, id: number): number =>
   harness.replica(id).events.filter(({ kind }) => kind === 'leading').length;
 
-test('a vetoed replica ignores campaign and timeout-now, but votes', () => {
+test('with canLead false, a replica still votes but ignores requests to campaign', () => {
   const harness = setUp();
   setPolicy(harness, 2, { canLead: false });
   harness.campaign(2);

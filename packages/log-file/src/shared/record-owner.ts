@@ -36,7 +36,7 @@ export class RecordOwner {
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly metadata = new MetadataRecords();
-  /** Tracks *lost* (corrupt) values. A slot is *damaged* until its lost value is replaced. */
+  /** Tracks lost (corrupt) values. A slot counts as damaged until its lost value is replaced. */
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**

@@ -84,7 +84,7 @@ describe('a damaged log', () => {
     ];
   }
 
-  test('yields the same records, a lost value or an error after any bit flip', async () => {
+  test('after any bit flip, recovery returns intact records or reports the damage', async () => {
     const { directory, records } = await createSmallLog();
     const names = fs.readdirSync(directory).filter((name) => /\.log$|^identity$/.test(name));
     expect(names).toEqual(['0000000001.log', 'identity']);

@@ -37,7 +37,7 @@ async function fail(options: NodeOptions<typeof machine>, onError = (): void => 
   await node.close();
 }
 
-test('a failed node writes a report without secrets before its listeners run', async () => {
+test('a failed node writes a report, omitting secrets, before event listeners run', async () => {
   vi.stubEnv('RSL_TEST_PASSWORD', secret);
   onTestFinished(() => void vi.unstubAllEnvs());
   const group = await TestGroup.create();

@@ -5,7 +5,7 @@ import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../..
 import { Account, bank } from '../bank.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
-test('a group starts from a created snapshot, and another from a rewritten one', async () => {
+test('a group can start from the output of createSnapshot or rewriteSnapshot', async () => {
   const group = await TestGroup.create();
   const { location } = await createSnapshot({
     dataDir: group.dataDir(1),

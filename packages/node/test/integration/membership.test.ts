@@ -35,7 +35,7 @@ test('a majority restarts alone', async () => {
   expect(await group.node(2).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(6n);
 });
 
-test('nodes rejoin with a stale or an updated list after the members have changed', async () => {
+test('after a membership change, nodes can restart with the old or new member list', async () => {
   const group = await TestGroup.create();
   await group.startWithAccount(three);
   await group.start(4, four);
@@ -105,7 +105,7 @@ test('every node may add the same member, also right after its start', async () 
   await expect(members.remove([0])).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
 
-test('an observer is promoted, demoted, moved and removed, and stops quietly', async () => {
+test('an observer changes role and address, and emits no error when it is removed', async () => {
   const group = await TestGroup.create();
   const { members } = await group.startWithAccount([1]);
   await group.start(2, [1, 2]);
@@ -139,7 +139,7 @@ test('without automatic renewal, a wiped node says what to do, and can do it its
   await group.startWithAccount(three, { renewsLostStores: false });
   await group.wipe(3);
   const node = await group.start(3, three, { renewsLostStores: false });
-  await expect.poll(() => group.warnings.join()).toMatch(/3: the data .* node\.members\.renew/);
+  await expect.poll(() => group.warnings.join()).toMatch(/3: this member .* node\.members\.renew/);
   expect(await group.balanceOn(3)).toBe(5n);
   expect(node.status().state).toBe('non-voter');
   await node.members.renew(3);

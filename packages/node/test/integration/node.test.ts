@@ -60,7 +60,7 @@ test.each(['inline', 'thread'] as const)(
   },
 );
 
-test('a node binds `listen`, and the group records the address in `members`', async () => {
+test('a node listens on its `listen` address, but advertises its `members` address', async () => {
   const group = await TestGroup.create();
   const listen = group.address(1).replace('127.0.0.1', '0.0.0.0');
   const node = await group.startWithAccount([1], { ...alone, listen, allowPlaintext: true });

@@ -118,8 +118,8 @@ export function describeRefusal(reason: string, responder?: Responder): string {
     const others = groupCount > 1 ? `, one of ${groupCount} groups in that process` : '';
     return `answered as group '${escapeText(group)}' (replica ${id})${others}`;
   }
-  const known = Object.entries(refusalReasons).find(([name]) => name === reason);
-  return `refused this replica: ${known?.[1].description ?? reason}`;
+  const knownReason = Object.entries(refusalReasons).find(([name]) => name === reason);
+  return `refused this replica: ${knownReason?.[1].description ?? reason}`;
 }
 
 /**

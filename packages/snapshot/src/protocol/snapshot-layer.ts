@@ -353,14 +353,9 @@ export class SnapshotLayer implements Protocol {
     const { executedThrough, firstSlot } = this.#inner.view;
     const pressure = this.#pressure;
     const regular = computeTruncationPoint(retention, this.#options);
-    const estimateRetainableSlots = pressure.estimateRetainableSlots(
-      executedThrough + 1 - firstSlot,
-    );
+    const slotsThatFit = pressure.estimateRetainableSlots(executedThrough + 1 - firstSlot);
     const pinned = pressure.isCritical ? [] : retention.pinned;
-    const reduced = computeTruncationPoint(
-      { ...retention, estimateRetainableSlots, pinned },
-      this.#options,
-    );
+    const reduced = computeTruncationPoint({ ...retention, slotsThatFit, pinned }, this.#options);
     if (reduced <= Math.max(regular, firstSlot)) return regular;
     if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
       this.#out.sendToApplication({ kind: 'verify-newest' });

@@ -11,7 +11,7 @@ export interface RetentionState {
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
   /** How many already snapshotted slots the log has space to keep. Default: no limit. */
-  readonly estimateRetainableSlots?: number;
+  readonly slotsThatFit?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithinBytes'>;
 }
 
@@ -30,7 +30,7 @@ type Options = Pick<
  * 3. A peer is copying a snapshot or has just copied it, and needs the slots that follow. Without
  *    them, the peer would install the snapshot only to start over with a newer one, forever.
  *
- * At most `estimateRetainableSlots` slots are retained for reasons 1 and 2. `retainSlotsMax` and
+ * At most `slotsThatFit` slots are retained for reasons 1 and 2. `retainSlotsMax` and
  * `retainBytesMax` apply whatever the reason.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
@@ -41,7 +41,7 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
     Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithinBytes(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const firstThatFits = newest + 1 - (retention.estimateRetainableSlots ?? Infinity);
+  const firstThatFits = newest + 1 - (retention.slotsThatFit ?? Infinity);
   const firstIgnoringPins = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstThatFits);
   const firstWanted = Math.min(firstIgnoringPins, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);

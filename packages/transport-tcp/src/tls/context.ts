@@ -191,13 +191,13 @@ export class TlsContext {
     const before = session.identities.map(describeIdentity);
     await this.#evaluate(session);
     const after = new Set(session.identities.map(describeIdentity));
-    const lost = before.find((identity) => !after.has(identity));
+    const lostIdentity = before.find((identity) => !after.has(identity));
     const problem = session.isClient
       ? session.checkClientIgnoringGroup()
       : session.checkConnection();
     if (problem !== undefined) this.#close(session, problem);
-    else if (lost !== undefined) {
-      const detail = `its certificate no longer identifies ${lost}`;
+    else if (lostIdentity !== undefined) {
+      const detail = `its certificate no longer identifies ${lostIdentity}`;
       this.#close(session, { reason: 'wrong-certificate', detail });
     }
   }
@@ -225,7 +225,8 @@ export class TlsContext {
       const expiresAt = new Date(expiresAtMs).toISOString();
       const kind = certificate === chain[0] ? 'TLS certificate' : 'CA certificate';
       const verb = nowMs < expiresAtMs ? 'expires' : 'expired';
-      const message = `the ${kind} ${subjectNameOf(certificate)} ${verb} at ${expiresAt}; replace it`;
+      const name = subjectNameOf(certificate);
+      const message = `the ${kind} ${name} ${verb} at ${expiresAt}; replace it`;
       logger.warn({ event: 'tls-expiry', expiresAt }, message);
     }
   }

@@ -54,7 +54,7 @@ async function connectPair(first: TlsOptions, second: TlsOptions) {
 const untilLastError = (peer: TestPeer, id: number, pattern: RegExp): Promise<void> =>
   until(() => pattern.test(peer.endpoint.lastError?.(id) ?? ''), `the last error is ${pattern}`);
 
-test('carries frames of about 4 MiB in both directions', async () => {
+test('a TLS connection carries frames of about 4 MiB in both directions', async () => {
   const { acceptor, dialer } = await connectPair(tls1, tls2);
   const frames = [-1, 0, 1].map((extra) => randomBytes(4 * 1024 * 1024 + extra));
   for (const [from, to] of [
@@ -138,7 +138,7 @@ describe('refuses an acceptor that has', async () => {
   });
 });
 
-test("a member cannot take another's place with its process ID or its replica ID", async () => {
+test("a member's certificate cannot be used to impersonate another member", async () => {
   const peer = await openTestPeer(1, { tls: tls1 });
   peer.endpoint.setPeers([{ id: 2, addresses: {} }]);
   const openLink = async (tls: typeof tls2, id: number) => {
@@ -234,7 +234,7 @@ test.each([
 describe('a stalled handshake', () => {
   const startOfHandshake = Uint8Array.of(0x16, 3, 1, 2, 0, 1);
 
-  test('times out on the listening side, which can still accept a member', async () => {
+  test('a stalled incoming handshake times out, and members can still connect', async () => {
     const acceptor = await openTestPeer(1, { tls: tls1, handshakeTimeoutMs: 200 });
     const [silent, stalled] = [new RawClient(acceptor.address), new RawClient(acceptor.address)];
     stalled.socket.write(startOfHandshake);
@@ -245,7 +245,7 @@ describe('a stalled handshake', () => {
     await waitUntilConnected(acceptor, dialer);
   });
 
-  test('times out on the connecting side', async () => {
+  test('a stalled outgoing handshake times out', async () => {
     const server = createServer((socket) => socket.on('error', () => {}).resume());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => void server.close());

@@ -11,7 +11,7 @@ import { workLimits, WorkMeter } from '../work.ts';
 export const scriptLimits = {
   /** The work limit of one script, or of all scripts in a transaction together. */
   stepsMax: 400_000,
-  /** A run of at most this many steps is *cheap*. */
+  /** The most steps that a run can take and still count as cheap. */
   cheapStepsMax: 10_000,
   /** Cheap runs delay other scripts only once their recent steps would exceed this total. */
   cheapBurstStepsMax: 1_000_000,

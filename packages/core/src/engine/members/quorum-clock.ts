@@ -106,16 +106,16 @@ export class QuorumClock {
   report(members: readonly ReplicaId[], quorum: Quorum): ClockReport {
     const { clock } = this.#options;
     const [nowMs, wallMs] = [clock.nowMs(), readWallMs(clock)];
-    const known = members.flatMap((id) => {
+    const knownOffsets = members.flatMap((id) => {
       const offset = this.#offsetOf(id, nowMs, wallMs);
       if (offset === undefined) return [];
       const offsetMs = Math.round((offset.offsetMsMin + offset.offsetMsMax) / 2);
       return { id, offsetMs, isConfirmed: this.#isConfirmed(id, quorum, nowMs, wallMs) };
     });
-    const voters = known.filter(({ id }) => quorum.voters.includes(id));
+    const voters = knownOffsets.filter(({ id }) => quorum.voters.includes(id));
     const reference = voters.find(({ isConfirmed }) => isConfirmed)?.offsetMs;
     if (reference !== undefined) {
-      const skewed = known.filter(({ isConfirmed }) => !isConfirmed);
+      const skewed = knownOffsets.filter(({ isConfirmed }) => !isConfirmed);
       const entries = skewed.map(({ id, offsetMs }) => [id, offsetMs - reference] as const);
       return { skewed: new Map(entries), spreadMs: undefined };
     }

@@ -25,7 +25,10 @@ export interface AdoptionStep {
 
 type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
-/** True if `values` ends early, because an acceptor reported decided slots without their values. */
+/**
+ * True if the adoption leaves out some reported slots, because an acceptor reported decided slots
+ * without their values. Only a partial adoption sets `reportedThrough`.
+ */
 const isPartial = (adoption: Adoption): boolean => adoption.reportedThrough !== undefined;
 
 /**
@@ -54,7 +57,10 @@ const adoptedAt = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
 const isDecided = (step: AdoptionStep, slot: Slot): boolean =>
   reportsInState(step, 'decided').some((report) => report.slot === slot);
 
-/** A lost vote in `ballot` is *covered* by a decided value or by a vote in `ballot` or later. */
+/**
+ * True if some promise reports, for `slot`, a decided value or an intact vote in `ballot` or
+ * higher. The leader then does not need the value of a lost vote in `ballot`.
+ */
 const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
   isDecided(step, slot) ||
   reportsInState(step, 'voted').some(
@@ -63,7 +69,7 @@ const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
 
 /**
  * Counts the promises that are valid for `slot`. A promise with a lost vote in `slot` is valid only
- * if that vote is covered.
+ * if `isCovered` is true for that vote.
  */
 const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
   [...step.promises.values()].filter((reports) =>

@@ -31,9 +31,15 @@ const reportsIn = (step: Step1a): readonly SlotReport[] =>
  * decision, but are not yet dispatched (passed to the state machine).
  */
 function slotsToReport({ before, message }: Step1a): readonly number[] {
-  const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
+  const knownSlots = new Set([
+    ...before.votes.keys(),
+    ...before.lost.keys(),
+    ...before.decided.keys(),
+  ]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
-  const individualSlots = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
+  const individualSlots = [...knownSlots].filter(
+    (slot) => slot >= first && !before.backlog?.has(slot),
+  );
   // The backlog holds ranges of decided slots whose values are in the log but not in memory. Each
   // range gets one report: slots 10 to 20 are reported once, under slot 10.
   const ranges = before.backlog?.ranges.filter(({ through }) => through >= first) ?? [];

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ValueCache } from './value-cache.ts';
 import { batch } from '../../../test/paxos/fixture.ts';
 
-test('retains the newest values within the byte limit', () => {
+test('the cache retains the newest values within its byte limit', () => {
   // Followers that are further behind are served from the log.
   const cache = new ValueCache(4, 6);
   expect(cache.firstSlot).toBe(4);

@@ -70,7 +70,7 @@ test('grants no lease if none is requested or if it would outlast the election t
   expect(grantor.canPromise(2, 1_000)).toBe(true);
 });
 
-test('grants nothing to a deposed leader, and preserves the grant to its successor', () => {
+test('a deposed leader is refused a lease, and the new leader keeps its lease', () => {
   // This replica can know that the higher ballot leads without having promised it.
   const { grantor, requestLease } = createFixture();
   requestLease(ballot(5, 2), 250, 1_000);

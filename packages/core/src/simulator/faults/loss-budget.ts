@@ -59,8 +59,8 @@ export class LossBudget {
   /** Returns true if at most a minority of a proposed configuration's voters have lost data. */
   allowsNextVoters(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
-    const lost = keys.filter((key) => this.#lostStores.has(key));
-    return this.#options.allowsMajorityLoss || lost.length <= Math.floor((keys.length - 1) / 2);
+    const lostKeys = keys.filter((key) => this.#lostStores.has(key));
+    return this.#options.allowsMajorityLoss || lostKeys.length <= Math.floor((keys.length - 1) / 2);
   }
 
   /** Returns true if the replica's current store is a voter in the latest configuration. */

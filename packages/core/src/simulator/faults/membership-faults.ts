@@ -181,11 +181,11 @@ export class MembershipFaults {
     const random = this.#random;
     const { allProcesses, activeProcesses } = this.#options;
     const members = membership.members.map(({ id }) => id);
-    const lost = members.filter((id) => !activeProcesses.some((process) => process.id === id));
+    const destroyed = members.filter((id) => !activeProcesses.some((process) => process.id === id));
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
     // Restart some destroyed members with empty disks, and `renew` them with their new store IDs.
-    const restarted = lost.filter(() => random.chance(30));
+    const restarted = destroyed.filter(() => random.chance(30));
     for (const id of restarted) this.#activate(id);
     if (restarted.length > 0) return { renew: restarted };
     const roll = random.nextInt(10);
@@ -193,7 +193,7 @@ export class MembershipFaults {
     if (roll === 1) return { demote: [random.pick(voters)] };
     if (roll === 2) return { promote: [random.pick(members)] };
     if (roll < 5) return this.#addEdit(spares.slice(0, 1 + random.nextInt(2)));
-    const removed = lost.length > 0 ? lost : [random.pick(members)];
+    const removed = destroyed.length > 0 ? destroyed : [random.pick(members)];
     if (roll < 7) return { remove: removed };
     return { ...this.#addEdit(spares.slice(0, removed.length)), remove: removed };
   }
