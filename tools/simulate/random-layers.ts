@@ -26,7 +26,7 @@ export function createRandomLayers({
     offerWaitMs: groupRandom.pick([1, 100]),
     chunkRetryMs: 200,
     stallMs: 500,
-    giveUpMs: 2_000,
+    noSourceMs: 2_000,
     pinMs: groupRandom.pick([2_000, 20_000]),
     pinsMax: groupRandom.pick([1, 4]),
     saveRetryMs: 500,

@@ -176,6 +176,7 @@ export class KeyValueMachine implements StateMachine {
 
   wakeAtMs(): number | undefined {
     const { nextExpiryMs = Infinity, pubsub, timeOffsetMs } = this.keyspace;
+    // Convert to the group's time. The expiry clock is ahead if an operator has set that time back.
     const subscriptionExpiryMs = pubsub.counts.nextExpiryMs - timeOffsetMs;
     const firstMs = Math.min(nextExpiryMs, subscriptionExpiryMs);
     return firstMs === Infinity ? undefined : firstMs;

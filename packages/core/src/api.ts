@@ -619,7 +619,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
     options?: CallOptions,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /**
-   * Sets replicated time back to the time of a quorum's clocks. Use it after a majority of clocks
+   * Sets replicated time back to the time a quorum agrees on. Use it after a majority of clocks
    * ran ahead, and correct the clocks first. The state machine's `timeReset` runs on every replica,
    * and the call resolves once it has run locally. Rejects with RSL_CLOCKS_DISAGREE, or with the
    * errors of `propose`.

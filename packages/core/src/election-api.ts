@@ -28,7 +28,7 @@ export interface ElectionOptions {
   readonly canLead?: boolean | (() => boolean | Promise<boolean>);
   /**
    * Called for each voter, including this replica. While the hook returns false for a voter, this
-   * replica withholds its votes from that voter, as with `withholdVotes`.
+   * replica refuses to accept that voter as leader, as with `withholdVotes`.
    */
   readonly acceptLeader?: (candidate: LeaderCandidate) => boolean | Promise<boolean>;
 }

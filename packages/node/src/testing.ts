@@ -61,7 +61,7 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
     offerWaitMs: 50,
     chunkRetryMs: 200,
     stallMs: 500,
-    giveUpMs: 2_000,
+    noSourceMs: 2_000,
     pinMs: 2_000,
     saveRetryMs: 500,
     writeRetryMs: 300,

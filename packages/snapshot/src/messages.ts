@@ -87,7 +87,7 @@ export type PeerMessage =
 
 /**
  * The result of `fetchNow`. `no-source` means that no peer served a snapshot within the timeout
- * (the `giveUpMs` option).
+ * (the `noSourceMs` option).
  */
 export type FetchOutcome =
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }

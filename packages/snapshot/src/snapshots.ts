@@ -53,7 +53,7 @@ export interface Snapshots extends Layer {
    * Downloads a member's snapshot that is newer than any local snapshot, and resolves once it is
    * durable. Resolves with undefined if no connected member has a newer snapshot. The snapshot is
    * stored but not loaded. Concurrent calls share one download. Rejects with RSL_UNREACHABLE after
-   * `giveUpMs` without progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors
+   * `noSourceMs` without progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors
    * of `saveNow`.
    */
   fetchNow(): Promise<SavedSnapshot | undefined>;

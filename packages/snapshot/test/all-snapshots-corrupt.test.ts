@@ -17,7 +17,7 @@ const options = {
   offerWaitMs: 20,
   chunkRetryMs: 20,
   stallMs: 100,
-  giveUpMs: 200,
+  noSourceMs: 200,
   saveRetryMs: 50,
 };
 

@@ -35,7 +35,7 @@ const options = {
   offerWaitMs: 50,
   chunkRetryMs: 50,
   stallMs: 100,
-  giveUpMs: 2_000,
+  noSourceMs: 2_000,
   chunkBytes: 16 * 1024,
   windowChunks: 4,
   // Slow enough that the faults are injected while the copy is still running.

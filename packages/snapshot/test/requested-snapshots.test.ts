@@ -113,7 +113,7 @@ function elapsed(ms: number): () => boolean {
 
 test('fetchNow fails if the disk is full, no member answers, or the replica closes', async () => {
   const g = (group = await new Group({
-    snapshots: { stallMs: 1_000, chunkRetryMs: 200, giveUpMs: 2_000 },
+    snapshots: { stallMs: 1_000, chunkRetryMs: 200, noSourceMs: 2_000 },
   }).bootstrap());
   await g.proposeCommands(3);
   await g.layer(2).saveNow();

@@ -156,8 +156,8 @@ const oversizedRequests = [
       {
         name: 'reports a rejection as not executed after an attempt with an unknown outcome',
         rule: 'P9',
-        find: 'else this.#proposals.resendCommand(message.sequence);',
-        replace: 'else this.#proposals.requeue(message.sequence);',
+        find: 'else this.#proposals.requeuePossiblyExecuted(message.sequence);',
+        replace: 'else this.#proposals.requeueNotExecuted(message.sequence);',
         killers: ['packages/core/src/client/request-dispatcher.test.ts'],
       },
       {

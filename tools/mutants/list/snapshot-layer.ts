@@ -155,8 +155,8 @@ const fetching: readonly Mutant[] = [
       {
         name: 'waits for a deleted snapshot although nothing has been copied',
         rule: 'L6',
-        find: 'const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;',
-        replace: 'const timeoutMs = this.#options.giveUpMs;',
+        find: 'const timeoutMs = copy.isEmpty ? 0 : this.#options.noSourceMs;',
+        replace: 'const timeoutMs = this.#options.noSourceMs;',
       },
       {
         name: 'retries a corrupt copy without backoff',
@@ -215,7 +215,7 @@ const fetching: readonly Mutant[] = [
         rule: 'L6',
         find:
           'if (!allPeersResponded && ' +
-          'nowMs - sinceMs < this.#context.giveUpMs) return undefined;',
+          'nowMs - sinceMs < this.#context.noSourceMs) return undefined;',
         replace: '',
       },
       {
@@ -229,7 +229,7 @@ const fetching: readonly Mutant[] = [
         rule: 'L6',
         find:
           'if (!allPeersResponded && ' +
-          'nowMs - sinceMs < this.#context.giveUpMs) return undefined;',
+          'nowMs - sinceMs < this.#context.noSourceMs) return undefined;',
         replace: 'return undefined;',
       },
       {

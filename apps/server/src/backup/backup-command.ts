@@ -31,7 +31,7 @@ export interface ReplayOptions {
   readonly log?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
-  /** Slots to skip, in addition to the slots that the log already marks as skipped. */
+  /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skipSlot: readonly number[];
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;

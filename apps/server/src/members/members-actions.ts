@@ -72,7 +72,7 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
   const report = await fetchMembersReport(server);
-  const blockingPendingChange = report?.changeWaitingFor ?? [];
+  const blockingPendingChange = report?.changeBlockers ?? [];
   // These members are still catching up after the last change took effect.
   const { members = [], waitingFor: stragglerIds = [] } = report ?? {};
   const stragglers = members
@@ -107,7 +107,7 @@ async function showCatchUp(server: AdminClient): Promise<void> {
 function createLagPrinter(): (server: AdminClient) => Promise<void> {
   let lastLine = '';
   return async (server) => {
-    const lagging = (await fetchMembersReport(server))?.changeWaitingFor ?? [];
+    const lagging = (await fetchMembersReport(server))?.changeBlockers ?? [];
     const line = lagging.map(formatLag).join('; ');
     if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
     lastLine = line;

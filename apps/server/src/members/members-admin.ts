@@ -14,7 +14,7 @@ import type { Logger, ReplicaStatus } from '@rsl/core';
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
   /** The members that must catch up before the pending membership change can take effect. */
-  readonly changeWaitingFor: readonly LaggingMember[];
+  readonly changeBlockers: readonly LaggingMember[];
 }
 
 /** The reply to RSL.MEMBERS LIST. */
@@ -46,7 +46,7 @@ export class MembersAdmin {
     const members = group.members.map((member) => {
       return { ...member, lagSlots: highestSlot - member.through };
     });
-    return { ...group, members, changeWaitingFor: group.change?.lagging ?? this.#lagging };
+    return { ...group, members, changeBlockers: group.change?.lagging ?? this.#lagging };
   }
 
   async change(edit: MembersEdit, options: ChangeCallOptions): Promise<ChangeResult> {

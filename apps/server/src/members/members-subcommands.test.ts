@@ -34,7 +34,7 @@ const state: MembersReport = {
   cookie: 'east',
   waitingFor: [1],
   change: { members: [1, 12], lagging: [] },
-  changeWaitingFor: [{ id: 12, behindSlots: 90 }],
+  changeBlockers: [{ id: 12, behindSlots: 90 }],
 };
 
 test.each([

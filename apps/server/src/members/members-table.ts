@@ -22,7 +22,7 @@ export function formatMembersTable(report: MembersReport): string {
       store,
     ],
   );
-  const blockingIds = report.changeWaitingFor.map(({ id }) => id);
+  const blockingIds = report.changeBlockers.map(({ id }) => id);
   const catchingUpIds = report.waitingFor;
   return [
     `configuration ${number}, from slot ${firstSlot}`,

@@ -21,7 +21,7 @@ export interface RecoverOptions {
   readonly group?: string;
   /**
    * Slots not to execute, for example because they crash the state machine. Slots that the log
-   * already marks as skipped need not be listed.
+   * already marks as skipped by an operator need not be listed.
    */
   readonly skipSlot: readonly number[];
   /** Skips the confirmation prompt. */

@@ -279,7 +279,7 @@ function snapshotInfoFields(state: SnapshotStatus): InfoFields {
 
 function membersInfoFields(state: MembersState | undefined): InfoFields {
   if (state === undefined) return { rsl_members: 0 };
-  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
+  const { waitingFor, change, cookie, firstSlot, members, number, changeBlockers } = state;
   const formatIds = (ids: readonly number[]): string => (ids.length === 0 ? 'none' : ids.join(','));
   return {
     rsl_members: members.filter(({ role }) => role !== 'non-member').length,
@@ -290,7 +290,7 @@ function membersInfoFields(state: MembersState | undefined): InfoFields {
     rsl_members_waiting_for: formatIds(waitingFor),
     // The pending change: its members, and those that must catch up before it takes effect.
     rsl_members_change: formatIds(change?.members ?? []),
-    rsl_members_change_waiting_for: formatIds(changeWaitingFor.map(({ id }) => id)),
+    rsl_members_change_waiting_for: formatIds(changeBlockers.map(({ id }) => id)),
     ...Object.fromEntries(
       members.map(({ addresses, lagSlots, id, role, silentMs }) => [
         `rsl_members_${id}`,

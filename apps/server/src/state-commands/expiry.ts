@@ -1,7 +1,8 @@
 /**
  * The commands that read or set a key's time to live. Expiry times use the clock `keyspace.timeMs`,
- * which comes from timestamps in the log and is therefore the same on all replicas. To convert an
- * expiry time to Unix time, subtract `keyspace.timeOffsetMs`.
+ * which comes from timestamps in the log and is therefore the same on all replicas. That clock
+ * never goes back: if an operator sets the group's time back, `keyspace.timeOffsetMs` holds the
+ * difference. Subtract that offset to convert an expiry time to Unix time.
  */
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';

@@ -72,7 +72,8 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
-      // `keyspace.timeMs` runs `timeOffsetMs` ahead of the replicated time.
+      // `keyspace.timeMs`, the clock for key expiry, never goes back. If an operator sets the
+      // group's time back, `timeOffsetMs` holds the difference. Subtract it to get Unix time.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));

@@ -39,6 +39,7 @@ export const setStringCommand: StateCommand = {
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
+    // A full keyspace rejects new keys. Testing `isFull` first saves a lookup in the usual case.
     if (keyspace.isFull && keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
     if (entry.expireAtMs !== noExpiry) keyspace.expiries.setExpiry(entry, noExpiry);

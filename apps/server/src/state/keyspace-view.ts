@@ -10,7 +10,10 @@ type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' 
 
 export class KeyspaceView {
   readonly timeMs: number;
-  /** How far `timeMs`, the clock for key expiry, is ahead of the timestamps in the log. */
+  /**
+   * How far `timeMs`, the clock for key expiry, is ahead of the timestamps in the log. The offset
+   * keeps `timeMs` from going back when an operator sets the group's time back.
+   */
   readonly timeOffsetMs: number;
   /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;

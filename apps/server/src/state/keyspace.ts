@@ -60,7 +60,7 @@ export class Keyspace {
   groupVersion = 1;
   /**
    * The clock for expiry: replicated time, which comes from the timestamps in the log, plus
-   * `timeOffsetMs`. It never decreases.
+   * `timeOffsetMs`. It never decreases, even if an operator sets replicated time back.
    */
   timeMs = 0;
   /** How far the expiry clock is ahead of replicated time. See `resetTime`. */

@@ -157,10 +157,12 @@ export class SlotPlan implements Batch {
 
   #planSegment({ count, isControl, session, version }: SegmentHeader, first: number): void {
     if (isControl) {
-      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, this.#applyControl(i));
+      for (let position = first; position < first + count; position += 1)
+        this.#outcomes.set(position, this.#applyControl(position));
     } else if (version > this.version) {
       if (session !== undefined) this.#sessions.touch(session);
-      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, 'version');
+      for (let position = first; position < first + count; position += 1)
+        this.#outcomes.set(position, 'version');
     } else if (session === undefined) {
       this.#include(first, count);
     } else {
@@ -171,7 +173,8 @@ export class SlotPlan implements Batch {
   #planSession(header: SegmentSession, first: number, count: number): void {
     const session = this.#sessions.touch(header);
     if (session === undefined) {
-      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, 'expired');
+      for (let position = first; position < first + count; position += 1)
+        this.#outcomes.set(position, 'expired');
       return;
     }
     this.#sessions.acknowledge(session, header.acknowledged, count);
@@ -252,7 +255,7 @@ export class SlotPlan implements Batch {
 
   /**
    * Stores results in their sessions. `didMachineRun` is false if the state machine did not run,
-   * because the slot is skipped or the state already reflects it.
+   * because an operator chose to skip the slot, or the state already reflects the slot.
    */
   finish(didMachineRun: boolean): void {
     for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, didMachineRun);

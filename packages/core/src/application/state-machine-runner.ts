@@ -42,7 +42,7 @@ export type ExecutingMachine = Pick<
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** The hash of a skipped slot's results. Differs from a no-op's hash, which is 0. */
+/** The result hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {

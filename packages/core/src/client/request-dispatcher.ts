@@ -62,8 +62,6 @@ export interface RequestDispatcherOptions
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
-/** A value for the `mayExecute` argument of an `ErrorFactory`. */
-const cannotExecute = false;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -137,7 +135,7 @@ export class RequestDispatcher implements ProposalSink {
   // ---- calls from the client
 
   propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
-    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
     const { nextSequence } = this.#proposals;
     const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
     this.#scheduleSend();
@@ -158,7 +156,7 @@ export class RequestDispatcher implements ProposalSink {
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
-    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
     const response = this.#requests.add(body, deadlineMs, signal);
     this.#scheduleSend();
     return response;
@@ -166,7 +164,7 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
   checkRoomForQueries(count: number, bytes: number): void {
-    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
     this.#queries.checkSpace(count, bytes);
   }
 
@@ -202,8 +200,8 @@ export class RequestDispatcher implements ProposalSink {
 
   #failAll(createError: ErrorFactory): void {
     const errorFor = memoizeErrors(createError);
-    this.#requests.failAll(errorFor(cannotExecute));
-    this.#queries.failAll(errorFor(cannotExecute));
+    this.#requests.failAll(errorFor(/* mayExecute */ false));
+    this.#queries.failAll(errorFor(/* mayExecute */ false));
     this.#proposals.rejectAll(errorFor);
   }
 
@@ -226,12 +224,12 @@ export class RequestDispatcher implements ProposalSink {
   #expire(nowMs: number): void {
     const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
     this.#proposals.expire(nowMs, errorFor);
-    this.#requests.expire(nowMs, () => errorFor(cannotExecute));
+    this.#requests.expire(nowMs, () => errorFor(/* mayExecute */ false));
     // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
       typeof consistency === 'number' && this.#connection.hasReachedReplica
         ? new SlotNotReachedError(consistency)
-        : errorFor(cannotExecute),
+        : errorFor(/* mayExecute */ false),
     );
   }
 
@@ -324,8 +322,8 @@ export class RequestDispatcher implements ProposalSink {
       this.#proposals.reject(message.sequence, error);
       return this.#scheduleSend();
     }
-    if (error.outcome === 'not-executed') this.#proposals.requeue(message.sequence);
-    else this.#proposals.resendCommand(message.sequence);
+    if (error.outcome === 'not-executed') this.#proposals.requeueNotExecuted(message.sequence);
+    else this.#proposals.requeuePossiblyExecuted(message.sequence);
     this.#connection.onRetryableError(error);
     this.#backOff();
   }
@@ -358,7 +356,7 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // When this request times out, the client itself creates RSL_NOT_LEADER.
+        // `#expire` reports a timeout as RSL_NOT_LEADER, meaning that no leader answered in time.
         const isLocalTimeout = error.code === 'RSL_NOT_LEADER';
         const isFromReplica = this.#connection.isUp && !isLocalTimeout;
         // Remember the replica's error, to report it if a command times out.
@@ -468,7 +466,7 @@ export class RequestDispatcher implements ProposalSink {
       if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
       else {
         this.#frameBytesMax = message.segment.length >> 1;
-        for (let i = 0; i < count; i += 1) this.#proposals.requeue(firstSequence + i);
+        for (let i = 0; i < count; i += 1) this.#proposals.requeueNotExecuted(firstSequence + i);
       }
       return true;
     }

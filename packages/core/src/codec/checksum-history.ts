@@ -13,7 +13,10 @@ import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
 export interface Checksums {
   /** The checksum of the decided values. A difference means that the logs differ. */
   readonly values: number;
-  /** The checksum of what execution produced: errors, a sample of results, and any slot skips. */
+  /**
+   * The checksum of what execution produced: errors, a sample of results, and which slots an
+   * operator chose to skip.
+   */
   readonly outcomes: number;
 }
 

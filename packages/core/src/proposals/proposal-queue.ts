@@ -425,7 +425,8 @@ export class ProposalQueue {
    */
   reject(sequence: number, error: RslError): void {
     if (!this.isPending(sequence)) return;
-    // After RSL_SLOT_SKIPPED, no other attempt can execute either: the session has recorded the
+    // RSL_SLOT_SKIPPED means that an operator chose to skip the command's slot.
+    // After that error, no other attempt can execute either: the session has recorded the
     // command's number as used.
     const isLatestAttemptOnly =
       error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
@@ -434,7 +435,7 @@ export class ProposalQueue {
   }
 
   /** Requeues one command whose latest attempt did not execute and never will. */
-  requeue(sequence: number): void {
+  requeueNotExecuted(sequence: number): void {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateQueued);
   }
 
@@ -455,7 +456,7 @@ export class ProposalQueue {
   }
 
   /** Requeues one command even if it may have executed. The command must have a session. */
-  resendCommand(sequence: number): void {
+  requeuePossiblyExecuted(sequence: number): void {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateResend);
   }
 

@@ -38,7 +38,7 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots whose commands must not be executed, in addition to those the log marks as skipped. */
+  /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;

@@ -132,7 +132,7 @@ export class ChunkWindow {
     // as a request that is older than all others, so that `retryOverdue` asks for them.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
-    else this.#congestionWindow.acknowledge(1, nowMs); // One request is complete.
+    else this.#congestionWindow.acknowledge(/* requests */ 1, nowMs);
     this.#received.set(offset, bytes);
     return true;
   }

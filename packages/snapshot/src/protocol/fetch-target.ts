@@ -10,7 +10,7 @@ export interface FetchGoal {
 }
 
 export interface FetchTargetContext {
-  readonly giveUpMs: number; // How long to wait for a peer to offer the partial snapshot.
+  readonly noSourceMs: number; // How long to wait for a peer to offer the partial snapshot.
   /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
 }
@@ -56,8 +56,8 @@ export class FetchTarget {
 
   /**
    * Returns the offer to download, preferring the partially downloaded snapshot. If no peer offers
-   * that snapshot, returns undefined until all peers have responded or `giveUpMs` has passed. After
-   * that, returns the best other offer.
+   * that snapshot, returns undefined until all peers have responded or `noSourceMs` has passed.
+   * After that, returns the best other offer.
    */
   chooseOffer(
     sources: SourceSelector,
@@ -71,7 +71,7 @@ export class FetchTarget {
       if (offer !== undefined) return offer;
       const sinceMs = partial.sinceMs ?? nowMs;
       this.#partial = { key, sinceMs };
-      if (!allPeersResponded && nowMs - sinceMs < this.#context.giveUpMs) return undefined;
+      if (!allPeersResponded && nowMs - sinceMs < this.#context.noSourceMs) return undefined;
     }
     return sources.bestOffer((meta) => this.isSatisfiedBy(meta));
   }

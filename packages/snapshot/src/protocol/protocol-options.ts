@@ -55,7 +55,7 @@ export const defaultProtocolOptions = {
    * If no peer serves the chosen snapshot for this long, the replica gives up on that snapshot and
    * looks for another. Also the interval between `no-source` warnings.
    */
-  giveUpMs: 60_000,
+  noSourceMs: 60_000,
   /** The delay before retrying after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
   /**
@@ -112,7 +112,7 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   offerWaitMs: [1, 2 ** 31],
   chunkRetryMs: [1, 2 ** 31],
   stallMs: [1, 2 ** 31],
-  giveUpMs: [1, 2 ** 31],
+  noSourceMs: [1, 2 ** 31],
   writeRetryMs: [1, 2 ** 31],
   downloadAfterSlots: [0, Number.MAX_SAFE_INTEGER],
   downloadAfterBytes: [0, Number.MAX_SAFE_INTEGER],
@@ -147,16 +147,24 @@ export function clampToLimits(
   return { ...options, chunkBytes, windowChunks: Math.min(options.windowChunks, queuedChunks) };
 }
 
-function checkTimeouts({ giveUpMs, pinMs, chunkRetryMs, stallMs }: SnapshotProtocolOptions): void {
+function checkTimeouts({
+  noSourceMs,
+  pinMs,
+  chunkRetryMs,
+  stallMs,
+}: SnapshotProtocolOptions): void {
   if (stallMs < chunkRetryMs) {
     const reason = 'must be at least chunkRetryMs, or a source is replaced before any retry';
     throw new InvalidOptionError('stallMs', reason);
   }
-  if (giveUpMs < 2 * stallMs) {
-    throw new InvalidOptionError('giveUpMs', 'must be at least twice stallMs, to try two sources');
+  if (noSourceMs < 2 * stallMs) {
+    throw new InvalidOptionError(
+      'noSourceMs',
+      'must be at least twice stallMs, to try two sources',
+    );
   }
-  if (pinMs < giveUpMs) {
-    const reason = 'must be at least giveUpMs, or a pin expires while a peer is still waiting';
+  if (pinMs < noSourceMs) {
+    const reason = 'must be at least noSourceMs, or a pin expires while a peer is still waiting';
     throw new InvalidOptionError('pinMs', reason);
   }
 }

@@ -70,8 +70,8 @@ export class SnapshotFetcher {
     this.#context = context;
     this.#options = context.options;
     this.#sources = new SourceSelector(context.randomBelow);
-    const { giveUpMs } = context.options;
-    this.#target = new FetchTarget({ giveUpMs, dispatchedThrough: context.dispatchedThrough });
+    const { noSourceMs } = context.options;
+    this.#target = new FetchTarget({ noSourceMs, dispatchedThrough: context.dispatchedThrough });
   }
 
   get state(): State['kind'] {
@@ -192,7 +192,7 @@ export class SnapshotFetcher {
     state.copy.onTick(nowMs, out);
   }
 
-  /** Warns the operator after every `giveUpMs` without a source. The fetch continues regardless. */
+  /** Warns the operator every `noSourceMs` without a source. The fetch continues regardless. */
   #warnIfNoSource(nowMs: number, out: SnapshotOutbox): void {
     const { goal } = this.#target;
     const hasResponsiveSource =
@@ -200,7 +200,7 @@ export class SnapshotFetcher {
     if (hasResponsiveSource) {
       this.#noSourceSinceMs = nowMs;
     }
-    if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.giveUpMs)
+    if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.noSourceMs)
       return;
     this.#noSourceSinceMs = nowMs;
     out.sendToApplication({ kind: 'no-source', neededSlot: goal.neededSlot });
@@ -208,11 +208,11 @@ export class SnapshotFetcher {
 
   /**
    * Switches to another snapshot if no peer serves the current one. Returns true if it switched.
-   * Switching discards any bytes already copied, so a non-empty copy first waits `giveUpMs` for a
+   * Switching discards any bytes already copied, so a non-empty copy first waits `noSourceMs` for a
    * source to come back.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
-    const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
+    const timeoutMs = copy.isEmpty ? 0 : this.#options.noSourceMs;
     if (!copy.isStuck(timeoutMs, nowMs)) return false;
     const { digest } = copy.meta;
     const offer = this.#sources.bestOffer(
@@ -340,15 +340,15 @@ export class SnapshotFetcher {
 
   /**
    * Deprioritizes the peers that served a bad snapshot, and retries. The backoff is 0, 1, 2, 4, …
-   * times `queryIntervalMs`, up to `giveUpMs`.
+   * times `queryIntervalMs`, up to `noSourceMs`.
    */
   #penalizeAndRetry(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
     for (const peer of sources) this.#sources.recordFailure(peer, badSnapshotPenalty);
     this.#failureCount += 1;
-    const { queryIntervalMs, giveUpMs } = this.#options;
+    const { queryIntervalMs, noSourceMs } = this.#options;
     const waitMs =
       this.#failureCount === 1 ? 0 : queryIntervalMs * 2 ** Math.min(this.#failureCount - 2, 20);
-    this.#discover(Math.min(waitMs, giveUpMs), nowMs, out);
+    this.#discover(Math.min(waitMs, noSourceMs), nowMs, out);
   }
 
   #reset(): void {

@@ -286,7 +286,7 @@ export class SnapshotLayer implements Protocol {
 
   #onFetchRequested(nowMs: number): void {
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
-    this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
+    this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.noSourceMs, nowMs);
     // Download a snapshot without installing it. First cancel any earlier download of that kind,
     // which may be waiting for a snapshot that no peer has yet.
     this.#fetcher.cancelFetchWithoutInstall(nowMs, this.#out);

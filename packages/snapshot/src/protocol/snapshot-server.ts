@@ -18,7 +18,7 @@ import { offeredSnapshotsMax } from './snapshot-codec.ts';
 
 type Options = Pick<
   SnapshotProtocolOptions,
-  'bytesPerSecondMax' | 'giveUpMs' | 'pinMs' | 'pinsMax' | 'readsMax'
+  'bytesPerSecondMax' | 'noSourceMs' | 'pinMs' | 'pinsMax' | 'readsMax'
 >;
 
 type Query = Extract<PeerMessage, { readonly kind: 'query' }>;
@@ -100,7 +100,7 @@ export class SnapshotServer {
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
-    const saveIntervalMsMin = this.#options.giveUpMs;
+    const saveIntervalMsMin = this.#options.noSourceMs;
     if (nowMs - this.#saveRequestedAtMs < saveIntervalMsMin) return;
     this.#saveRequestedAtMs = nowMs;
     out.sendToApplication({ kind: 'save-needed', neededSlot });

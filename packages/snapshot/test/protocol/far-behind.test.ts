@@ -52,25 +52,25 @@ test('a lagging replica fetches a snapshot, installs it, and learns the slots af
   expect(cluster.node(2).service.openReaders).toBe(0);
 });
 
-test('reports no-source once per giveUpMs, and continues to query peers', () => {
-  const giveUpMs = 10_000;
-  const cluster = createLaggingCluster({ replicas: 3, options: { giveUpMs } }, []);
+test('reports no-source once per noSourceMs, and continues to query peers', () => {
+  const noSourceMs = 10_000;
+  const cluster = createLaggingCluster({ replicas: 3, options: { noSourceMs } }, []);
   const warnings = () =>
     cluster.lagging.service.requests.filter(({ kind }) => kind === 'no-source');
-  cluster.run(giveUpMs - 1_000);
+  cluster.run(noSourceMs - 1_000);
   expect(warnings()).toEqual([]);
-  cluster.run(2 * giveUpMs);
+  cluster.run(2 * noSourceMs);
   expect(warnings()).toEqual([1, 2].map(() => ({ kind: 'no-source', neededSlot: 1 })));
   cluster.node(2).service.save(snapshotAt(cluster, 1_000));
   expect(cluster.runUntil(() => cluster.lagging.inner.dispatchedThrough >= 1_010, 20_000)).toBe(
     true,
   );
-  cluster.run(3 * giveUpMs);
+  cluster.run(3 * noSourceMs);
   expect(warnings()).toHaveLength(2);
 });
 
 test('switches snapshots at once if the chosen one is deleted before any chunk arrives', () => {
-  const cluster = createLaggingCluster({ replicas: 3, options: { giveUpMs: 60_000 } });
+  const cluster = createLaggingCluster({ replicas: 3, options: { noSourceMs: 60_000 } });
   const isCopyRequested = () =>
     cluster.lagging.service.requests.some(({ kind }) => kind === 'copy');
   expect(cluster.runUntil(isCopyRequested, 20_000)).toBe(true);
@@ -84,10 +84,10 @@ test('switches snapshots at once if the chosen one is deleted before any chunk a
 });
 
 test('does not report no-source for a slow copy that makes progress', () => {
-  const giveUpMs = 10_000;
-  const options = { giveUpMs, bytesPerSecondMax: 2_000 };
+  const noSourceMs = 10_000;
+  const options = { noSourceMs, bytesPerSecondMax: 2_000 };
   const cluster = createLaggingCluster({ replicas: 3, options });
-  cluster.run(3 * giveUpMs);
+  cluster.run(3 * noSourceMs);
   expect(cluster.lagging.layer.fetchState).toBe('copying');
   expect(cluster.lagging.service.requests.some(({ kind }) => kind === 'no-source')).toBe(false);
 });
@@ -167,7 +167,7 @@ test('resumes a partial copy after a restart', () => {
 });
 
 test('abandons a partial copy after a restart once all peers have replied without it', () => {
-  // Otherwise a leader would execute nothing for `giveUpMs` after each restart.
+  // Otherwise a leader would execute nothing for `noSourceMs` after each restart.
   const cluster = createLaggingCluster({ replicas: 3 });
   cluster.runUntil(
     () => (cluster.lagging.snapshotDisk.partialCopy?.bytes.length ?? 0) >= 50_000,
@@ -238,7 +238,7 @@ test('waits for its only source rather than starting over with a newer snapshot'
 test.each([1, 2, 3, 4, 5, 6])(
   'resumes a partial copy after being isolated from all peers (seed %i)',
   (seed) => {
-    // The isolation outlasts `giveUpMs`, which does not imply that no peer has the snapshot.
+    // The isolation outlasts `noSourceMs`, which does not imply that no peer has the snapshot.
     const cluster = createLaggingCluster({ replicas: 4, seed }, [2]);
     cluster.runUntil(
       () => (cluster.lagging.snapshotDisk.partialCopy?.bytes.length ?? 0) >= 50_000,
@@ -258,7 +258,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test('switches to the newest other snapshot after giveUpMs without a source', () => {
+test('switches to the newest other snapshot after noSourceMs without a source', () => {
   const cluster = createLaggingCluster({ replicas: 4 }, [2]);
   cluster.runUntil(
     () => (cluster.lagging.snapshotDisk.partialCopy?.bytes.length ?? 0) >= 50_000,

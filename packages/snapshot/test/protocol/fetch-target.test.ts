@@ -9,7 +9,7 @@ const metaAt = (slot: number) => createFakeSnapshot(slot, 100, membershipOf([1, 
 
 function setUp(dispatchedThrough = 0) {
   const sources = new SourceSelector(() => 0);
-  const target = new FetchTarget({ giveUpMs: 1_000, dispatchedThrough: () => dispatchedThrough });
+  const target = new FetchTarget({ noSourceMs: 1_000, dispatchedThrough: () => dispatchedThrough });
   return { sources, target };
 }
 
@@ -34,7 +34,7 @@ test('chooses the newest suitable snapshot of the best source', () => {
   expect(target.chooseOffer(sources, 0)).toEqual({ from: 2, meta: metaAt(200) });
 });
 
-test('prefers a partially copied snapshot, and waits up to giveUpMs for an offer of it', () => {
+test('prefers a partially copied snapshot, and waits up to noSourceMs for an offer of it', () => {
   const { sources, target } = setUp();
   target.goal = { neededSlot: 10, purpose: 'install' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);

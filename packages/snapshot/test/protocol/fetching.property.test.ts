@@ -13,7 +13,7 @@ const options = {
   offerWaitMs: 100,
   chunkRetryMs: 300,
   stallMs: 1_000,
-  giveUpMs: 4_000,
+  noSourceMs: 4_000,
   writeRetryMs: 500,
   pinMs: 6_000,
   readsMax: 3,

@@ -24,8 +24,8 @@ test.each([
   ['that is not an integer', { queryIntervalMs: 1.5 }, 'queryIntervalMs'],
   ['that is not a number', { pinMs: '5' }, 'pinMs'],
   ['that conflicts with chunkRetryMs', { stallMs: 500 }, 'stallMs'],
-  ['that conflicts with stallMs', { giveUpMs: 9_999 }, 'giveUpMs'],
-  ['that conflicts with giveUpMs', { pinMs: 59_999 }, 'pinMs'],
+  ['that conflicts with stallMs', { noSourceMs: 9_999 }, 'noSourceMs'],
+  ['that conflicts with noSourceMs', { pinMs: 59_999 }, 'pinMs'],
 ])('rejects an option %s, and names it in the error', (_, options, name) => {
   const resolve = (): SnapshotProtocolOptions =>
     resolveProtocolOptions(options as Partial<SnapshotProtocolOptions>);

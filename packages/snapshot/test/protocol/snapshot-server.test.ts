@@ -93,9 +93,9 @@ test('answers a query with the local snapshots and whether this replica is the l
   ]);
 });
 
-test('requests a save once per giveUpMs if a peer needs an executed but unsaved slot', () => {
-  const giveUpMs = 20_000;
-  const fixture = new Fixture({ giveUpMs });
+test('requests a save once per noSourceMs if a peer needs an executed but unsaved slot', () => {
+  const noSourceMs = 20_000;
+  const fixture = new Fixture({ noSourceMs });
   fixture.executedThrough = 40;
   fixture.receive(2, { kind: 'query', neededSlot: 10, purpose: 'install' });
   fixture.receive(2, { kind: 'query', neededSlot: 41, purpose: 'install' });
@@ -104,7 +104,7 @@ test('requests a save once per giveUpMs if a peer needs an executed but unsaved 
   for (const peer of [2, 3])
     fixture.receive(peer, { kind: 'query', neededSlot: 11, purpose: 'install' });
   expect(fixture.requests).toEqual([{ kind: 'save-needed', neededSlot: 11 }]);
-  fixture.advance(giveUpMs);
+  fixture.advance(noSourceMs);
   fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'install' });
   expect(fixture.requests).toHaveLength(2);
 });

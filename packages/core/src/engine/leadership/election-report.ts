@@ -30,8 +30,8 @@ export function electionStatusOf(
 }
 
 /**
- * Returns an explanation if `canLead` settings or withheld votes prevent every connected voter from
- * being elected. Otherwise returns undefined.
+ * Returns an explanation if `canLead` settings or refusals to accept a leader prevent every
+ * connected voter from being elected. Otherwise returns undefined.
  */
 export function explainMissingLeader(members: readonly MemberStatus[]): string | undefined {
   const voters = members.filter(({ role }) => role === 'voter');

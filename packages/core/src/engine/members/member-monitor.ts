@@ -1,6 +1,6 @@
 /**
  * Requests the status of every connected peer at an interval. Uses the replies to check the local
- * clock against a quorum of clocks, to detect divergence, and to compare versions, limits and
+ * clock against the peers' clocks, to detect divergence, and to compare versions, limits and
  * layers (plug-ins, such as snapshots). The leader's batcher reads its timestamps and limits from
  * here. See docs/decisions/0042.
  *

@@ -93,8 +93,8 @@ export class QuorumClock {
   }
 
   /**
-   * Returns the latest time that a quorum of clocks has reached, or undefined if there are too few
-   * readings.
+   * Returns the latest time that every clock in some quorum has reached, or undefined if there are
+   * too few readings.
    */
   quorumTimeMs(quorum: Quorum, nowMs: number, wallMs: number): number | undefined {
     const offsetMs = quorum.highestReached(

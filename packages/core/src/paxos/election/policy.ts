@@ -47,7 +47,7 @@ export const canLead = (policy: PolicyRestrictions, self: ReplicaId): boolean =>
 /** The election settings that are in effect on one replica. */
 export interface ElectionStatus {
   readonly priority: number;
-  /** False if the policy's `canLead` is false, or the replica withholds its vote from itself. */
+  /** False if the policy's `canLead` is false, or the replica refuses itself as leader. */
   readonly canLead: boolean;
   readonly withholdsVotesFrom: readonly ReplicaId[];
   readonly electionTimeoutMsMin: number;

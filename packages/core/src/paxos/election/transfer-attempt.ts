@@ -31,7 +31,7 @@ export interface TransferAttemptContext {
   isDisconnected(id: ReplicaId): boolean;
   /**
    * False if the follower reports that it cannot lead or that its disk is full, or if the leader's
-   * election policy forbids voting for it.
+   * election policy refuses it as leader.
    */
   isWilling(follower: FollowerProgress): boolean;
   /** False if the member may have just restarted, and must still honor a leader's lease. */

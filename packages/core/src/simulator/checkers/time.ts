@@ -1,6 +1,6 @@
 /**
  * Checks replicated time, the clock that state machines see. It must not exceed the highest time
- * that a quorum of wall clocks has reached. Only an operator's `resetTime` may decrease it.
+ * that every wall clock in some quorum has reached. Only `resetTime` may decrease it.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';

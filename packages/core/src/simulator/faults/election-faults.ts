@@ -2,7 +2,7 @@
  * Injects faults that affect who leads:
  *
  * - vetoes, which forbid a replica to lead;
- * - evictions, in which replicas withhold their votes from one member so that it cannot lead;
+ * - evictions, in which replicas refuse to accept one member as leader;
  * - changes of priorities and election timeouts;
  * - the loss of 2a messages from a leader or 2b messages to it, while its heartbeats still arrive.
  *
@@ -23,7 +23,7 @@ import type { FaultContext } from './fault-context.ts';
 interface Refusal {
   /** The process's start count when the refusal was requested, to detect a restart. */
   readonly startCount: number;
-  /** The member from which votes are withheld. For a veto, the replica's own ID. */
+  /** The member that is refused as leader. For a veto, the replica's own ID. */
   readonly target: ReplicaId;
   /** False until the replica has confirmed the request. */
   isInEffect: boolean;
@@ -135,8 +135,8 @@ export class ElectionFaults {
   }
 
   /**
-   * Makes a random subset of the replicas withhold their votes from one member. If the subset
-   * includes that member, it withholds its own vote and so cannot campaign.
+   * Makes a random subset of the replicas refuse to accept one member as leader. If the subset
+   * includes that member, it refuses itself and so cannot campaign.
    */
   #evict(): void {
     const random = this.#random;

@@ -36,7 +36,7 @@ const enabledPercent = 20;
 
 export class ResourcePlan {
   readonly #overrides: Partial<Limits> | undefined;
-  /** The size settings that all replicas share. Undefined unless the run has boundary limits. */
+  /** The size settings that all replicas share. Set only if the run tests extreme limits. */
   readonly sizes: GroupSizes | undefined;
   readonly finiteBandwidth: boolean;
   readonly logBounds: LogBounds;
