@@ -175,7 +175,8 @@ export class GroupMonitor {
     const isReachable = this.#isReachable(member);
     const reportAgeMs =
       record?.announcement && Math.round(performance.now() - record.announcedAtMs);
-    // The time between the first and the latest reply that carried this announcement.
+    // How long the member has repeated the same announcement: the age of the announcement, minus
+    // the age of the member's latest reply.
     const unchangedMs = (reportAgeMs ?? 0) - (record?.ageMs ?? 0);
     return {
       id,

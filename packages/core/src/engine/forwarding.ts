@@ -96,6 +96,7 @@ export class Forwarder {
 
   #createFrame(nowMs: number): ForwardMessage | undefined {
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
+    // The congestion window is full if not even the header of an empty frame fits.
     const isWindowFull = !this.#window.hasRoomFor(0);
     if (this.#unacknowledged.length >= forwardsInFlightMax || isWindowFull) return undefined;
     const ballot = this.#ballot;

@@ -59,9 +59,8 @@ export interface LogMigration {
   /** The ID by which peers know this replica's log. A migration preserves it. */
   readonly store: StoreId;
   /**
-   * This log's own ID at the time of the migration. After a migration from log A to log B, `store`
-   * is A's ID, and `ownStore` in B's record is B's ID. The fields `store` and `lostTail` are valid
-   * only while the log's ID still equals `ownStore`.
+   * The store ID that this log itself had at the time of the migration. If the log gets a new store
+   * ID later (see `LogStore.changeStoreId`), the fields `store` and `lostTail` no longer apply.
    */
   readonly ownStore: StoreId;
   /** Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. */

@@ -13,8 +13,9 @@ export interface SimulationReport {
   /** True if a majority was allowed to lose data, so that liveness was not checked. */
   readonly safetyOnly: boolean;
   readonly slots: number;
-  /** The number of commands executed. The next three fields count the outcomes that callers saw. */
+  /** The number of commands executed. */
   readonly executed: number;
+  /** `acknowledged`, `unknown` and `notExecuted` count the outcomes that callers saw. */
   readonly acknowledged: number;
   readonly unknown: number;
   readonly notExecuted: number;

@@ -35,7 +35,7 @@ export class DiskMonitor {
   #isPolling = false;
   /** Allocations that `#freeBytes` does not reflect yet. */
   #bytesToDeduct = 0;
-  /** Counts calls to `deductFromFreeBytes` and `measureNow`, which invalidate a poll in progress. */
+  /** Counts calls to `deductFromFreeBytes` and `measureNow`, which invalidate a running poll. */
   #updateCount = 0;
   #closed = false;
   /** How many more files the volume can hold, as of the last poll. */

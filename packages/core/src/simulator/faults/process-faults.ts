@@ -73,8 +73,8 @@ export class ProcessFaults {
     const { clocks, random } = this.#context;
     const { id, hostClock, blockedMs } = victim;
     const hasLeases = clocks.lease !== undefined;
-    // Skip a victim that may be suspended. It will detect the suspension from its wall clock, so
-    // that clock must not be set back.
+    // A blocked victim might already be suspended. Leave its wall clock alone, because the victim
+    // needs that clock to detect the suspension.
     if (hasLeases && blockedMs > 0) return;
     this.#context.recordFault('clockJump', id);
     if (random.chance(50)) {

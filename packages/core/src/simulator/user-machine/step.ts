@@ -123,8 +123,8 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
 }
 
 /**
- * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is a valid
- * result.
+ * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
+ * RslError, and counts as a valid result.
  */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
