@@ -6,13 +6,14 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { freePortRange } from '../../cluster/ports.ts';
 import type { Launcher } from '../packages/quick-start-programs.ts';
 import { run } from '../packages/tarballs.ts';
 import { createCredentials } from './credentials.ts';
+import { checkSyncTrace } from './sync-trace.ts';
 
 async function createNodeOptions({ cwd }: Launcher) {
   const members = { 1: `127.0.0.1:${await freePortRange(1)}` };
@@ -52,28 +53,7 @@ export async function checkSync(launcher: Launcher): Promise<void> {
     .flatMap((name) => readFileSync(join(traces, name), 'utf8').split('\n'))
     .filter((call) => call.includes(options.dataDir))
     .sort();
-  const isSyncOf = (path: string) => (call: string) =>
-    / f(data)?sync\(/.test(call) && call.includes(`<${path}>`);
-
-  const openCalls = new Map<string, string>();
-  const seen = { logWrites: 0, logRenames: 0, snapshotRenames: 0 };
-  for (const [index, call] of calls.entries()) {
-    const isLog = call.includes(`${options.dataDir}/log/`);
-    const [, opened] = / open.* = (\d+)</.exec(call) ?? [];
-    // Calls are sorted by their start, so another thread may have held the same descriptor while a
-    // slow open was in progress. Only a writable log file can be the one that is written below.
-    if (opened !== undefined && isLog && !call.includes('O_RDONLY')) openCalls.set(opened, call);
-    const [, written] = / pwrite\w*\((\d+)</.exec(call) ?? [];
-    if (written !== undefined && isLog) {
-      assert.match(openCalls.get(written) ?? '', /O_DSYNC/, `not synced: ${call}`);
-      seen.logWrites += 1;
-    }
-    const [, from, to] = / rename.*?"(.+?)".*"(.+?)"/.exec(call) ?? [];
-    if (from === undefined || to === undefined || dirname(to) === options.dataDir) continue;
-    assert.ok(calls.slice(index).some(isSyncOf(dirname(to))), `no directory sync after ${call}`);
-    assert.ok(isLog || calls.slice(0, index).some(isSyncOf(from)), `no file sync before ${call}`);
-    seen[isLog ? 'logRenames' : 'snapshotRenames'] += 1;
-  }
+  const seen = checkSyncTrace(calls, options.dataDir);
   const isComplete = seen.logWrites >= 20 && seen.logRenames >= 4 && seen.snapshotRenames >= 1;
   assert.ok(isComplete, `the trace lacks expected calls: ${JSON.stringify(seen)}`);
 }

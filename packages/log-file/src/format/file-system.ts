@@ -171,6 +171,7 @@ function* preallocate(
     } finally {
       files.close(fd);
     }
+    // No directory sync is needed: the file holds no data until `activate`, which does sync.
     files.rename(temp, file);
   } catch (error) {
     // Release the space, because the disk may be full.
