@@ -60,6 +60,7 @@ export type SnapshotMessage = DiagnosticSource & SnapshotProgress;
 const diagnostics = channel('rsl:snapshot');
 
 const reportIntervalBytes = 16 * 1024 * 1024;
+const intervalsIn = (bytes: number): number => Math.floor(bytes / reportIntervalBytes);
 
 /** Throttles the events that have a byte count, and catches exceptions thrown by the listener. */
 export class ProgressReporter {
@@ -67,7 +68,6 @@ export class ProgressReporter {
   readonly #logger: Logger;
   readonly #source: DiagnosticSource;
   readonly #operations = new Map<SnapshotOperation['kind'], SnapshotOperation>();
-  #lastReportedBytes = 0;
 
   constructor(
     listener: ((progress: SnapshotProgress) => void) | undefined,
@@ -91,14 +91,8 @@ export class ProgressReporter {
   }
 
   report(progress: SnapshotProgress): void {
-    if (progress.kind === 'saving') {
-      this.#operations.set('saving', { ...progress, bytesTotal: undefined });
-    } else if ('bytes' in progress) {
-      const { bytes, kind, meta } = progress;
-      this.#operations.set(kind, { kind, slot: meta.slot, bytes, bytesTotal: meta.bytes });
-    }
+    if ('bytes' in progress && !this.#track(progress)) return;
     if (this.#listener === undefined && !diagnostics.hasSubscribers) return;
-    if ('bytes' in progress && !this.#shouldReport(progress.bytes)) return;
     diagnostics.publish({ ...this.#source, ...progress } satisfies SnapshotMessage);
     try {
       this.#listener?.(progress);
@@ -107,13 +101,14 @@ export class ProgressReporter {
     }
   }
 
-  #shouldReport(bytes: number): boolean {
-    // A count that is zero or has decreased belongs to another operation, so report it at once.
-    const isDue =
-      bytes < this.#lastReportedBytes ||
-      bytes === 0 ||
-      bytes >= this.#lastReportedBytes + reportIntervalBytes;
-    if (isDue) this.#lastReportedBytes = bytes;
-    return isDue;
+  /** Updates `operations`, and returns true if the event should be emitted. */
+  #track(progress: Extract<SnapshotProgress, { bytes: number }>): boolean {
+    const { bytes, kind } = progress;
+    const slot = kind === 'saving' ? progress.slot : progress.meta.slot;
+    const bytesTotal = kind === 'saving' ? undefined : progress.meta.bytes;
+    const previous = this.#operations.get(kind);
+    this.#operations.set(kind, { kind, slot, bytes, bytesTotal });
+    const isNewOperation = previous === undefined || bytes < previous.bytes;
+    return isNewOperation || intervalsIn(bytes) > intervalsIn(previous.bytes);
   }
 }
