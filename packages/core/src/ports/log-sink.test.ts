@@ -9,8 +9,12 @@ afterEach(() => void vi.useRealTimers());
 
 /** The destination takes `room` bytes. Then it blocks, or fails if `fails` is set. */
 function createFixture() {
-  const destination = { room: 0, fails: false, text: '' };
+  const destination = { room: 0, fails: false, failsOnce: false, text: '' };
   const write = (line: Uint8Array, offset: number): number => {
+    if (destination.failsOnce) {
+      destination.failsOnce = false;
+      throw new Error('EIO');
+    }
     if (destination.room === 0 && destination.fails) throw new Error('ENOSPC');
     const taken = line.subarray(offset, offset + destination.room);
     destination.room -= taken.length;
@@ -45,6 +49,16 @@ test('counts the lines that a failing destination loses, and resumes on a new li
   vi.advanceTimersByTime(1_000);
   sink.write('third');
   expect(destination.text).toBe('fir\ndropped 2\nthird\n');
+});
+
+test('starts a new line after a torn line, even if the next line was already queued', () => {
+  const { destination, sink } = createFixture();
+  destination.room = 3;
+  sink.write('first');
+  sink.write('second');
+  Object.assign(destination, { room: Infinity, failsOnce: true });
+  vi.advanceTimersByTime(1_000);
+  expect(destination.text).toBe('fir\nsecond\ndropped 1\n');
 });
 
 test('counts the calls for which a logger throws or rejects, and reports them later', async () => {

@@ -15,7 +15,7 @@ const exitPollMs = 5;
 const lineFeed = 0x0a;
 
 interface Line {
-  readonly bytes: Uint8Array;
+  bytes: Uint8Array;
   /** The number of dropped lines that this line reports, or 0 for an ordinary line. */
   readonly reportedDrops: number;
 }
@@ -69,12 +69,10 @@ export class LogSink {
   }
 
   #encode(text: string, reportedDrops: number): Line {
-    const prefix = this.#isMidLine ? '\n' : '';
-    this.#isMidLine = false;
     // Replace NUL, which an outlet may use as a separator. Do not encode with `Buffer.from`: a
     // small Buffer keeps its whole pool alive, so the queue could hold far more memory than it
     // counts.
-    const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
+    const bytes = new TextEncoder().encode(`${text.replaceAll('\0', ' ')}\n`);
     return { bytes, reportedDrops };
   }
 
@@ -106,6 +104,7 @@ export class LogSink {
 
   #send(): void {
     for (let line = this.#unsent[0]; line !== undefined; line = this.#unsent[0]) {
+      if (this.#isMidLine) this.#prependLineBreak(line);
       let isWritten = true;
       try {
         const acceptedBytes = this.#open().write(line.bytes, this.#offset);
@@ -116,7 +115,7 @@ export class LogSink {
       } catch {
         isWritten = false;
         const wasAlreadyMidLine = line.bytes[0] === lineFeed;
-        this.#isMidLine ||= this.#offset > 0 || wasAlreadyMidLine;
+        this.#isMidLine = this.#offset > 0 || wasAlreadyMidLine;
       }
       this.#offset = 0;
       this.#unsent.shift();
@@ -128,6 +127,15 @@ export class LogSink {
       const line = this.#sent.shift();
       if (line !== undefined) this.#finish(line, isWritten);
     }
+  }
+
+  #prependLineBreak(line: Line): void {
+    const bytes = new Uint8Array(1 + line.bytes.length);
+    bytes[0] = lineFeed;
+    bytes.set(line.bytes, 1);
+    line.bytes = bytes;
+    this.#queuedBytes += 1;
+    this.#isMidLine = false;
   }
 
   #open(): LogOutlet {
