@@ -137,3 +137,7 @@ test('a steady speedup of the machine does not hide the tracing overhead', async
   });
   expect(overhead).toEqual({ pairs: 4, percent: 10, marginPercent: 1.2 });
 });
+
+test('refuses to compute the tracing overhead if no command completed', async () => {
+  await expect(measureOverhead(4, async () => 0)).rejects.toThrow('no command completed');
+});

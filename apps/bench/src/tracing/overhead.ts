@@ -31,6 +31,12 @@ export async function measureOverhead(
     untraced.push(isFirstTraced ? second : first);
     losses.push(isFirstTraced ? second - first : first - second);
   }
+  if (mean(untraced) === 0) {
+    throw new Error(
+      `no command completed in ${pairs} untraced samples of ${throughputSampleMs} ms; ` +
+        'use a workload with lower latency, or repeat on an idle machine',
+    );
+  }
   const meanLoss = mean(losses);
   const standardError = Math.sqrt(mean(losses.map((loss) => (loss - meanLoss) ** 2)) / (pairs - 1));
   const percentOf = (value: number): number => roundTo((100 * value) / mean(untraced), 1);
