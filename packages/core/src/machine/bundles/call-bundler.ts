@@ -74,9 +74,9 @@ export class CallBundler {
   }
 
   /**
-   * Adds the call to a bundle and returns a promise of its result. Returns undefined if the call
-   * must be proposed individually. Throws if the call is invalid. `version` is an application
-   * version that the group is known to have reached.
+   * Adds the call to a bundle, or proposes it alone if it is too large, and returns a promise of
+   * its result. Returns undefined if the caller must propose the call. Throws if the call is
+   * invalid. `version` is an application version that the group is known to have reached.
    */
   add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
     if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
