@@ -111,6 +111,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /**
    * Whether this node creates the group if none exists. By default, only the node with the lowest
    * ID in `members` creates it, after waiting one second in case an existing group makes contact.
+   * A larger `transport.reconnectDelayMsMax` or a blocked event loop extends that wait.
    * With `true`, this node creates the group without that delay. With `false`, it never does.
    */
   readonly bootstrap?: boolean;

@@ -6,10 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
-/** The longest delay between two attempts to connect to a member, with the default transport. */
-export const defaultReconnectMsMax = 500;
-/** How long a node without data waits for the members of an existing group to connect to it. */
-const contactWaitMs = 2 * defaultReconnectMsMax;
+/** The time allowed for a peer's connection and handshake, once the peer dials this node. */
+const handshakeMs = 500;
+const contactStepMs = 50;
 const attemptTimeoutMs = 5_000;
 const retryDelayMs = 200;
 /** The delay between "waiting" warnings doubles from the minimum to the maximum. */
@@ -20,6 +19,8 @@ export interface GroupFinderOptions {
   readonly members: readonly PeerAddress[];
   /** See `NodeOptions.bootstrap`. */
   readonly bootstrap: boolean | undefined;
+  /** The longest delay between two attempts of a peer to connect to this node. */
+  readonly reconnectDelayMsMax: number;
   readonly logger: Logger;
 }
 
@@ -30,6 +31,7 @@ export class GroupFinder {
   readonly #options: GroupFinderOptions;
   /** Why the last attempt to create the group failed, unless it only timed out. */
   #refusal: RslError | undefined;
+  #remainingContactMs = 0;
 
   constructor(replica: FinderReplica, options: GroupFinderOptions) {
     this.#replica = replica;
@@ -68,7 +70,7 @@ export class GroupFinder {
     // Wait before creating the group, in case it already exists. Even if all nodes in `members`
     // have lost their data, members that were added later may still be running the group. Those
     // members keep dialing this node, so give them time to connect.
-    if (bootstrap === undefined && this.#needsGroup) await this.#sleep(contactWaitMs);
+    if (bootstrap === undefined && this.#needsGroup) await this.#waitForContact();
     while (this.#needsGroup) {
       try {
         const outcome = await this.#replica.bootstrap(members, { timeoutMs: attemptTimeoutMs });
@@ -82,6 +84,18 @@ export class GroupFinder {
         this.#refusal = error.code === 'RSL_BOOTSTRAP_INCOMPLETE' ? undefined : error;
       }
       await this.#sleep(retryDelayMs);
+    }
+  }
+
+  /**
+   * Waits in short steps, because the node accepts no connections while its event loop is blocked.
+   * A single timer could expire during such a stall, but here a stall uses up only one step.
+   */
+  async #waitForContact(): Promise<void> {
+    this.#remainingContactMs = this.#options.reconnectDelayMsMax + handshakeMs;
+    while (this.#remainingContactMs > 0 && this.#needsGroup) {
+      await this.#sleep(contactStepMs);
+      this.#remainingContactMs -= contactStepMs;
     }
   }
 
@@ -110,6 +124,12 @@ export class GroupFinder {
 
   #describeWait(configuration: number): string {
     if (configuration > 0) return 'waiting for a majority of the members';
+    if (this.#remainingContactMs > 0) {
+      return (
+        `waiting for ${this.#remainingContactMs} ms more in case an existing group connects; ` +
+        'to create a new group at once, pass bootstrap: true'
+      );
+    }
     if (this.#refusal !== undefined) {
       return (
         `cannot create the group: ${this.#refusal.message}. If the group has never run, delete ` +

@@ -13,11 +13,15 @@ import {
 } from '@rsl/transport-tcp';
 import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
-import { defaultReconnectMsMax } from './group-finder.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
+
+/** The default of `reconnectDelayMsMax` in the TCP and RDMA transports. */
+const defaultReconnectMsMax = 500;
 
 export interface Network {
   readonly transport: Factory<Transport>;
+  /** The transport's longest reconnect delay. For a custom transport, the default is assumed. */
+  readonly reconnectDelayMsMax: number;
   readonly clients: Factory<ClientListener> | undefined;
   /**
    * If true, a node that cannot bind the client address logs a warning and serves no clients. Set
@@ -57,6 +61,7 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   if (hasMethod(options.transport, 'open')) {
     return {
       transport: options.transport as Factory<Transport>,
+      reconnectDelayMsMax: defaultReconnectMsMax,
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
       toleratesClientPortInUse: needsDefaultListener && !hasSeparateClientPort,
       tlsControls,
@@ -68,10 +73,11 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   // This listener is unused if peers and clients share a port. Create it anyway, so that invalid
   // options are reported under the name `clients`.
   const listener = listenerAt(hasSeparateClientPort ? clientAddress : settings.listen);
+  const { reconnectDelayMsMax = defaultReconnectMsMax } = settings;
   if (!needsDefaultListener || hasSeparateClientPort)
-    return { transport, clients: listener, tlsControls };
+    return { transport, reconnectDelayMsMax, clients: listener, tlsControls };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
-  return { ...endpoint, tlsControls: tls === undefined ? [] : [endpoint] };
+  return { ...endpoint, reconnectDelayMsMax, tlsControls: tls === undefined ? [] : [endpoint] };
 }
 
 /**

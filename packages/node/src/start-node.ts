@@ -69,7 +69,6 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
   const node = new RunningNode(parts);
-  const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && ownMember !== undefined && members.length === 1;
   logMembershipProblems(replica, { bootstrapsAlone }, logger);
   void warnOfMemberListMismatch(replica, members, logger);
@@ -79,7 +78,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     if (dataDir !== undefined) recordLogLocation(dataDir, log);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
-  finder.start();
+  const { reconnectDelayMsMax } = network;
+  new GroupFinder(replica, { members, bootstrap, reconnectDelayMsMax, logger }).start();
   new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
   return node;
 }

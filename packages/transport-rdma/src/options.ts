@@ -65,7 +65,7 @@ export interface RdmaOptions {
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
-  /** The maximum reconnect delay. Defaults to 5000. */
+  /** The maximum reconnect delay. Defaults to 500. */
   readonly reconnectDelayMsMax?: number;
 }
 

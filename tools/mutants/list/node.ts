@@ -17,5 +17,17 @@ export const nodeMutants: readonly Mutant[] = inFile(
       find: 'if (bootstrap === undefined && this.#needsGroup)',
       replace: 'if (bootstrap === false && this.#needsGroup)',
     },
+    {
+      name: 'a stall uses up the wait for an existing group',
+      rule: 'S10',
+      find: 'const contactStepMs = 50;',
+      replace: 'const contactStepMs = 500;',
+    },
+    {
+      name: 'the wait for an existing group ignores the reconnect delay',
+      rule: 'S10',
+      find: 'this.#options.reconnectDelayMsMax + handshakeMs',
+      replace: '500 + handshakeMs',
+    },
   ],
 );

@@ -16,7 +16,7 @@ test('nodes log what they wait for, and create the group once all are up', async
   const opened = (await group.start(3, three)).commands.open('alice', patiently);
   await group.start(1, three);
   const ofNode = (id: number) => () =>
-    group.warnings.find((line) => line.startsWith(`${id}: wait`));
+    group.warnings.findLast((line) => line.startsWith(`${id}: wait`));
   for (const id of [1, 3])
     await expect.poll(ofNode(id)).toContain(`reach 2 at ${group.address(2)}`);
   expect(idsOf(group.node(1))).toEqual([]);
@@ -163,15 +163,30 @@ test('a wiped majority creates no second group', async () => {
   await expect(write).rejects.toMatchObject({ outcome: 'not-executed' });
 });
 
-test('a wiped node that lists only itself rejoins the group that has grown from it', async () => {
+test.each([
+  ['', 0],
+  [', even if its event loop stalls at startup', 1_500],
+])('a wiped node that lists only itself rejoins its grown group%s', async (_, stallMs) => {
   const group = await TestGroup.create();
   const first = await group.startWithAccount([1]);
   for (const id of [2, 3]) await group.start(id, three);
   await first.members.add(group.members(2, 3));
   await group.wipe(1);
   await group.start(1, [1]);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
   expect(await group.balanceOn(1)).toBe(5n);
   expect(idsOf(group.node(1))).toEqual(three);
+});
+
+test('a wiped node waits for peers that are configured to reconnect slowly', async () => {
+  const group = await TestGroup.create();
+  const options = { transport: { reconnectDelayMsMin: 4_000 } };
+  const first = await group.startWithAccount([1]);
+  for (const id of [2, 3]) await group.start(id, three, options);
+  await first.members.add(group.members(2, 3), patiently);
+  await group.wipe(1);
+  await group.start(1, [1], options);
+  expect(await group.balanceOn(1)).toBe(5n);
 });
 
 test('a client that knows one follower finds a leader that was added later', async () => {
