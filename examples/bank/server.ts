@@ -18,6 +18,8 @@ await using node = await startNode({
   members: { 1: first, 2: second, 3: third, ...(fourth && { 4: fourth }) },
   dataDir: `data/${id}`,
   tls: readTls(values.certs, `member-${id}`),
+  // A leadership transfer must finish within this time, so allow for slow or shared disks.
+  timings: { electionTimeoutMsMin: 1_000 },
 });
 node.once('leading', ({ signal }) => runCronJobs(signal));
 

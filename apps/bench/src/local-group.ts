@@ -15,6 +15,8 @@ import { waitFor } from './wait-for.ts';
 import type { Measurement, Workload } from './workload.ts';
 
 const convergenceTimeoutMs = 30_000;
+/** The number of slots that each replica must trace. The first and last may be incomplete. */
+const tracedSlotsMin = 5;
 
 export interface GroupMeasurement extends Measurement {
   /** The CPU usage of each replica process, as an average number of busy cores, leader first. */
@@ -68,7 +70,6 @@ export class LocalGroup {
   }
 
   async #startLoadInLeader(): Promise<void> {
-    await waitFor('a leader', async () => (await this.#fetchStatuses()).some((s) => s.isLeader));
     const index = await this.#findLeaderIndex();
     const { rpc } = this.#processes[index % this.#processes.length] as ChildRpc<ReplicaFunctions>;
     this.#leaderLoad = { index, rpc };
@@ -91,7 +92,7 @@ export class LocalGroup {
     const leaderIndex = await this.#findLeaderIndex();
     if (this.#leaderLoad !== undefined && this.#leaderLoad.index !== leaderIndex)
       throw new Error('the replica with the load lost its leadership; repeat on an idle machine');
-    const leader = (await this.#callAll((child) => child.rpc.metrics())).flat()[leaderIndex];
+    const leader = (await this.#fetchMetrics())[leaderIndex];
     const leaderFirst = (values: readonly number[]): number[] => [
       ...values.slice(leaderIndex, leaderIndex + 1),
       ...values.toSpliced(leaderIndex, 1),
@@ -105,10 +106,15 @@ export class LocalGroup {
   }
 
   async trace(): Promise<GroupTrace> {
-    await this.#callAll((child) => child.rpc.resetStats());
     await this.#startTracing();
+    await this.#callAll((child) => child.rpc.resetStats());
     await sleep(this.#workload.measureMs);
-    const metrics = (await this.#callAll((child) => child.rpc.metrics())).flat();
+    // A replica whose disk stalls for the whole run would otherwise be missing from the trace.
+    const metrics = await waitFor('every replica to log and execute commands', async () => {
+      const all = await this.#fetchMetrics();
+      const counts = all.flatMap(({ appendUs, executeUs }) => [appendUs.count, executeUs.count]);
+      return Math.min(...counts) >= tracedSlotsMin && all;
+    });
     const [clients, traces] = await this.#stopTracing();
     const leaderIndex = await this.#findLeaderIndex();
     const replicas = traces.flat().map((trace, i) => {
@@ -189,10 +195,16 @@ export class LocalGroup {
     return (await this.#callAll((child) => child.rpc.statuses())).flat();
   }
 
-  /** Returns the index of the leader among the replicas, or 0 while there is no leader. */
-  async #findLeaderIndex(): Promise<number> {
-    const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
-    return Math.max(0, index);
+  /** Waits for a leader, and returns its index among the replicas. */
+  #findLeaderIndex(): Promise<number> {
+    return waitFor('a leader', async () => {
+      const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
+      return index >= 0 && index;
+    });
+  }
+
+  async #fetchMetrics(): Promise<ReplicaMetrics[]> {
+    return (await this.#callAll((child) => child.rpc.metrics())).flat();
   }
 
   #callAll<T>(call: (child: ChildRpc<ReplicaFunctions>, i: number) => Promise<T>): Promise<T[]> {

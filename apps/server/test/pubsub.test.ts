@@ -70,7 +70,8 @@ test('replicas deliver in one order, share their counts, and replay nothing', as
   onTestFinished(() => cluster.destroy());
   const connectAll = () => Promise.all(cluster.ids.map((id) => cluster.client(id)));
   const [subscribers, publishers] = [await connectAll(), await connectAll()];
-  await Promise.all(subscribers.map((subscriber) => subscriber.call('SUBSCRIBE', 'a')));
+  const confirmations = await Promise.all(subscribers.map((each) => each.call('SUBSCRIBE', 'a')));
+  expect(confirmations).toEqual(Array(3).fill(['subscribe', 'a', 1]));
   await Promise.all(
     publishers.map(async (publisher, id) => {
       for (let i = 0; i < 5; i++) expect(await publisher.call('PUBLISH', 'a', 5 * id + i)).toBe(3);

@@ -15,9 +15,15 @@ export type BankOptions = Partial<NodeOptions<typeof bank>>;
 /** Long enough for a busy machine. No test waits for it to expire. */
 export const patiently = { timeoutMs: 60_000 };
 
-/** Stays below the ephemeral range, where an outgoing connection could take the port first. */
-export const freePort = (): Promise<number> =>
-  getPort({ host: '127.0.0.1', port: portNumbers(randomInt(10_000, 32_000), 32_767) });
+/**
+ * Stays below the ephemeral range, where an outgoing connection could take the port first. Up to
+ * eight test workers get separate ranges, because a port is unbound while its owner restarts.
+ */
+export function freePort(): Promise<number> {
+  const first = 10_000 + 2_800 * (Number(process.env['VITEST_POOL_ID'] ?? 0) % 8);
+  const port = portNumbers(randomInt(first, first + 2_700), first + 2_799);
+  return getPort({ host: '127.0.0.1', port });
+}
 
 export class TestGroup {
   readonly folder = mkdtempSync(join(tmpdir(), 'rsl-node-'));

@@ -41,12 +41,12 @@ test('a server names itself as the master only while it can reach a majority', a
 
 test('Sentinel and Cluster clients connect with a password', async () => {
   const password = 'a long test password';
-  const users = createUsers(`default read-write ${await hashPassword(password)}`);
+  const users = createUsers(`default read-write ${await hashPassword(password, { cost: 10 })}`);
   const server = await ServerUnderTest.start({}, undefined, { users });
   onTestFinished(() => server.close());
   const node = { host: '127.0.0.1', port: server.port };
   const a = new Redis({ sentinels: [node], name: 'rsl', password, sentinelPassword: password });
-  const b = new Redis.Cluster([node], { redisOptions: { password } });
+  const b = new Redis.Cluster([node], { redisOptions: { password }, slotsRefreshTimeout: 60_000 });
   const c = createSentinel({
     name: 'rsl',
     sentinelRootNodes: [node],

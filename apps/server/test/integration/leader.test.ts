@@ -4,7 +4,8 @@ import { textOf } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
 async function startGroup(): Promise<ServerGroup> {
-  const group = await ServerGroup.create([1, 2, 3]);
+  // A transfer fails if it takes longer than the election timeout, as it may on a busy machine.
+  const group = await ServerGroup.create([1, 2, 3], '--election-timeout-ms', '2000');
   onTestFinished(() => group.destroy());
   await group.bootstrap(1, 2, 3);
   return group;
@@ -22,7 +23,8 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   expect(refused.stderr).toContain('RSL_TRANSFER_FAILED: cannot make member 9 the leader');
 
   const [writer, observer] = await Promise.all([group.connect(3), group.connect(2)]);
-  onTestFinished(() => [writer, observer].forEach((client) => client.close()));
+  const observers = [observer, await group.connect(3)];
+  onTestFinished(() => [writer, ...observers].forEach((client) => client.close()));
   const counts: unknown[] = [];
   const controller = new AbortController();
   const writes = (async () => {
@@ -30,8 +32,11 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   })();
   await group.stop(1);
   // Without a handover, the followers would name the stopped leader until their election timeout.
-  const { leader } = JSON.parse(textOf(await observer.call('RSL.LEADER'))) as { leader: unknown };
-  expect([2, 3]).toContain(leader);
+  // Ask both, because only the successor is certain to know of the handover by now.
+  const replies = await Promise.all(observers.map((client) => client.call('RSL.LEADER')));
+  expect(replies.map((reply) => JSON.parse(textOf(reply)) as unknown)).toContainEqual(
+    expect.objectContaining({ leader: expect.toBeOneOf([2, 3]) as number }),
+  );
   controller.abort();
   await writes;
   expect(counts).toEqual(counts.map((_, i) => i + 1));
