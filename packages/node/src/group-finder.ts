@@ -127,7 +127,7 @@ export class GroupFinder {
     if (this.#remainingContactMs > 0) {
       return (
         `waiting for ${this.#remainingContactMs} ms more in case an existing group connects; ` +
-        'to create a new group at once, pass bootstrap: true'
+        'this wait follows from transport.reconnectDelayMsMax'
       );
     }
     if (this.#refusal !== undefined) {

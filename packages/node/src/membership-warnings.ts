@@ -29,7 +29,8 @@ export function logMembershipProblems(
       logger.warn(
         { event: 'stale-members' },
         'the group has grown, but the `members` option lists only this node, which could create ' +
-          'a second group after losing its data; list the other members, or pass bootstrap: false',
+          'a second group after losing its data; list the other members, or pass ' +
+          'bootstrap: false (for rsl-server, remove --bootstrap)',
       );
     }
     // A member can vote only if its store ID (the ID of its log) matches the configuration.

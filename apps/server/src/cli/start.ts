@@ -132,6 +132,9 @@ function openNode(
   logger: Logger,
 ): Promise<RslNode<KeyValueMachine>> {
   const { bootstrap, id, group, groupVersionMax, lease, members } = settings;
+  // A sole member needs no other server's consent to create a group. Use the default of `bootstrap`
+  // for such a member, which first waits in case an existing group connects.
+  const bootstrapsAlone = bootstrap && members.length === 1;
   return startNode({
     machine,
     id,
@@ -139,7 +142,7 @@ function openNode(
     members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),
     listen: formatAddress(settings.listen),
     dataDir: settings.data,
-    bootstrap,
+    ...(!bootstrapsAlone && { bootstrap }),
     renewsLostStores: settings.renewLostStores,
     log: createLogOption(settings),
     transport: createTransportFactory(settings, security),
