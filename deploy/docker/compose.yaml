@@ -1,11 +1,11 @@
 # Three members on one machine, with Prometheus and Grafana, for development and evaluation:
-#   docker compose -f deploy/docker/compose.yaml up --build --wait
+#   docker compose -f deploy/docker/compose.yaml up --build --detach
+#   docker compose -f deploy/docker/compose.yaml exec rsl-1 rsl-server init   # the first time only
 # There is no TLS and no authentication, so the ports are published only on the loopback address.
 name: rsl
 
 x-settings: &settings
   RSL_MEMBERS: 1=rsl-1:7401,2=rsl-2:7401,3=rsl-3:7401
-  RSL_BOOTSTRAP: 'true'
   RSL_RENEW_LOST_STORES: 'true'
   RSL_DATA: /var/lib/rsl
   RSL_LISTEN: 0.0.0.0:7401

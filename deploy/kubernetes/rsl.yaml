@@ -1,5 +1,6 @@
 # A group of three members with TLS, for Kubernetes 1.31 or later on at least three nodes.
-# First set the image and create the Secret rsl-tls; see docs/guide/deployment.md.
+# First set the image and create the Secret rsl-tls. The pods become ready once you have created the
+# group with `rsl-server init`; see docs/guide/deployment.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -105,8 +106,6 @@ spec:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
             - name: RSL_MEMBERS
               value: 1=rsl-1.rsl-peers:7401,2=rsl-2.rsl-peers:7401,3=rsl-3.rsl-peers:7401
-            # Creates the group once all members are up. It has no effect on an existing group.
-            - { name: RSL_BOOTSTRAP, value: 'true' }
             # A member with a new volume becomes ready once it has caught up. It must then vote
             # again, because updates and the disruption budget count every ready pod as a voter.
             - { name: RSL_RENEW_LOST_STORES, value: 'true' }

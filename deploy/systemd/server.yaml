@@ -1,9 +1,8 @@
 # The settings of one member. Install as /etc/rsl/server.yaml.
 # Each key is an option of `rsl-server start`. Only `id` differs between the members.
+# Create the group once with `rsl-server init`; see docs/guide/deployment.md.
 id: 1
 members: 1=db1:7401,2=db2:7401,3=db3:7401
-# Creates the group once all members are up. It has no effect on an existing group.
-bootstrap: true
 data: /var/lib/rsl
 
 listen: 0.0.0.0:7401

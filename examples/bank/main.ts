@@ -32,14 +32,20 @@ async function start(program: string, args: readonly string[]): Promise<string> 
   throw new Error(`${program} ${args.join(' ')} exited without printing anything`);
 }
 
-const startServer = (id: number): Promise<string> => start('server.js', [`${id}`, ...addresses]);
+const startServer = (id: number, isNewGroup: boolean): Promise<string> =>
+  start('server.js', [...(isNewGroup && id === 1 ? ['--init'] : []), `${id}`, ...addresses]);
 const runClient = (): Promise<string> => start('client.js', addresses);
 const expected = (id: number, balance: number, alice: number | string): string =>
   `server-${id} has ${balance}, alice has ${alice}`;
 
-async function checkServers(ids: number[], balance: number, alice: number | string): Promise<void> {
+async function checkServers(
+  ids: number[],
+  balance: number,
+  alice: number | string,
+  { isNewGroup = false } = {},
+): Promise<void> {
   const lines = ids.map((id) => expected(id, balance, alice));
-  assert.deepEqual(await Promise.all(ids.map(startServer)), lines);
+  assert.deepEqual(await Promise.all(ids.map((id) => startServer(id, isNewGroup))), lines);
 }
 
 async function stopAll(signal: NodeJS.Signals): Promise<void> {
@@ -48,7 +54,7 @@ async function stopAll(signal: NodeJS.Signals): Promise<void> {
   await Promise.all(exits);
 }
 
-await checkServers([1, 2, 3], 5, 'no account');
+await checkServers([1, 2, 3], 5, 'no account', { isNewGroup: true });
 assert.equal(await runClient(), 'alice has 1');
 
 // A majority is enough to continue. Server 1 starts last, so its state includes every deposit.
@@ -66,7 +72,7 @@ await rm(join(cwd, 'data'), { recursive: true });
 for (const id of [1, 2, 3]) {
   await restoreBackup({ backup, to: join(cwd, `data/${id}/snapshots`), group: 'default' });
 }
-await checkServers([1, 2, 3], 15, 2);
+await checkServers([1, 2, 3], 15, 2, { isNewGroup: true });
 assert.equal(await runClient(), 'alice has 3');
 console.log('the state is intact after a restore from a snapshot, without any log');
 

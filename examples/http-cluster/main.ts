@@ -13,9 +13,9 @@ import getPort from 'get-port';
 const folder = await mkdtemp(join(tmpdir(), 'rsl-http-cluster-'));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 
-async function startServer(id: number, members: MemberAddresses) {
+async function startServer(id: number, members: MemberAddresses, ...action: string[]) {
   const program = join(import.meta.dirname, 'server.js');
-  const args = [program, `${id}`, JSON.stringify(members), join(folder, `${id}`)];
+  const args = [program, `${id}`, JSON.stringify(members), join(folder, `${id}`), ...action];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   process.on('exit', () => child.kill('SIGKILL'));
   const [url] = (await once(createInterface(child.stdout), 'line')) as [string];
@@ -35,7 +35,7 @@ async function startServer(id: number, members: MemberAddresses) {
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
 const [first, second, third] = await Promise.all([
-  startServer(1, members),
+  startServer(1, members, 'init'),
   startServer(2, members),
   startServer(3, members),
 ]);

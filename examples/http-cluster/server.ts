@@ -7,7 +7,7 @@ import { ApplicationError, RslError } from '@rsl/core';
 import { type MemberAddresses, type MembersChange, startNode } from '@rsl/node';
 import { store } from './store.ts';
 
-const [id = '', members = '', dataDir = ''] = process.argv.slice(2);
+const [id = '', members = '', dataDir = '', action] = process.argv.slice(2);
 const node = await startNode({
   machine: store,
   id: Number(id),
@@ -16,6 +16,7 @@ const node = await startNode({
   // The defaults suit production. These values truncate the log after only a few commands.
   snapshots: { everySlots: 20, retainSlots: 0 },
 });
+if (action === 'init') await node.createGroup(); // Only once in the life of the group.
 
 async function route(request: IncomingMessage): Promise<unknown> {
   const [, resource, key = ''] = (request.url ?? '').split('/');

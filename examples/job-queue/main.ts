@@ -16,6 +16,7 @@ const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeA
 const start = (id: number): Promise<Worker> =>
   startNode({ machine: jobQueue, id, members, dataDir: join(folder, `${id}`) });
 const [first, second, third] = await Promise.all([start(1), start(2), start(3)]);
+await first.createGroup();
 
 /** Waits for a job and claims it. Checks the local state again after every executed slot. */
 async function claim(worker: Worker, durationMs: number): Promise<Job> {

@@ -20,6 +20,7 @@ const start = (id: number) =>
   startNode({ machine: lockService, id, members, dataDir: join(folder, `${id}`) });
 const nodes = await Promise.all([start(1), start(2), start(3)]);
 const [node] = nodes;
+await node.createGroup();
 const addresses = Object.values(members);
 
 /** The resource that the lock protects. It checks the fencing token of every request. */

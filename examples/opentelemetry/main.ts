@@ -34,6 +34,7 @@ const counter = defineMachine({
 const dataDir = await mkdtemp(join(tmpdir(), 'rsl-opentelemetry-'));
 const address = `127.0.0.1:${await getPort()}`;
 const node = await startNode({ machine: counter, id: 1, members: { 1: address }, dataDir });
+await node.createGroup();
 const client = connect<typeof counter>({ addresses: [address] });
 
 const requestId = await trace.getTracer('example').startActiveSpan('request', async (span) => {

@@ -1,5 +1,6 @@
-// Composes the parts that `startNode` uses. Each run continues from the previous one.
+// Composes the parts that `startNode` uses.
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { configChange } from '@rsl/config-change';
 import { startReplica } from '@rsl/core';
 import { connectClient, machineCalls, machineCodec, serveClients } from '@rsl/core/client';
@@ -8,6 +9,7 @@ import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcpConnector, tcpEndpoint } from '@rsl/transport-tcp';
 import { stock } from './stock.mjs';
 
+const folder = mkdtempSync('data-files-');
 const group = 'stock';
 const address = '127.0.0.1:7101';
 const { transport, clients } = tcpEndpoint({ listen: address });
@@ -17,9 +19,9 @@ const replica = await startReplica({
   group,
   self: 1,
   stateMachine,
-  log: fileLog('data-files/log'),
+  log: fileLog(`${folder}/log`),
   transport,
-  layers: [snapshots({ store: fileSnapshots('data-files/snapshots') }), configChange()],
+  layers: [snapshots({ store: fileSnapshots(`${folder}/snapshots`) }), configChange()],
 });
 await replica.bootstrap([{ id: 1, addresses: { tcp: address, client: address } }]);
 const server = await serveClients(replica, { listen: clients, stateMachine });
@@ -27,11 +29,10 @@ const server = await serveClients(replica, { listen: clients, stateMachine });
 const connector = tcpConnector();
 const client = connectClient({ group, addresses: [address], connector, codec: machineCodec() });
 const { commands, queries } = machineCalls(client);
-const before = await queries.count('apple');
 await commands.add({ item: 'apple', count: 1 });
-assert.equal(await queries.count('apple'), before + 1);
-console.log('apples:', before + 1);
+assert.equal(await queries.count('apple'), 1);
 
 await client.close();
 await server.close();
 await replica.close();
+rmSync(folder, { recursive: true });

@@ -19,7 +19,9 @@ export async function startLocalGroup(options) {
   process.on('exit', () => rmSync(folder, { recursive: true }));
   const [first, second, third] = await findFreeAddresses(3);
   const members = { 1: first, 2: second, 3: third };
-  return Promise.all(
+  const nodes = await Promise.all(
     [1, 2, 3].map((id) => startNode({ id, members, dataDir: join(folder, `${id}`), ...options })),
   );
+  await nodes[0].createGroup();
+  return nodes;
 }

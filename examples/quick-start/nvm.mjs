@@ -1,19 +1,22 @@
 // A single node with a log for persistent memory. The log mode shows whether the file is on real
 // persistent memory or falls back to msync.
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { nvmLog } from '@rsl/log-nvm';
 import { startNode } from '@rsl/node';
 import { stock } from './stock.mjs';
 
+const folder = mkdtempSync('data-nvm-');
 const node = await startNode({
   machine: stock,
   id: 1,
   members: { 1: '127.0.0.1:7110' },
-  dataDir: 'data-nvm', // Holds only the snapshots.
-  log: nvmLog('stock.log', { bytes: 32 * 1024 * 1024 }),
+  dataDir: `${folder}/data`, // Holds only the snapshots.
+  log: nvmLog(`${folder}/stock.log`, { bytes: 32 * 1024 * 1024 }),
 });
-const before = await node.queries.count('apple');
+await node.createGroup();
 await node.commands.add({ item: 'apple', count: 5 });
-assert.equal(await node.queries.count('apple'), before + 5);
+assert.equal(await node.queries.count('apple'), 5);
 console.log('log mode:', node.status().log.mode);
 await node.close();
+rmSync(folder, { recursive: true });

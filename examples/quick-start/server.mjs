@@ -1,4 +1,4 @@
-// server.mjs: one member of the group. The argument is its ID.
+// server.mjs: one member of the group. The first argument is its ID.
 import { startNode } from '@rsl/node';
 import { stock } from './stock.mjs';
 
@@ -10,3 +10,4 @@ const node = await startNode({
   dataDir: `data/${id}`,
 });
 node.on('leading', () => console.log(`node ${id} is the leader`));
+if (process.argv[3] === 'init') await node.createGroup(); // Only once in the life of the group.

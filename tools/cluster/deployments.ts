@@ -1,5 +1,5 @@
 /** Runs three local servers with the arguments and settings of the files in deploy/. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { parse, parseAllDocuments } from 'yaml';
@@ -92,12 +93,13 @@ export class DeployedGroup {
     );
   }
 
-  /** Starts the members, and waits until each of them is ready. */
-  async start(ids: readonly number[]): Promise<void> {
-    const children = ids.map((id) => this.#spawn(id));
+  /** Starts the members, creates their group, and waits until each of them is ready. */
+  async start(): Promise<void> {
+    const children = memberIds.map((id) => this.#spawn(id));
+    await this.#init();
     const areReady = async (): Promise<boolean> => {
       if (!children.every(isRunning)) throw new Error(`A server has exited:\n${this.output}`);
-      const replies = await Promise.allSettled(ids.map((id) => this.get(id, '/readyz')));
+      const replies = await Promise.allSettled(memberIds.map((id) => this.get(id, '/readyz')));
       return replies.every((reply) => reply.status === 'fulfilled' && reply.value.status === 200);
     };
     await pWaitFor(areReady, waitOptions('the servers to be ready', 100));
@@ -156,17 +158,35 @@ export class DeployedGroup {
     return { ca, cert: read(`client-${client}.crt`), key: read(`client-${client}.key`) };
   }
 
+  /** Runs `rsl-server init` as the guide does: with the admin's certificate, or in a container. */
+  async #init(): Promise<void> {
+    const asAdmin = this.localizeAddresses(
+      '--members 1=db1:7401,2=db2:7401,3=db3:7401 --client db1:6401 --tls-ca certs/ca.crt ' +
+        '--tls-cert certs/client-admin.crt --tls-key certs/client-admin.key',
+    ).split(' ');
+    const [args, env] = this.#usesTls ? [asAdmin, {}] : [[], this.#environmentOf(1)];
+    const options = { cwd: this.directory, env };
+    await promisify(execFile)(process.execPath, [program, 'init', ...args], options);
+  }
+
+  #localize(id: number, text: string): string {
+    return this.localizeAddresses(text.replaceAll('0.0.0.0', `db${id}`))
+      .replaceAll(/\/etc\/rsl\/(member|server)\./g, `/etc/rsl/$1-${id}.`)
+      .replaceAll('/etc/rsl', join(this.directory, 'certs'))
+      .replaceAll('/var/lib/rsl', join(this.directory, `data-${id}`));
+  }
+
+  #environmentOf(id: number): Record<string, string> {
+    const entries = Object.entries(deployments[this.#deployment](id).env ?? {});
+    return Object.fromEntries(entries.map(([name, value]) => [name, this.#localize(id, value)]));
+  }
+
   #spawn(id: number): ChildProcess {
-    const localize = (text: string): string =>
-      this.localizeAddresses(text.replaceAll('0.0.0.0', `db${id}`))
-        .replaceAll(/\/etc\/rsl\/(member|server)\./g, `/etc/rsl/$1-${id}.`)
-        .replaceAll('/etc/rsl', join(this.directory, 'certs'))
-        .replaceAll('/var/lib/rsl', join(this.directory, `data-${id}`));
-    const { args, config, env = {} } = deployments[this.#deployment](id);
+    const localize = (text: string): string => this.#localize(id, text);
+    const { args, config } = deployments[this.#deployment](id);
     if (config !== undefined) writeFileSync(localize('/etc/rsl/server.yaml'), localize(config));
-    const child = spawn(process.execPath, [program, ...args.map(localize)], {
-      env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, localize(value)])),
-    });
+    const env = this.#environmentOf(id);
+    const child = spawn(process.execPath, [program, ...args.map(localize)], { env });
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (bytes) => (this.output += String(bytes)));
     }

@@ -2,12 +2,13 @@
  * `npm start`: runs three rsl-server processes on this machine, with their data in ./data, and
  * serves their dashboard. Ctrl-C stops them, and the next start continues with the same data.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import pWaitFor from 'p-wait-for';
 import { DemoLoad } from './demo-load.mjs';
 import { defaultDashboardPort, DemoServer } from './demo-server.mjs';
@@ -30,6 +31,8 @@ const stopTimeoutMs = 60_000;
 const progressIntervalMs = 3_000;
 
 const settings = parseSettings(process.argv.slice(2));
+/** Tells a first start from one in which the replicas have lost their data. */
+const createdFile = join(settings.data, 'created');
 let isStopping = false;
 let isReady = false;
 let progress;
@@ -74,6 +77,8 @@ async function agreeOnLeader() {
   if (statuses.includes(undefined)) return false;
   // A replica that was removed in an earlier run never learns who leads.
   const [newest] = statuses.toSorted((a, b) => b.configuration - a.configuration);
+  if (newest.configuration === 0) return createGroupOnce();
+  if (!existsSync(createdFile)) writeFileSync(createdFile, 'The group has been created.\n');
   const voters = newest.members.filter(({ role }) => role === 'voter');
   const absent = voters.filter(({ id }) => id > settings.replicas);
   if (absent.length > 0 && absent.length >= voters.length / 2) {
@@ -86,6 +91,21 @@ async function agreeOnLeader() {
   const members = statuses.filter(({ self }) => isMember(newest, self));
   const leaders = new Set(members.map(({ leader }) => leader));
   return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(members[0]);
+}
+
+/** Runs `rsl-server init`, unless the data directory has had a group before. Returns false. */
+async function createGroupOnce() {
+  const client = `127.0.0.1:${replicas[0].clientPort}`;
+  const args = [main, 'init', '--members', formatMembers(), '--client', client];
+  const failure = existsSync(createdFile)
+    ? `The replicas have lost their data. To start again, delete ${settings.displayedData}.`
+    : await promisify(execFile)(process.execPath, args).then(
+        () => undefined,
+        (error) => `Cannot create the group: ${error.stderr.trim()}`,
+      );
+  if (failure === undefined || isStopping) return false;
+  console.log(failure);
+  await stop(1);
 }
 
 function isMember(status, id) {
@@ -156,12 +176,8 @@ function startReplica(id) {
   const peerPort = settings.peerPort + id - 1;
   const sessionPort = settings.sessionPort + id - 1;
   const data = join(settings.data, String(id));
-  const members = Array.from(
-    { length: settings.replicas },
-    (_, i) => `${i + 1}=${formatAddress(i + 1)}`,
-  ).join(',');
-  const args = ['start', '--id', String(id), '--members', members, '--data', data];
-  args.push('--client', `127.0.0.1:${clientPort}`, ...(id === 1 ? ['--bootstrap'] : []));
+  const args = ['start', '--id', String(id), '--members', formatMembers(), '--data', data];
+  args.push('--client', `127.0.0.1:${clientPort}`);
   args.push('--session-listen', `127.0.0.1:${sessionPort}`);
   const adminPort = settings.adminPort === undefined ? 0 : settings.adminPort + id - 1;
   args.push('--admin', `127.0.0.1:${adminPort}`);
@@ -241,6 +257,11 @@ function describeFailure({ id, lastError }, code) {
 function describeExit(codeOrSignal) {
   const verb = typeof codeOrSignal === 'number' ? 'exited with code' : 'was killed by';
   return `${verb} ${codeOrSignal}`;
+}
+
+function formatMembers() {
+  const ids = Array.from({ length: settings.replicas }, (_, i) => i + 1);
+  return ids.map((id) => `${id}=${formatAddress(id)}`).join(',');
 }
 
 function formatAddress(id) {

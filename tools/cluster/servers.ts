@@ -25,7 +25,7 @@ export interface ServerProcessOptions {
   readonly directory: string;
   /** The server's stdout and stderr are appended to this file. */
   readonly logFile: string;
-  /** The value of `--members`. The first member in the list bootstraps the group. */
+  /** The value of `--members`. */
   readonly members: string;
   /** Defaults to production. The development build checks contracts. */
   readonly build?: Build;
@@ -87,7 +87,6 @@ export class ServerProcess {
     args.push(...(this.options.certificates?.serverArgs(id) ?? ['--allow-plaintext']));
     args.push('--session-listen', `${host.address}:${sessionPort}`);
     args.push('--listen', `${host.address}:${peerPort}`);
-    if (members.startsWith(`${id}=`)) args.push('--bootstrap');
     if (lease !== undefined) args.push('--lease', lease);
     if (everySlots !== undefined) {
       args.push('--snapshot-every-slots', `${everySlots}`);
@@ -227,6 +226,18 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
       }),
   );
+}
+
+/** Creates the group of newly started servers, as `rsl-server init` does. */
+export async function createGroup(servers: readonly ServerProcess[]): Promise<void> {
+  const [first] = servers as [ServerProcess];
+  const client = first.createClient();
+  try {
+    await pWaitFor(() => client.status === 'ready', waitOptions('the first server to listen'));
+    await client.call('RSL.MEMBERS', 'INIT', first.options.members, 'TIMEOUT', hangTimeoutMs);
+  } finally {
+    client.disconnect();
+  }
 }
 
 /** Waits until these servers agree on a leader, and returns its ID. */

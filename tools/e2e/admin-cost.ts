@@ -17,7 +17,13 @@ import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
-import { createServers, portsPerServer, ServerProcess, waitForLeader } from '../cluster/servers.ts';
+import {
+  createGroup,
+  createServers,
+  portsPerServer,
+  ServerProcess,
+  waitForLeader,
+} from '../cluster/servers.ts';
 import * as suite from './suite.ts';
 
 const { values } = parseArgs({
@@ -41,6 +47,7 @@ const servers = createServers({ hosts: localHosts(3), directory, firstPort }).ma
     new ServerProcess({ ...options, extraArgs: ['--admin', adminAddressOf(id)] }),
 );
 for (const server of servers) server.start();
+await createGroup(servers);
 const clients = servers.map((server) => server.createClient());
 const leader = servers[(await waitForLeader(clients)) - 1] as ServerProcess;
 

@@ -10,7 +10,13 @@ import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
-import { waitForLeader, portsPerServer, createServers, fetchStatus } from '../cluster/servers.ts';
+import {
+  waitForLeader,
+  portsPerServer,
+  createGroup,
+  createServers,
+  fetchStatus,
+} from '../cluster/servers.ts';
 import { parseIntegerOption } from './suite.ts';
 
 const { values } = parseArgs({ options: { commands: { type: 'string', default: '200000' } } });
@@ -32,6 +38,7 @@ const servers = createServers({
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
+  await createGroup(servers);
   const clients = servers.map((server) => server.createClient());
   const leaderId = await waitForLeader(clients);
   const leader = servers[leaderId - 1];

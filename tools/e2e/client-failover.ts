@@ -13,7 +13,7 @@ import { ClusterCertificates } from '../cluster/certificates.ts';
 import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
-import { createServers, portsPerServer, waitForLeader } from '../cluster/servers.ts';
+import { createGroup, createServers, portsPerServer, waitForLeader } from '../cluster/servers.ts';
 import { checkSpeedOption, printCounts, reportMissedSpeedTarget } from './suite.ts';
 
 interface Client {
@@ -86,6 +86,7 @@ for (const server of servers) {
 const monitors = servers.map((server) => server.createClient());
 const closers: (() => unknown)[] = [];
 try {
+  await createGroup(servers);
   await runRound('follower');
   await runRound('leader');
   printCounts({ passed: 2 * Object.keys(kinds).length });

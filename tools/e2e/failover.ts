@@ -16,6 +16,7 @@ import {
   median,
   portsPerServer,
   type ServerProcess,
+  createGroup,
   createServers,
   fetchStatus,
 } from '../cluster/servers.ts';
@@ -90,6 +91,7 @@ let loads: WriteLoad[] = [];
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
+  await createGroup(servers);
   loads = servers.map((server) => new WriteLoad(server));
   await waitForLeader(loads.map(({ client }) => client));
   for (let round = 0; round < rounds; round += 1) {

@@ -16,6 +16,7 @@ import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
 import {
+  createGroup,
   createServers,
   fetchStatus,
   median,
@@ -75,6 +76,7 @@ const firstPort = await freePortRange(3 * portsPerServer);
 const servers = createServers({ hosts: localHosts(3), directory, firstPort });
 for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
 for (const server of servers) server.start();
+await createGroup(servers);
 const redisClients = servers.map((server) => server.createClient());
 const libraryClient = connectClient({
   group: 'default',

@@ -15,6 +15,7 @@ import { waitOptions } from '../cluster/deadline.ts';
 import { NamespaceHosts, namespacesUnavailableReason } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
 import {
+  createGroup,
   createServers,
   fetchStatus,
   portsPerServer,
@@ -155,6 +156,7 @@ async function run(name: string, scenario: Scenario): Promise<boolean> {
     });
     for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
     for (const server of servers) server.start();
+    await createGroup(servers);
     const members = servers.map((server, index) => ({ server, index }));
     const leaderId = await waitForLeader(await Promise.all(members.map(connect)));
     const leader = members[leaderId - 1] as Member;

@@ -32,7 +32,7 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
         settings = options;
       },
       join: async ({ member, ...options }) => {
-        settings = { ...options, bootstrap: false, members: [], member };
+        settings = { ...options, members: [], member };
       },
       status: async () => undefined,
       resetTime: async () => undefined,
@@ -64,7 +64,6 @@ test('omitted options take their defaults', async () => {
     moved: false,
     direct: false,
     group: 'default',
-    bootstrap: false,
     renewLostStores: false,
     skipSlots: [],
     unskipSlots: [],
@@ -222,9 +221,6 @@ test('with --listen, --members may omit this replica or be left out', async () =
   const listen = { host: '127.0.0.1', port: 7404 };
   expect(await parse(...replica4Args, '--members', members)).toMatchObject({ id: 4, listen });
   expect(await parse(...replica4Args)).toMatchObject({ id: 4, listen, members: [] });
-  expect(await parse(...replica4Args, '--bootstrap')).toContain(
-    'requires --members to include this replica',
-  );
   const joinArgs = ['join', ...replica4Args.slice(1), '--member', '127.0.0.1:6401'];
   expect(await parse(...joinArgs)).toMatchObject({ id: 4, listen, member: { port: 6401 } });
 });

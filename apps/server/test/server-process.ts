@@ -3,6 +3,7 @@ import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { withAdminClient } from '../src/cli-common/admin-client.ts';
 
 /** Selects between the sources and a built bundle, which starts faster. */
 const { RSL_BUILD = 'source', RSL_PROGRAMS: build = RSL_BUILD } = process.env;
@@ -31,6 +32,7 @@ export class ServerProcess {
   readonly exitCode: Promise<number | null>;
   output = '';
   readonly #child: ChildProcess;
+  readonly #args: readonly string[];
   #stderr = '';
   #onLine: () => void = () => undefined;
 
@@ -38,6 +40,7 @@ export class ServerProcess {
   constructor(...args: readonly (string | readonly string[])[]) {
     const wrapper = args.filter((arg) => typeof arg !== 'string').flat();
     const words = args.filter((arg) => typeof arg === 'string');
+    this.#args = words;
     this.#child = spawnServer(words, ['ignore', 'pipe', 'pipe'], wrapper);
     this.#child.stderr?.on('data', (bytes) => {
       this.#stderr += String(bytes);
@@ -78,6 +81,15 @@ export class ServerProcess {
   async clientPort(): Promise<number> {
     const { clients } = await this.waitForEvent('ready');
     return Number(String(clients).split(':').at(-1));
+  }
+
+  /** Creates the group of this server's `--members`, as `rsl-server init` does. */
+  async createGroup(): Promise<this> {
+    const members = this.#args[this.#args.lastIndexOf('--members') + 1] ?? '';
+    await withAdminClient({ host: '127.0.0.1', port: await this.clientPort() }, (client) =>
+      client.requestWithoutClientTimeout('RSL.MEMBERS', 'INIT', members),
+    );
+    return this;
   }
 
   signal(name: NodeJS.Signals): void {

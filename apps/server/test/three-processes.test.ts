@@ -19,7 +19,8 @@ test('three servers keep their data when the leader is killed and restarted', as
     });
 
   const members = ['--members', group.formatMembers(...ids)];
-  for (const id of ids) group.start(id, ...members, ...(id === 1 ? ['--bootstrap'] : []));
+  for (const id of ids) group.start(id, ...members);
+  await group.server(1).createGroup();
   const leader = await waitForNewLeader(0, 1);
   expect(await call(1, 'SET', 'before', 'the crash')).toBe('OK');
 

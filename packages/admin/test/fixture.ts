@@ -13,20 +13,25 @@ const counter = defineMachine({
   commands: { increment: (state) => ++state.count },
 });
 
-export async function startSingleNode(options: Partial<NodeOptions<typeof counter>> = {}) {
+export async function startWithoutGroup(options: Partial<NodeOptions<typeof counter>>) {
   const node = await startNode({
     machine: counter,
     id: 1,
     members: { 1: 'db1.example:7001' },
     listen: '127.0.0.1:0',
-    bootstrap: true,
     log: memory.memoryLog(),
     snapshots: { store: memory.memorySnapshots(new memory.MemorySnapshotDisk()) },
     logger: silentLogger,
     ...options,
   });
   onTestFinished(() => node.close());
-  if (options.bootstrap !== false) await node.commands.increment();
+  return node;
+}
+
+export async function startSingleNode(options: Partial<NodeOptions<typeof counter>> = {}) {
+  const node = await startWithoutGroup(options);
+  await node.createGroup();
+  await node.commands.increment();
   return node;
 }
 

@@ -7,7 +7,7 @@ import { type AdminOptions, adminHandler } from '@rsl/admin';
 import { silentLogger } from '@rsl/core';
 import { hashPassword } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { responseTo, serve, startSingleNode } from './fixture.ts';
+import { responseTo, serve, startSingleNode, startWithoutGroup } from './fixture.ts';
 
 const save = '/api/save-snapshot';
 const asAdmin: AdminOptions = {
@@ -32,7 +32,7 @@ test('without options, anyone may read and nobody may act', async () => {
 
 test('a node without a group is live but not ready, and reveals no address', async () => {
   const members = { 1: '127.0.0.1:1', 2: '127.0.0.1:2' };
-  const { get } = await serve(adminHandler(await startSingleNode({ members, bootstrap: false })));
+  const { get } = await serve(adminHandler(await startWithoutGroup({ members })));
   const [live, ready] = await Promise.all([get('/livez'), get('/readyz')]);
   expect([live.status, ready.status]).toEqual([200, 503]);
   expect(ready.body).not.toContain('127.0.0.1');

@@ -1,4 +1,4 @@
-/** Tests that every replica can call `bootstrap` with the first members at every start. */
+/** Tests that calling `bootstrap` on a replica that can reach its group changes nothing. */
 import { afterEach, expect, test } from 'vitest';
 import { Group, memberAt } from './group.ts';
 
@@ -23,8 +23,7 @@ test('members, a new replica and a replica without its log all end up in one gro
   expect(outcomes[3]).toBe('already-bootstrapped');
   await group.leader(first);
   await group.layer(1).change({ add: [{ ...memberAt(4), role: 'voter' }] });
-  for (const id of [1, 4]) expect(await restart(id, 'kept')).toBe('already-bootstrapped');
-  expect(await restart(2, 'kept', [2, 7])).toBe('already-bootstrapped');
+  await expect(restart(1, 'kept')).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
   expect(await restart(3, 'lost')).toBe('already-bootstrapped');
   expect(group.replica(3).status().configuration).toBe(2);
 });
@@ -34,14 +33,4 @@ test('a replica without its log joins a group whose members have not changed', a
   expect(await restart(3, 'lost')).toBe('already-bootstrapped');
   const contradicting = restart(2, 'kept', [1, 2]);
   await expect(contradicting).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
-});
-
-test('the only first member does not create a second group after it loses its log', async () => {
-  group = await new Group().bootstrap([1]);
-  for (const id of [2, 3]) {
-    await group.start(id, [1]);
-    await group.layer(1).change({ add: [{ ...memberAt(id), role: 'voter' }] });
-  }
-  expect(await restart(1, 'lost', [1])).toBe('already-bootstrapped');
-  expect(group.replica(1).status().members).toHaveLength(3);
 });

@@ -599,20 +599,18 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Creates the group unless it exists. It is safe to call at every start, on any or all members. A
-   * replica that is not among `members` never creates the group, but waits to learn of it.
+   * Creates the group. Call it once in the life of a group, on one of `members`, and never as part
+   * of a normal start: a replica cannot tell a lost log from a new one, so it would create a second
+   * group if its peers were out of reach. A replica that is not among `members` never creates the
+   * group, but waits to learn of it.
    *
-   * For a new group, waits until all `members` are up and have agreed on the configuration, and
-   * resolves with `bootstrapped` once a quorum has stored it durably. Rejects with
-   * RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   * Waits until all `members` are up and have agreed on the configuration, and resolves with
+   * `bootstrapped` once a quorum has stored it durably. Rejects with RSL_BOOTSTRAP_INCOMPLETE on
+   * timeout, after which the call may be repeated.
    *
-   * For an existing group, resolves with `already-bootstrapped`. However, if the group still has
-   * its first configuration and `members` contradicts it, rejects with RSL_ALREADY_BOOTSTRAPPED.
-   *
-   * A replica with an empty log asks the replicas in `members` and `peers` whether the group
-   * exists. Suppose that only 1, 2 and 3 are listed, and 4 was added later. If 1, 2 and 3 all lose
-   * their logs, they may create a second group, even though 4 still has the data. To prevent this,
-   * list enough members that they are unlikely to all lose their logs at once.
+   * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
+   * replica was already in the group when it started, or if the group still has its first
+   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`.
    */
   bootstrap(
     members: readonly PeerAddress[],

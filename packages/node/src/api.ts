@@ -82,8 +82,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly id: ReplicaId;
   /**
    * The members by ID, as in `{ 1: 'db1:7001', 2: 'db2:7001', 3: 'db3:7001' }`. Pass the same list
-   * to every node at every start. The first start creates a group of these members, once all are
-   * up. After that, the list only tells a node where to listen and where to find the group.
+   * to every node at every start. `createGroup` creates a group of these members. Apart from that,
+   * the list only tells a node where to listen and where to find the group.
    *
    * If some or all addresses change, restart the nodes with a corrected list. Each node then stores
    * its new address in the group's configuration.
@@ -108,13 +108,6 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly resolve?: AddressResolver | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
-  /**
-   * Whether this node creates the group if none exists. By default, only the node with the lowest
-   * ID in `members` creates it, after waiting one second in case an existing group makes contact.
-   * A larger `transport.reconnectDelayMsMax` or a blocked event loop extends that wait.
-   * With `true`, this node creates the group without that delay. With `false`, it never does.
-   */
-  readonly bootstrap?: boolean;
   /**
    * If true (the default), a member that has lost its data may vote again as soon as it has caught
    * up. If false, you must call `members.renew` yourself. The leader's setting applies.
@@ -195,6 +188,21 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   readonly users: Users | undefined;
   /** The underlying replica, for everything else, such as `proposeMany` and `barrier`. */
   readonly replica: Replica<CommandOf<M>, CommandResultOf<M>>;
+  /**
+   * Creates a group of the nodes in the `members` option. Call it once in the life of a group, on
+   * one of those nodes, and never as part of a normal start: a node cannot tell a lost disk from a
+   * new one, so it would create a second group if the other members were out of reach.
+   *
+   * Waits until all of the members are up, for 60 s by default, and resolves with `bootstrapped`.
+   * If the node finds that the group exists, it joins the group and resolves with
+   * `already-bootstrapped`. Rejects with:
+   *
+   * - RSL_BOOTSTRAP_INCOMPLETE on timeout. The call may be repeated.
+   * - RSL_ALREADY_BOOTSTRAPPED if this node was already in the group when it started, or if a
+   *   member has agreed to a different member list. Nothing changes.
+   * - RSL_INVALID_OPTION if `members` does not list this node.
+   */
+  createGroup(options?: CallOptions): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /**
    * Replaces this node's users with the contents of a users file, and disconnects the clients of
    * removed or changed users. Throws RSL_INVALID_OPTION and changes nothing if the file is invalid

@@ -2,14 +2,8 @@
 import type { EventEmitter } from 'node:events';
 import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 
-export interface MembershipCheckOptions {
-  /** Whether this node, if started without data, would create a group of only itself. */
-  readonly bootstrapsAlone: boolean;
-}
-
 export function logMembershipProblems(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
-  { bootstrapsAlone }: MembershipCheckOptions,
   logger: Logger,
 ): void {
   let checkedConfiguration = 0;
@@ -25,14 +19,6 @@ export function logMembershipProblems(
       return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;
-    if (bootstrapsAlone && members.length > 1) {
-      logger.warn(
-        { event: 'stale-members' },
-        'the group has grown, but the `members` option lists only this node, which could create ' +
-          'a second group after losing its data; list the other members, or pass ' +
-          'bootstrap: false (for rsl-server, remove --bootstrap)',
-      );
-    }
     // A member can vote only if its store ID (the ID of its log) matches the configuration.
     if (member.store !== store) {
       logger.warn(

@@ -15,13 +15,8 @@ import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
 
-/** The default of `reconnectDelayMsMax` in the TCP and RDMA transports. */
-const defaultReconnectMsMax = 500;
-
 export interface Network {
   readonly transport: Factory<Transport>;
-  /** The transport's longest reconnect delay. For a custom transport, the default is assumed. */
-  readonly reconnectDelayMsMax: number;
   readonly clients: Factory<ClientListener> | undefined;
   /**
    * If true, a node that cannot bind the client address logs a warning and serves no clients. Set
@@ -61,7 +56,6 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   if (hasMethod(options.transport, 'open')) {
     return {
       transport: options.transport as Factory<Transport>,
-      reconnectDelayMsMax: defaultReconnectMsMax,
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
       toleratesClientPortInUse: needsDefaultListener && !hasSeparateClientPort,
       tlsControls,
@@ -73,11 +67,10 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   // This listener is unused if peers and clients share a port. Create it anyway, so that invalid
   // options are reported under the name `clients`.
   const listener = listenerAt(hasSeparateClientPort ? clientAddress : settings.listen);
-  const { reconnectDelayMsMax = defaultReconnectMsMax } = settings;
   if (!needsDefaultListener || hasSeparateClientPort)
-    return { transport, reconnectDelayMsMax, clients: listener, tlsControls };
+    return { transport, clients: listener, tlsControls };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
-  return { ...endpoint, reconnectDelayMsMax, tlsControls: tls === undefined ? [] : [endpoint] };
+  return { ...endpoint, tlsControls: tls === undefined ? [] : [endpoint] };
 }
 
 /**
@@ -138,10 +131,7 @@ function resolveTcpOptions(
     if (Object.hasOwn(given, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to startNode`);
   }
-  // If the user sets a minimum delay above the default maximum, raise the maximum to match.
-  const delayMsMax = Math.max(defaultReconnectMsMax, Number(given.reconnectDelayMsMin) || 0);
   return {
-    reconnectDelayMsMax: delayMsMax,
     ...given,
     listen,
     resolve: options.resolve,

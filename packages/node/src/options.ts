@@ -43,7 +43,6 @@ const optionNames: OptionNames<NodeOptions> = {
   tls: true,
   resolve: true,
   allowPlaintext: true,
-  bootstrap: true,
   renewsLostStores: true,
   checks: true,
   log: true,
@@ -58,9 +57,9 @@ const optionNames: OptionNames<NodeOptions> = {
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
 export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
-  const { bootstrap, dataDir, id, limits, listen } = options;
+  const { dataDir, id, limits, listen } = options;
   checkId('id', id);
-  for (const name of ['allowPlaintext', 'bootstrap', 'checks', 'renewsLostStores'] as const) {
+  for (const name of ['allowPlaintext', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(
       name,
@@ -83,8 +82,6 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
     const reason = `expected at most ${membersMax} (limits.membersMax), got ${members.length}`;
     throw new InvalidOptionError('members', reason);
   }
-  if (bootstrap === true && !members.some((member) => member.id === id))
-    throw new InvalidOptionError('bootstrap', `requires \`members\` to list this node (ID ${id})`);
   return members;
 }
 

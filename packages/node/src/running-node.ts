@@ -11,6 +11,7 @@ import type {
   Invocation,
   Logger,
   MachineInstance,
+  PeerAddress,
   Replica,
   ReplicaId,
   ReplicaMetrics,
@@ -36,6 +37,8 @@ export interface NodeParts {
   readonly replica: NodeReplica;
   /** Undefined unless the state machine came from `defineMachine`. */
   readonly instance: MachineInstance | undefined;
+  /** The `members` option. */
+  readonly listedMembers: readonly PeerAddress[];
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
   readonly users: Users | undefined;
@@ -43,6 +46,8 @@ export interface NodeParts {
 }
 
 const noMethods = Object.freeze({});
+/** Longer than the default of other calls, because the other members may still be starting. */
+const createGroupTimeoutMs = 60_000;
 
 export class RunningNode extends NodeEventEmitter {
   readonly id: ReplicaId;
@@ -57,8 +62,10 @@ export class RunningNode extends NodeEventEmitter {
   /** The server for remote clients. Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
+  readonly #listedMembers: readonly PeerAddress[];
 
-  constructor({ configChange, instance, logger, replica, snapshots, tls, users }: NodeParts) {
+  constructor(parts: NodeParts) {
+    const { configChange, instance, logger, replica, snapshots, tls, users } = parts;
     super(replica, logger);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noMethods;
@@ -69,12 +76,22 @@ export class RunningNode extends NodeEventEmitter {
     this.reloadTls = tls.reloadTls;
     this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
+    this.#listedMembers = parts.listedMembers;
     this.users = users;
   }
 
   /** Emits `retired`: this node was removed, and no member needs its log any more. */
   onRetired(): void {
     this.emitCondition('retired', []);
+  }
+
+  async createGroup(options?: CallOptions): ReturnType<Replica['bootstrap']> {
+    if (!this.#listedMembers.some(({ id }) => id === this.id)) {
+      const reason = `does not list this node (ID ${this.id}); create the group on a listed node`;
+      throw new InvalidOptionError('members', reason);
+    }
+    const timeoutMs = options?.timeoutMs ?? createGroupTimeoutMs;
+    return this.replica.bootstrap(this.#listedMembers, { ...options, timeoutMs });
   }
 
   reloadUsers(contents: string | Uint8Array): void {

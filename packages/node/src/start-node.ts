@@ -5,7 +5,6 @@ import { resolveUsers, checkNoDuplicateCore, resolveLogger } from '@rsl/core/int
 import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
-import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
@@ -14,11 +13,13 @@ import { checkNodeOptions, defaultGroup, resolveMachine, forwardedOptionsOf } fr
 import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
+import { logWhileWaiting } from './waiting-log.ts';
 
 /**
  * Starts one member of a group: restores its state from `dataDir`, and listens for peers and
- * clients. It does not wait for the other members. The node creates or rejoins the group in the
- * background. Commands and queries wait for the group, up to their timeout.
+ * clients. It does not wait for the other members. The node finds its group in the background, but
+ * never creates one; see `RslNode.createGroup`. Commands and queries wait for the group, up to
+ * their timeout.
  *
  * A failed start leaves nothing open. It rejects with:
  *
@@ -32,7 +33,7 @@ export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promi
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
-  const { bootstrap, dataDir, group = defaultGroup, id, limits, listen } = options;
+  const { dataDir, group = defaultGroup, id, limits, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
@@ -68,9 +69,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
-  const node = new RunningNode(parts);
-  const bootstrapsAlone = bootstrap !== false && ownMember !== undefined && members.length === 1;
-  logMembershipProblems(replica, { bootstrapsAlone }, logger);
+  const node = new RunningNode({ ...parts, listedMembers: members });
+  logMembershipProblems(replica, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
@@ -78,8 +78,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     if (dataDir !== undefined) recordLogLocation(dataDir, log);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
-  const { reconnectDelayMsMax } = network;
-  new GroupFinder(replica, { members, bootstrap, reconnectDelayMsMax, logger }).start();
+  logWhileWaiting(replica, logger);
   new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
   return node;
 }

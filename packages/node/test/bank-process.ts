@@ -21,6 +21,7 @@ const instructions: Record<string, () => Promise<unknown>> = {
       isTruncated: node.status().firstSlot > 1,
     };
   },
+  create: () => node.createGroup(),
   save: async () => (await node.snapshots.saveNow()) !== undefined,
   status: async () => (await client.status({ timeoutMs: 60_000 })).group,
 };

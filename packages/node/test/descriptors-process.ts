@@ -18,6 +18,7 @@ const warn = (_: object, message: string): void => {
 const logger = { debug() {}, info() {}, warn, error: warn };
 const options = JSON.parse(process.argv[2] ?? '');
 const node = await startNode<typeof bank>({ ...options, machine: bank, logger });
+await node.createGroup();
 await node.commands.open('alice', patiently);
 
 const held: number[] = [];

@@ -34,7 +34,6 @@ test.each<[object, RegExp]>([
   [{ members: { 1: 'db1.example:7001' } }, /^allowPlaintext: .*pass allowPlaintext: true/],
   [{ listen: '0.0.0.0:7001' }, /^allowPlaintext: 0\.0\.0\.0:7001 can be reached/],
   [{ listen: 7001 }, /^listen: expected host:port/],
-  [{ id: 4, listen: '127.0.0.1:7004', bootstrap: true }, /^bootstrap: requires `members`/],
   [{ renewsLostStores: 'yes' }, /^renewsLostStores: expected true or false/],
   [{ group: '' }, /^group: /],
   [{ log: 'data/log' }, /^log: expected an object/],

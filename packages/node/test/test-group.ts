@@ -74,10 +74,11 @@ export class TestGroup {
     return node;
   }
 
-  /** Starts the nodes one after another, and opens the account `alice` with a balance of 5. */
+  /** Starts the nodes, creates their group, and opens the account `alice` with a balance of 5. */
   async startWithAccount(ids: readonly number[], options: BankOptions = {}): Promise<BankNode> {
     for (const id of ids) await this.start(id, ids, options);
     const node = this.node(ids[0] ?? 1);
+    await node.createGroup();
     await node.commands.open('alice', patiently);
     await node.commands.deposit({ id: 'alice', amount: 5n }, patiently);
     return node;

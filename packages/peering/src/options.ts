@@ -11,7 +11,6 @@ export const peeringRanges = {
   deadAfterMs: { default: 3_000, min: 50, max: 3_600_000 },
   probeTimeoutMs: { default: 1_500, min: 25, max: 600_000 },
   reconnectDelayMsMin: { default: 50, min: 1, max: 3_600_000 },
-  // `startNode` relies on this default when it waits for an existing group to connect.
   reconnectDelayMsMax: { default: 500, min: 1, max: 3_600_000 },
 } as const;
 

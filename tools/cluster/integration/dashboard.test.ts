@@ -12,7 +12,7 @@ import { waitOptions } from '../deadline.ts';
 import { localHosts } from '../hosts.ts';
 import { clientPorts, type LocalCluster, startCluster, stopCluster } from '../local-cluster.ts';
 import { freePortRange } from '../ports.ts';
-import { createServers, portsPerServer, type ServerProcess } from '../servers.ts';
+import { createGroup, createServers, portsPerServer, type ServerProcess } from '../servers.ts';
 import { createPage } from './browser.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-dashboard-'));
@@ -155,6 +155,7 @@ describe('the admin port of a server', () => {
     const options = { hosts: localHosts(1), directory, firstPort, extraArgs: ['--admin', address] };
     [server] = createServers(options) as [ServerProcess];
     server.start();
+    await createGroup([server]);
     url = `http://${address}/`;
     const isReady = () =>
       fetch(`${url}readyz`).then(

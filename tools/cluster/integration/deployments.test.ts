@@ -1,13 +1,13 @@
 /** Checks that the settings in deploy/ start a working group. */
 import { expect, onTestFinished, test } from 'vitest';
-import { DeployedGroup, memberIds } from '../deployments.ts';
+import { DeployedGroup } from '../deployments.ts';
 
 test.each(['systemd', 'compose', 'kubernetes'] as const)(
-  'the settings for %s create a group whose probes need no credentials',
+  'the settings for %s run a group whose probes need no credentials',
   async (deployment) => {
     const group = await DeployedGroup.create(deployment);
     onTestFinished(() => group.close());
-    await group.start(memberIds);
+    await group.start();
     await group.call(1, 'SET', 'greeting', 'hello');
     expect(await group.call(3, 'GET', 'greeting')).toBe('hello');
     expect(await group.get(2, '/livez')).toMatchObject({ status: 200 });

@@ -64,7 +64,8 @@ export async function runPage(folder: string, blocks: readonly Block[]): Promise
 async function startServers(folder: string, block: Block, servers: Program[]): Promise<void> {
   const command = [...tsx, join(import.meta.dirname, 'serve.mjs'), join(folder, block.file)];
   const [, ...args] = block.run ?? [];
-  const commands = args.length === 0 ? [command] : args.map((arg) => [...command, arg]);
+  const commands =
+    args.length === 0 ? [command] : args.map((arg) => [...command, ...arg.split('+')]);
   const added = commands.map((words) => new Program(folder, words, 'ipc'));
   servers.push(...added);
   const started = Promise.all(added.map(({ child }) => once(child, 'message')));

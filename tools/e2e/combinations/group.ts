@@ -174,7 +174,6 @@ export class Group {
       machine: journal,
       id,
       members: Object.fromEntries(members),
-      bootstrap: id === 1,
       // A shared endpoint is the default transport of a node.
       ...(this.combination.transport === 'shared endpoint'
         ? {}

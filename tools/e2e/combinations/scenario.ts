@@ -60,13 +60,12 @@ class Scenario {
 
   async run(): Promise<void> {
     const group = this.#group;
-    const { entry, layers, transport } = group.combination;
+    const { layers, transport } = group.combination;
     const [first] = await Promise.all(firstMembers.map((id) => group.start(id)));
-    if (entry === 'startReplica')
-      await first?.replica.bootstrap(
-        firstMembers.map((id) => group.peerOf(id)),
-        patiently,
-      );
+    await first?.replica.bootstrap(
+      firstMembers.map((id) => group.peerOf(id)),
+      patiently,
+    );
     await this.#writeAndCheck('first');
 
     const { id, store } = await this.#findLeader();

@@ -11,7 +11,12 @@ import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
-import { portsPerServer, type ServerProcess, createServers } from '../../cluster/servers.ts';
+import {
+  portsPerServer,
+  type ServerProcess,
+  createGroup,
+  createServers,
+} from '../../cluster/servers.ts';
 import { MembershipOperator } from '../../cluster/membership-operator.ts';
 import { ServerKiller } from './server-killer.ts';
 import { fetchSnapshotDigest, countMissingKeys } from './verify.ts';
@@ -40,6 +45,7 @@ const writers = new WriterPool(
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
+  await createGroup(servers);
   await pWaitFor(
     async () => (await operator.fetchMembership()) !== undefined,
     waitOptions('the group to bootstrap'),

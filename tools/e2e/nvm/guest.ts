@@ -10,7 +10,7 @@ import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
-import { ServerProcess, createServers, fetchStatus } from '../../cluster/servers.ts';
+import { ServerProcess, createGroup, createServers, fetchStatus } from '../../cluster/servers.ts';
 import { type FileSystem, isFileSystem, mountNvdimm } from './mount.ts';
 
 const { values } = parseArgs({
@@ -51,6 +51,7 @@ async function main(fileSystem: FileSystem): Promise<void> {
 
   const servers = createNvmServers(mountPoint);
   for (const server of servers) server.start();
+  if (values.acknowledged === undefined) await createGroup(servers);
   const clients = servers.map((server) => server.createClient());
   if (!(await waitUntilReady(clients))) {
     for (const { options } of servers) print(readFileSync(options.logFile, 'utf8').slice(-2_000));

@@ -15,6 +15,7 @@ import { waitOptions } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
 import {
+  createGroup,
   createServers,
   median,
   portsPerServer,
@@ -50,6 +51,7 @@ const servers = createServers({
 });
 for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
 for (const server of servers) server.start();
+await createGroup(servers);
 const clients = servers.map((server) => server.createClient());
 const counts: Counts = { offered: 0, succeeded: 0, refused: 0, abandoned: 0 };
 const writers = Array.from({ length: connections }, (_, i) => {

@@ -69,7 +69,7 @@ async function runRound(round: number): Promise<void> {
   const name = `round ${round}`;
   console.log(`${name}: starting the servers`);
   const report = await runTorture(cluster, { ...options, name }, history, async () => {
-    // Make the bootstrap durable. If the whole group were lost, no history could be checked.
+    // Make the group's creation durable. If the whole group were lost, no history could be checked.
     if (noSyncLibrary !== '') cluster.sync();
     console.log(`${name}: waiting for ${acknowledgedTarget} acknowledged commands`);
     await delay(loadMsMin);

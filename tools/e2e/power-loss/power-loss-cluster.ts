@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { localHosts } from '../../cluster/hosts.ts';
 import type { Endpoint } from '../../cluster/connection.ts';
-import { type ServerProcess, createServers } from '../../cluster/servers.ts';
+import { type ServerProcess, createGroup, createServers } from '../../cluster/servers.ts';
 import type { ClusterUnderTest } from '../torture/cluster.ts';
 import { FlakeyDisks } from './flakey-disk.ts';
 
@@ -17,6 +17,7 @@ export class PowerLossCluster implements ClusterUnderTest {
   readonly #disks = new FlakeyDisks(replicas, diskBytes);
   readonly #servers: readonly ServerProcess[];
   #hasPower = false;
+  #created: Promise<void> | undefined;
 
   constructor(environment: Readonly<Record<string, string>>) {
     const directory = '/mnt/servers';
@@ -39,15 +40,16 @@ export class PowerLossCluster implements ClusterUnderTest {
     return this.#servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   }
 
-  start(): void {
+  start(): Promise<void> {
     if (!this.#hasPower) this.#disks.powerOn();
     this.#hasPower = true;
     for (const server of this.#servers) if (!server.isRunning) server.start();
+    this.#created ??= createGroup(this.#servers);
+    return this.#created;
   }
 
   heal(): Promise<void> {
-    this.start();
-    return Promise.resolve();
+    return this.start();
   }
 
   /** Makes everything written so far durable, even if the servers do not sync. */

@@ -38,7 +38,7 @@ const prometheus = new PrometheusProcess(group.directory, await freePortRange(1)
 
 let passed = 0;
 try {
-  await Promise.all([group.start(memberIds), prometheus.waitUntilReady()]);
+  await Promise.all([group.start(), prometheus.waitUntilReady()]);
   for (const [title, check] of Object.entries(checks)) {
     await check();
     console.log(`ok: ${title}`);

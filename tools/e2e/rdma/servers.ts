@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../../cluster/deadline.ts';
-import { waitForLeader, ServerProcess, createServers } from '../../cluster/servers.ts';
+import { waitForLeader, ServerProcess, createGroup, createServers } from '../../cluster/servers.ts';
 
 const address = '10.9.0.1';
 const keysPerPhase = 50;
@@ -58,6 +58,7 @@ async function runScenario(): Promise<string> {
     steps.push(step);
   };
   await Promise.all(servers.map(startServer));
+  await createGroup(servers);
   logStep('all servers are ready');
   const oldLeader = await findLeader(servers);
   logStep(`replica ${oldLeader.id} is the leader`);

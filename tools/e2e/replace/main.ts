@@ -12,7 +12,12 @@ import { waitOptions } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { MembershipOperator } from '../../cluster/membership-operator.ts';
 import { freePortRange } from '../../cluster/ports.ts';
-import { portsPerServer, type ServerProcess, createServers } from '../../cluster/servers.ts';
+import {
+  portsPerServer,
+  type ServerProcess,
+  createGroup,
+  createServers,
+} from '../../cluster/servers.ts';
 import { countMissingKeys } from '../migrate/verify.ts';
 import { checkSpeedOption, parseIntegerOption, reportMissedSpeedTarget } from '../suite.ts';
 import { FixedRateLoad } from './load.ts';
@@ -47,6 +52,7 @@ const operator = new MembershipOperator(servers);
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers.slice(0, 3)) server.start();
+  await createGroup(servers);
   await pWaitFor(
     async () => (await operator.fetchMembership())?.number === 1,
     waitOptions('the group to bootstrap'),

@@ -11,7 +11,8 @@ export interface ClusterUnderTest {
   readonly sessionTls?: Credentials | undefined;
   /** A description of each process that crashed. */
   readonly unexpectedExits: readonly string[];
-  start(): void;
+  /** Starts the replicas that are not running. The first call also creates the group. */
+  start(): Promise<void>;
   /** Restarts and resumes all replicas after the faults. */
   heal(): Promise<void>;
 }

@@ -63,7 +63,7 @@ export class FakeCluster implements ClusterUnderTest {
     this.#bug = bug;
   }
 
-  start(): void {}
+  async start(): Promise<void> {}
 
   heal(): Promise<void> {
     this.#isHanging = this.#bug.includes('hangs');

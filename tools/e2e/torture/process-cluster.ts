@@ -4,7 +4,12 @@ import type { Credentials } from '@rsl/certificates';
 import { ClusterCertificates } from '../../cluster/certificates.ts';
 import { localHosts, NamespaceHosts } from '../../cluster/hosts.ts';
 import type { Endpoint } from '../../cluster/connection.ts';
-import { type Build, type ServerProcess, createServers } from '../../cluster/servers.ts';
+import {
+  type Build,
+  type ServerProcess,
+  createGroup,
+  createServers,
+} from '../../cluster/servers.ts';
 import type { ClusterUnderTest } from './cluster.ts';
 import { type Fault, type FaultInjector, isPartition } from './fault-schedule.ts';
 
@@ -70,11 +75,12 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     };
   }
 
-  start(): void {
+  start(): Promise<void> {
     for (const server of this.#servers) {
       mkdirSync(server.options.directory, { recursive: true });
       server.start();
     }
+    return createGroup(this.#servers);
   }
 
   inject(fault: Fault): void {

@@ -88,7 +88,7 @@ async function runAndCheck(
   history: History,
   runFaults: () => Promise<void>,
 ): Promise<TortureReport> {
-  cluster.start();
+  await cluster.start();
   await assertServing(cluster, options.startTimeoutMs);
   const increments = new IncrementLog();
   const redisClients = startRedisClients(cluster, options, history);

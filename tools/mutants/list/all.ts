@@ -34,7 +34,6 @@ import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
 import { migrationMutants } from './migration.ts';
-import { nodeMutants } from './node.ts';
 import { operationsMutants } from './operations.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
@@ -88,7 +87,6 @@ export const mutants: readonly Mutant[] = [
   ...clientAccessMutants,
   ...bootstrapMutants,
   ...diskSpaceMutants,
-  ...nodeMutants,
   ...migrationMutants,
   ...operationsMutants,
   ...codecMutants,

@@ -14,15 +14,15 @@ const bootstrapper = inFile(
       replace: '',
     },
     {
-      name: 'creates a group without asking unlisted peers for theirs',
+      name: 'lets a program call bootstrap at every start',
       rule: 'S10',
-      find: 'discoveryRounds > 2',
-      replace: 'discoveryRounds > 0',
+      find: 'if (this.#hasRestarted) {',
+      replace: 'if (false) {',
     },
     {
       name: 'proposes a bootstrap membership that omits this replica',
       rule: 'S10',
-      find: '!isListed(this.#context.self) || ',
+      find: '!isListed || ',
       replace: '',
     },
     {

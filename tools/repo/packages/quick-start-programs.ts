@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createPortReplacer } from '../../cluster/ports.ts';
 import { root, run } from './tarballs.ts';
@@ -33,8 +33,9 @@ export async function checkServersAndClient(
   expectedApples: readonly number[],
 ): Promise<void> {
   for (const apples of expectedApples) {
-    const servers = ['1', '2', '3'].map((id) =>
-      spawn(executable, [...args, 'server.mjs', id], {
+    const init = existsSync(join(cwd, 'data')) ? [] : ['init'];
+    const servers = [['1'], ['2'], ['3', ...init]].map((words) =>
+      spawn(executable, [...args, 'server.mjs', ...words], {
         cwd,
         stdio: ['ignore', 'ignore', 'inherit'],
       }),

@@ -16,14 +16,16 @@ export interface ProcessSetup {
   readonly workload: Workload;
 }
 
-function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
+async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
   const { isolation, store } = workload;
   const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
   const isTypedMachine = 'create' in machine;
   // Disable the development checks, whose overhead would distort the results.
   const checks = isTypedMachine && { checks: false };
-  return startNode({ machine, id, members, dataDir, isolation, log, ...checks });
+  const node = await startNode({ machine, id, members, dataDir, isolation, log, ...checks });
+  if (id === 1) await node.createGroup(); // Every run has new data directories.
+  return node;
 }
 
 /** Starts a node whose commands are raw bytes, and returns its RPC functions. */

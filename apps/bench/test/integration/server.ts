@@ -1,5 +1,5 @@
 /** Starts an `rsl-server` that is the only member of its group. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,18 @@ export class SingleNodeServer {
     const [peer, session] = await findFreePorts(2);
     const server = new SingleNodeServer(`127.0.0.1:${peer}`, `127.0.0.1:${session}`);
     for await (const line of createInterface(server.#child.stdout ?? process.stdin)) {
-      if (line.includes('"event":"leading"')) return server;
+      const { clients, event } = JSON.parse(line) as { clients: string; event?: string };
+      if (event === 'leading') return server;
+      if (event !== 'ready') continue;
+      const members = `1=127.0.0.1:${peer}/${server.address}`;
+      execFileSync(process.execPath, [
+        ...program,
+        'init',
+        '--members',
+        members,
+        '--client',
+        clients,
+      ]);
     }
     throw new Error('rsl-server exited before it became the leader');
   }
@@ -28,7 +39,7 @@ export class SingleNodeServer {
   private constructor(peer: string, session: string) {
     this.address = session;
     this.#folder = mkdtempSync(join(tmpdir(), 'rsl-bench-server-'));
-    const members = ['--id', '1', '--members', `1=${peer}/${session}`, '--bootstrap'];
+    const members = ['--id', '1', '--members', `1=${peer}/${session}`];
     const flags = ['--session-listen', session, '--client', '127.0.0.1:0', '--data', this.#folder];
     this.#child = spawn(process.execPath, [...program, 'start', ...members, ...flags], {
       stdio: ['ignore', 'pipe', 'inherit'],

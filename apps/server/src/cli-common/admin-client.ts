@@ -1,7 +1,7 @@
 /** A minimal RESP client for the subcommands that manage a running server. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { silentLogger } from '@rsl/core';
+import { ConnectError, silentLogger } from '@rsl/core';
 import {
   dialTls,
   formatAddress,
@@ -27,6 +27,9 @@ const pollIntervalMs = 250;
 /** No valid reply to an admin command is this large. */
 const replyBytesMax = 16 * 1024 * 1024;
 const lineBytesMax = 4_096;
+
+/** The connection failed or closed, or the server did not reply in time. */
+class NoReplyError extends Error {}
 
 type NeededBytes = number;
 type RequestArgs = readonly (string | number)[];
@@ -95,7 +98,7 @@ export class AdminClient {
     const buffered = Buffer.concat(this.#chunks);
     this.#chunks = [buffered];
     const reply = parseReply(buffered);
-    if (reply === undefined) return this.#fail('the reply is not from an rsl-server');
+    if (reply === undefined) return this.#fail('the reply is not from an rsl-server', Error);
     if (typeof reply === 'number') {
       this.#neededBytes = reply;
       return;
@@ -112,9 +115,9 @@ export class AdminClient {
     else pending?.resolve(reply);
   }
 
-  #fail(reason: string): void {
+  #fail(reason: string, errorClass: new (message: string) => Error = NoReplyError): void {
     const message = `${this.#address}: ${reason}; pass the --client address of a running server`;
-    this.#failure ??= new Error(message);
+    this.#failure ??= new errorClass(message);
     this.#socket.destroy();
     this.#pending?.reject(this.#failure);
     this.#pending = undefined;
@@ -171,6 +174,29 @@ export async function withAdminClient<T>(
     adminClient.close();
   }
 }
+
+/**
+ * Waits until a server replies at `address`. Rejects with the last failure once `timeoutMs` has
+ * passed, and at once if waiting cannot help, as with a wrong password or certificate.
+ */
+export async function waitForServer(address: ServerAddress, timeoutMs: number): Promise<void> {
+  const deadlineMs = performance.now() + timeoutMs;
+  while (true) {
+    try {
+      // A proxy accepts the connection even if the server is down, so require a reply.
+      const limit = { timeoutMs: Math.min(replyTimeoutMs, timeoutMs) };
+      return void (await withAdminClient(address, (server) => server.request('PING'), limit));
+    } catch (error) {
+      if (!mayBeStarting(error) || performance.now() + pollIntervalMs >= deadlineMs) throw error;
+    }
+    await sleep(pollIntervalMs);
+  }
+}
+
+const mayBeStarting = (error: unknown): boolean =>
+  error instanceof NoReplyError ||
+  (error instanceof ConnectError &&
+    ['refused', 'dns', 'unreachable', 'timeout', 'closed'].includes(error.reason));
 
 /**
  * Calls `run`, and calls `poll` periodically on a separate connection until `run` finishes. A

@@ -13,7 +13,7 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
   const dialsTls = settings.tlsMode !== 'dial-plaintext';
   const server = { ...withCredentials(member, settings, { dialsTls }), group: settings.group };
   const members = await fetchMembers(server, settings);
-  await startServer({ ...settings, bootstrap: false, members });
+  await startServer({ ...settings, members });
 }
 
 /**

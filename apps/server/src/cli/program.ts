@@ -66,10 +66,9 @@ export function createProgram(actions: CliActions): Command {
     .configureOutput({ writeErr: () => undefined });
   const start = root
     .command('start')
-    .description('Runs one replica of a group and serves clients.')
+    .description('Runs one replica and serves clients. A new group also needs `init`, once.')
     .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
-    .option('--listen <host:port>', 'peer listen address (default: from --members)', parseHostPort)
-    .option('--bootstrap', 'create the group once all members are up (pass to one member)', false);
+    .option('--listen <host:port>', 'peer listen address (default: from --members)', parseHostPort);
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
@@ -77,7 +76,7 @@ export function createProgram(actions: CliActions): Command {
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
-    actions.join({ ...resolveSettings({ ...flags, bootstrap: false }), member }),
+    actions.join({ ...resolveSettings(flags), member }),
   );
   addStatusCommand(root, actions);
   addDoctorCommand(root, [start, join]);
@@ -190,9 +189,6 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
   }
   if ((flags.transport === 'both') !== (flags.listenRdma !== undefined)) {
     throw new InvalidArgumentError('--transport both and --listen-rdma must be used together');
-  }
-  if (flags.bootstrap && ownAddress === undefined) {
-    throw new InvalidArgumentError('--bootstrap requires --members to include this replica');
   }
   checkSecuritySettings(flags, {
     '--listen': transport === 'tcp' ? listen : undefined,

@@ -35,8 +35,6 @@ export interface StartSettings extends SecuritySettings {
   readonly moved: boolean;
   /** Bypass the page cache when writing files under `data`. */
   readonly direct: boolean;
-  /** Create the group from `members`, unless it already exists. */
-  readonly bootstrap: boolean;
   /** If true, a member that restarts with an empty disk becomes a voter again automatically. */
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
@@ -83,7 +81,7 @@ export interface StartSettings extends SecuritySettings {
  * The options of `join`, which asks `member` for the member list. That request is authenticated
  * with the password or with this server's certificate.
  */
-export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'>, PasswordFlags {
+export interface JoinSettings extends Omit<StartSettings, 'members'>, PasswordFlags {
   /** The Redis address of one of the existing members. */
   readonly member: HostPort;
 }

@@ -131,10 +131,7 @@ function openNode(
   security: ServerSecurity,
   logger: Logger,
 ): Promise<RslNode<KeyValueMachine>> {
-  const { bootstrap, id, group, groupVersionMax, lease, members } = settings;
-  // A sole member needs no other server's consent to create a group. Use the default of `bootstrap`
-  // for such a member, which first waits in case an existing group connects.
-  const bootstrapsAlone = bootstrap && members.length === 1;
+  const { id, group, groupVersionMax, lease, members } = settings;
   return startNode({
     machine,
     id,
@@ -142,7 +139,6 @@ function openNode(
     members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),
     listen: formatAddress(settings.listen),
     dataDir: settings.data,
-    ...(!bootstrapsAlone && { bootstrap }),
     renewsLostStores: settings.renewLostStores,
     log: createLogOption(settings),
     transport: createTransportFactory(settings, security),

@@ -2,7 +2,12 @@
 import type { GroupOverview } from '@rsl/admin';
 import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
-import { type AdminClient, withAdminClient, withPolling } from '../cli-common/admin-client.ts';
+import {
+  type AdminClient,
+  waitForServer,
+  withAdminClient,
+  withPolling,
+} from '../cli-common/admin-client.ts';
 import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
 import { canShowProgress, showProgress, withProgress } from '../cli-common/progress.ts';
 import { formatReplicaAddress } from './member-list.ts';
@@ -20,7 +25,10 @@ export const membersActions: MembersActions = {
       const suffix = addresses['client'] === undefined ? '' : `/${addresses['client']}`;
       return `${id}=${formatReplicaAddress(addresses)}${suffix}`;
     });
-    const reply = await withProgress(() => {
+    const reply = await withProgress(async () => {
+      const deadlineMs = performance.now() + timeoutMs;
+      showProgress({ label: 'waiting for the server' });
+      await waitForServer(client, timeoutMs);
       showProgress({ label: 'waiting for all members' });
       return withAdminClient(client, (server) =>
         server.requestWithoutClientTimeout(
@@ -28,7 +36,7 @@ export const membersActions: MembersActions = {
           'INIT',
           list.join(','),
           'TIMEOUT',
-          timeoutMs,
+          Math.max(1, Math.round(deadlineMs - performance.now())),
         ),
       );
     });

@@ -37,7 +37,7 @@ const timeoutOption = ['--timeout <seconds>', 'how long to keep trying', parseSe
 export function addMembersCommands(root: Command, actions: MembersActions): void {
   root
     .command('init')
-    .description('Creates a group from running servers that have no group yet. Safe to repeat.')
+    .description('Creates a new group. Run it once, and never to repair a group that exists.')
     .addOption(clientOption('client address of one of the servers'))
     .requiredOption('--members <list>', 'all members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
     .option(...timeoutOption)

@@ -42,7 +42,8 @@ export function formatNextSteps(group: string, id: number, directory: string): s
     '',
     `The new group's state is in ${directory}. The old data directory is now unusable. Next, run`,
     `  rsl-server start --id ${id} --group ${JSON.stringify(group)} --data ${directory} \\`,
-    `    --members ${id}=HOST:PORT --bootstrap …`,
+    `    --members ${id}=HOST:PORT --client ADDRESS …`,
+    `  rsl-server init --members ${id}=HOST:PORT --client ADDRESS`,
     'Then add members with empty data directories, using `rsl-server join` and `members add`.',
   ].join('\n');
 }

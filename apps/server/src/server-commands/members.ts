@@ -1,5 +1,5 @@
 /** RSL.MEMBERS, the server side of `rsl-server init` and `rsl-server members`. */
-import { IllegalChangeError } from '@rsl/core';
+import { BootstrapError, IllegalChangeError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import type { MembersAdmin, MembersReport } from '../members/members-admin.ts';
@@ -80,15 +80,28 @@ function list(server: ServerContext): MembersReport | null {
   return { ...state, members, settings, alarms };
 }
 
-/** Bootstraps the group. Any listed member may run INIT, and repeating it is harmless. */
+/** Creates the group. Any listed member may run INIT, and repeating it changes nothing. */
 async function init(
   { replica }: ServerContext,
   { words, options }: MembersRequest,
 ): Promise<object> {
   const members = withCommandError(() => parseMemberList(words[0] ?? ''));
-  const outcome = await replica.bootstrap(members, { timeoutMs: options.timeoutMs });
-  return { outcome, members: members.map(({ id }) => id) };
+  const listed = idsOf(members);
+  const status = replica.status();
+  if (status.configuration === 0) {
+    const outcome = await replica.bootstrap(members, { timeoutMs: options.timeoutMs });
+    return { outcome, members: listed };
+  }
+  // Answer here, because `bootstrap` rejects every call once the server has restarted.
+  const actual = idsOf(status.members);
+  if (status.configuration > 1 || actual.join() === listed.join())
+    return { outcome: 'already-bootstrapped', members: actual };
+  const problem = `the group exists with members ${actual.join(', ')}, not ${listed.join(', ')}`;
+  throw new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', `${problem}; nothing was changed`);
 }
+
+const idsOf = (members: readonly { readonly id: number }[]): number[] =>
+  members.map(({ id }) => id).sort((a, b) => a - b);
 
 async function change(
   admin: MembersAdmin,

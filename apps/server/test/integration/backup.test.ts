@@ -32,9 +32,10 @@ async function startGroup(name: string, count: number, ...options: readonly stri
   const servers = ports.map((_, i) => {
     const replicaArgs = ['--id', `${i + 1}`, '--data', join(folder, name, `${i + 1}`)];
     const args = [...replicaArgs, '--members', members, '--client', '127.0.0.1:0', '--group', name];
-    return new ServerProcess('start', ...args, ...(i === 0 ? ['--bootstrap'] : []), ...options);
+    return new ServerProcess('start', ...args, ...options);
   });
   for (const server of servers) running.add(server);
+  await servers[0]?.createGroup();
   return servers;
 }
 

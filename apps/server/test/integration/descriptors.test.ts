@@ -12,21 +12,13 @@ test('turns surplus clients away, and keeps writing, saving and serving an opera
   const data = mkdtempSync(join(tmpdir(), 'rsl-server-'));
   const limited = ['sh', '-c', 'ulimit -n 256 && exec "$@"', 'sh'];
   const args = ['--members', `1=127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
-  const server = new ServerProcess(
-    limited,
-    'start',
-    '--id',
-    '1',
-    '--data',
-    data,
-    '--bootstrap',
-    ...args,
-  );
+  const server = new ServerProcess(limited, 'start', '--id', '1', '--data', data, ...args);
   onTestFinished(async () => {
     server.signal('SIGKILL');
     await server.exitCode;
     rmSync(data, { recursive: true });
   });
+  await server.createGroup();
   const port = await server.clientPort();
   const writer = await RedisClient.connect(port);
   expect(await writer.call('SET', 'a', 1)).toBe('OK');

@@ -31,7 +31,7 @@ afterEach(() => {
 async function start(data: string): Promise<ServerProcess> {
   const members = `1=127.0.0.1:${await freePort()}`;
   const args = ['--client', '127.0.0.1:0', '--data', data];
-  return new ServerProcess('start', '--id', '1', '--members', members, ...args, '--bootstrap');
+  return new ServerProcess('start', '--id', '1', '--members', members, ...args);
 }
 
 test('reports a read-only file system as RSL_STORAGE_UNUSABLE', async ({ skip }) => {

@@ -29,6 +29,7 @@ async function setUp() {
 test.each(['log', 'snapshot'])('refuses the %s of another application', async (kind) => {
   const { flags, options } = await setUp();
   const node = await startNode({ ...options, machine: counter });
+  await node.createGroup();
   await node.commands.add(5);
   // `replay` reads only the slots that the log marks as decided.
   const { executedThrough } = node.replica.status();
@@ -51,6 +52,7 @@ test.each(['log', 'snapshot'])('refuses the %s of another application', async (k
 test('malformed bundles neither stop a new server nor block its recovery', async () => {
   const { flags, options } = await setUp();
   const node = await startNode({ ...options, machine: new KeyValueMachine(0) });
+  await node.createGroup();
   await node.replica.barrier('linearizable');
   const client = connect<typeof counter>({ addresses: Object.values(options.members) });
   await expect(client.commands.add(1)).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });

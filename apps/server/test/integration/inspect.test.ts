@@ -313,8 +313,9 @@ describe('rsl-server inspect', () => {
   test('inspects the log of a running server, with a warning', async () => {
     const data = temporaryDirectory();
     const members = `1=127.0.0.1:${await freePort()}`;
-    const args = ['--client', '127.0.0.1:0', '--data', data, '--bootstrap'];
+    const args = ['--client', '127.0.0.1:0', '--data', data];
     const server = new ServerProcess('start', '--id', '1', '--members', members, ...args);
+    await server.createGroup();
     await server.waitForEvent('leading');
     const { exitCode, output } = await run('log', path.join(data, 'log'));
     expect(exitCode).toBe(0);

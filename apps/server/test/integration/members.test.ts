@@ -26,7 +26,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
   const conflicting = await group.runCli(2, 'init', '--members', group.formatMembers(1, 2));
   expect(conflicting.exitCode).toBe(1);
   expect(conflicting.stderr).toMatch(
-    /^rsl-server: RSL_ALREADY_BOOTSTRAPPED: the group has members 1, 2, 3, /,
+    /^rsl-server: RSL_ALREADY_BOOTSTRAPPED: the group exists with members 1, 2, 3, /,
   );
 
   const client = await group.connect(1);
@@ -49,7 +49,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
 
   // The stored membership applies even if --members is outdated or missing.
   await group.stop(2);
-  group.start(2, '--members', group.formatMembers(1, 2, 3), '--bootstrap');
+  group.start(2, '--members', group.formatMembers(1, 2, 3));
   await group.server(2).waitForEvent('following');
   await group.stop(4);
   group.start(4);

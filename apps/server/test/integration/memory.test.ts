@@ -61,10 +61,11 @@ test('a group refuses writes before the smallest heap is full, until a delete', 
   const group = await ServerGroup.create([1, 2]);
   onTestFinished(() => group.destroy());
   const members = ['--members', group.formatMembers(1, 2)];
-  group.start(1, ...members, '--bootstrap', '--max-memory', '100mb');
+  group.start(1, ...members, '--max-memory', '100mb');
   vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=96');
   const small = group.start(2, ...members);
   vi.unstubAllEnvs();
+  await group.server(1).createGroup();
   const client = await group.connect(1);
   const maxMemory = (): Promise<unknown> => client.call('CONFIG', 'GET', 'maxmemory');
   await expect.poll(maxMemory, { timeout: 30_000 }).toEqual(['maxmemory', String(17 * 2 ** 20)]);

@@ -82,7 +82,7 @@ test('a command ignores a closed pipe, but fails if its output cannot be written
 test('a server on a wildcard address advertises the host by which peers know it', async () => {
   const peerPort = await freePort();
   const server = new ServerProcess(
-    ...`start --id 1 --members 1=localhost:${peerPort} --bootstrap --allow-plaintext`.split(' '),
+    ...`start --id 1 --members 1=localhost:${peerPort} --allow-plaintext`.split(' '),
     ...'--client 0.0.0.0:0 --admin 0.0.0.0:0 --data'.split(' '),
     join(group.folder, 'wildcard'),
   );
@@ -91,6 +91,7 @@ test('a server on a wildcard address advertises the host by which peers know it'
     await server.exitCode;
   });
   const address = { host: '127.0.0.1', port: await server.clientPort() };
+  await server.createGroup();
   await server.waitForEvent('leading');
   await withAdminClient(address, async (client) => {
     const readInfo = async () => String(await client.request('INFO'));

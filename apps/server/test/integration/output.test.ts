@@ -19,7 +19,7 @@ function createDirectory(): string {
 /** Runs a group of one until it has executed a write. Returns INFO and the exit code. */
 async function serveAndStop(directory: string, output: string) {
   const [peerPort, port] = [await freePort(), await freePort()];
-  const args = ['start', '--id', '1', '--members', `1=127.0.0.1:${peerPort}`, '--bootstrap'];
+  const args = ['start', '--id', '1', '--members', `1=127.0.0.1:${peerPort}`];
   args.push('--client', `127.0.0.1:${port}`, '--data', join(directory, 'data'));
   const fd = fs.openSync(output, 'w');
   const child = spawnServer([...args, '--shared-key-file', 'unused'], ['ignore', fd, fd]);
@@ -28,6 +28,7 @@ async function serveAndStop(directory: string, output: string) {
   const exited = new Promise((resolve) => child.once('exit', resolve));
   const redis = new Redis({ port, maxRetriesPerRequest: null }).on('error', () => {});
   onTestFinished(() => redis.disconnect());
+  await redis.call('RSL.MEMBERS', 'INIT', `1=127.0.0.1:${peerPort}`);
   await redis.set('key', 'value');
   const info = await redis.info('stats');
   redis.disconnect();

@@ -39,14 +39,14 @@ function start(...options: readonly string[]): ServerProcess {
 }
 
 test('serves with a lease, and rejects a lease longer than the election timeout', async () => {
-  const leased = start('--bootstrap', '--lease', '250:0.001');
+  const leased = await start('--lease', '250:0.001').createGroup();
   const client = await RedisClient.connect(await leased.clientPort());
   expect(await client.call('SET', 'a', '1')).toBe('OK');
   expect(await client.call('GET', 'a')).toBe('1');
   client.close();
   leased.signal('SIGTERM');
   expect(await leased.exitCode).toBe(0);
-  const refused = start('--bootstrap', '--lease', '3000:0.001');
+  const refused = start('--lease', '3000:0.001');
   expect(await refused.exitCode).toBe(2);
   expect(await refused.waitForStderr()).toMatch(
     /RSL_INVALID_OPTION: lease\.durationMs: expected an integer from \d+ to 299/,
@@ -54,8 +54,8 @@ test('serves with a lease, and rejects a lease longer than the election timeout'
 });
 
 test('serves, stops and restarts with the engine on a worker thread', async () => {
-  const threadArgs = ['--bootstrap', '--isolation', 'thread'];
-  const first = start(...threadArgs);
+  const threadArgs = ['--isolation', 'thread'];
+  const first = await start(...threadArgs).createGroup();
   const client = await RedisClient.connect(await first.clientPort());
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
   client.send('incr n\r\n'.repeat(1_000));
@@ -73,7 +73,7 @@ test('serves, stops and restarts with the engine on a worker thread', async () =
 });
 
 test('shuts down cleanly with commands in flight, and retains its data', async () => {
-  const first = start('--bootstrap');
+  const first = await start().createGroup();
   const client = await RedisClient.connect(await first.clientPort());
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
   client.send('incr n\r\n'.repeat(1_000));
@@ -81,7 +81,7 @@ test('shuts down cleanly with commands in flight, and retains its data', async (
   expect(await first.exitCode).toBe(0);
   await client.waitForClose();
 
-  const second = start('--bootstrap');
+  const second = start();
   const secondClient = await RedisClient.connect(await second.clientPort());
   expect(await secondClient.call('GET', 'a')).toBe('kept');
   secondClient.close();
@@ -112,7 +112,7 @@ test('shuts down cleanly with commands in flight, and retains its data', async (
 
 test('executes each command of a session client exactly once across kills', async () => {
   const sessionAddress = `127.0.0.1:${await freePort()}`;
-  let server = start('--bootstrap', '--session-listen', sessionAddress);
+  let server = await start('--session-listen', sessionAddress).createGroup();
   expect(await server.waitForEvent('ready')).toMatchObject({ sessionClients: sessionAddress });
   const client = connectClient({
     group: 'default',
@@ -143,7 +143,7 @@ test('executes each command of a session client exactly once across kills', asyn
 });
 
 test('refuses a data directory that another process is using', async () => {
-  await start('--bootstrap').waitForEvent('ready');
+  await start().waitForEvent('ready');
   const port = await freePort();
   const second = start('--listen', `127.0.0.1:${port}`);
   expect(await second.exitCode).toBe(1);
@@ -151,7 +151,7 @@ test('refuses a data directory that another process is using', async () => {
 });
 
 test('refuses a data directory that belongs to another group', async () => {
-  const first = start('--bootstrap');
+  const first = await start().createGroup();
   await first.waitForEvent('configuration');
   first.signal('SIGTERM');
   await first.exitCode;
@@ -190,7 +190,7 @@ test('fails if the client, session or peer address is already in use', async () 
 
 test('does not execute a skipped slot, and replies with RSL_SLOT_SKIPPED', async () => {
   // Slot 1 is the leader's initial empty batch, so commands start at slot 2.
-  const server = start('--bootstrap', '--skip-slot', '2', '--skip-slot', '3');
+  const server = await start('--skip-slot', '2', '--skip-slot', '3').createGroup();
   await server.waitForEvent('recovered');
   const client = await RedisClient.connect(await server.clientPort());
   const replies: unknown[] = [];

@@ -70,7 +70,7 @@ test("a new group starts from the survivor's state and can add members", async (
   expect(stderr).toContain('RSL_WRONG_STORE');
   expect(stderr).toContain(`continues as a new group in ${to}`);
 
-  group.start(3, '--data', to, '--members', group.formatMembers(3), '--bootstrap');
+  await group.start(3, '--data', to, '--members', group.formatMembers(3)).createGroup();
   const survivor = await group.connect(3);
   expect(await readKeys(survivor, 40)).toEqual(expectedValues(40));
   await writeKeys(survivor, 41, 42);

@@ -63,13 +63,15 @@ beforeAll(async () => {
   const common = ['--members', list.join(), '--session-listen', '127.0.0.1:0'];
   common.push('--admin', '127.0.0.1:0');
   servers.push(
-    spawnServer('start', 1, ...common, '--bootstrap'),
+    spawnServer('start', 1, ...common),
     spawnServer('start', 2, ...common, '--isolation', 'thread'),
     spawnServer('start', 3, ...common, '--tls-client-certs', 'optional'),
   );
   ports = await Promise.all(servers.map((server) => server.clientPort()));
   const readyLines = await Promise.all(servers.map((server) => server.waitForEvent('ready')));
   sessionAddresses = readyLines.map(({ sessionClients }) => String(sessionClients));
+  const init = await runCli(1, 'init', '--members', list.join(), ...tlsArgs('client-admin'));
+  expect(init).toMatch(/^0 /);
 });
 
 afterAll(async () => {

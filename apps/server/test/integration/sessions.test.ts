@@ -32,6 +32,7 @@ beforeEach(async () => {
     })),
   );
   for (const { id } of members) start(id);
+  await running.get(1)?.createGroup();
 });
 
 afterEach(async () => {
@@ -48,7 +49,7 @@ function start(id: number): void {
   const options = ['--id', `${id}`, '--members', list.join(), '--session-listen', sessionAddress];
   options.push('--client', '127.0.0.1:0', '--data', join(folder, `${id}`));
   // Processes that start at the same time may stall for a while.
-  options.push('--election-timeout-ms', '1000', ...(id === 1 ? ['--bootstrap'] : []));
+  options.push('--election-timeout-ms', '1000');
   running.set(id, new ServerProcess('start', ...options));
 }
 

@@ -31,10 +31,11 @@ async function overwrite(
   bytes: number,
   options: Pick<NodeOptions, 'dataDir' | 'group' | 'listen' | 'log'>,
 ) {
-  const common = { id: 1, bootstrap: true, checks: false, logger: silentLogger };
+  const common = { id: 1, checks: false, logger: silentLogger };
   const members = { 1: options.listen as string };
   const node = await startNode({ ...common, ...options, members, machine });
   onTestFinished(() => node.close());
+  await node.createGroup();
   const value = new Uint8Array(400_000);
   for (let written = 0; written < bytes; ) {
     try {

@@ -83,7 +83,7 @@ async function runCli(...args: readonly string[]): Promise<{ out: string; code: 
 
 test('the log stays short under load, and a restart loads a snapshot', async () => {
   await allocateMembers(1);
-  const first = start(1, '--bootstrap', ...frequentSnapshots);
+  const first = await start(1, ...frequentSnapshots).createGroup();
   const client = await connect(first);
   let logSlotsMax = 0;
   for (let n = 0; n < 1_000; n += 100) {
@@ -113,7 +113,7 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
 
 test('an operator can save, list and copy a snapshot while the server runs', async () => {
   await allocateMembers(1);
-  const server = start(1, '--bootstrap');
+  const server = await start(1).createGroup();
   const client = await connect(server);
   await client.call('SET', 'large', 'x'.repeat(500_000));
   await client.call('APPEND', 'large', 'y'.repeat(500_000));
@@ -149,7 +149,7 @@ test('an operator can save, list and copy a snapshot while the server runs', asy
 
 test('pausing stops automatic snapshots but not manual ones', async () => {
   await allocateMembers(1);
-  const server = start(1, '--bootstrap', ...frequentSnapshots);
+  const server = await start(1, ...frequentSnapshots).createGroup();
   const client = await connect(server);
   const clientArgs = ['--client', `127.0.0.1:${await server.clientPort()}`];
   expect((await runCli('snapshot', 'pause', ...clientArgs)).code).toBe(0);
@@ -166,9 +166,8 @@ test('pausing stops automatic snapshots but not manual ones', async () => {
 
 test('a replica that is behind the compacted log catches up from a snapshot', async () => {
   await allocateMembers(3);
-  const servers = [1, 2, 3].map((id) =>
-    start(id, ...(id === 1 ? ['--bootstrap'] : []), ...frequentSnapshots),
-  );
+  const servers = [1, 2, 3].map((id) => start(id, ...frequentSnapshots));
+  await servers[0]?.createGroup();
   const clients = await Promise.all(servers.map(connect));
   const [client1, client2, client3] = clients as [RedisClient, RedisClient, RedisClient];
   await write(client3, 0, 20);

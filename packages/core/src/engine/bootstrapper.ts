@@ -65,9 +65,8 @@ interface Caller {
 const callersMax = 64;
 
 /**
- * How long `bootstrap` waits before it fails because the listed members conflict with an existing
- * group. This replica's view of the group may be outdated, so a reply to `discover` may still
- * resolve the conflict.
+ * How long `bootstrap` waits before it fails because a peer refused the proposal. The usual reason
+ * is that the group exists, in which case a reply to `discover` is about to arrive.
  */
 const conflictWaitMs = 2_000;
 
@@ -75,8 +74,6 @@ const conflictWaitMs = 2_000;
 interface Attempt {
   readonly addresses: readonly PeerAddress[];
   callers: readonly Caller[];
-  /** The number of times that `discover` was sent to the connected peers. */
-  discoveryRounds: number;
   /** Set if the listed members conflict with an existing group. See `conflictWaitMs`. */
   conflict: { readonly message: string; sinceMs?: number } | undefined;
   /** The initial membership that this replica proposes. */
@@ -90,6 +87,8 @@ interface Attempt {
 export class Bootstrapper {
   readonly #context: BootstrapperContext;
   readonly #configuredPeers: readonly PeerAddress[];
+  /** True if the log already had a configuration when the replica started. */
+  readonly #hasRestarted: boolean;
   /** The members that the latest `bootstrap` call listed. */
   #listedMembers: readonly PeerAddress[] = [];
   #membership: Membership | undefined;
@@ -112,6 +111,7 @@ export class Bootstrapper {
   ) {
     this.#configuredPeers = peers;
     this.#context = context;
+    this.#hasRestarted = membership !== undefined;
     this.#membership = membership;
     this.#accepted = acceptedMembership;
   }
@@ -165,13 +165,19 @@ export class Bootstrapper {
 
   /** Creates the group unless it already exists. `deadlineMs` is on the monotonic clock. */
   bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
-    if (this.#attempt === undefined) {
-      this.#listedMembers = addresses;
-      this.#updateSeeds();
+    // A program that calls this at every start would create a second group after losing its disk.
+    // Make that program fail at its first restart, while no harm has been done.
+    if (this.#hasRestarted) {
+      const message =
+        `replica ${this.#context.self.id} restarted with its group, which must not be created ` +
+        'again; create a group only once, because a program that does so at every start would ' +
+        'create a second group after losing its disk';
+      return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
     }
-    const current = this.#membership;
-    if (current !== undefined && isCompatible(current, addresses))
-      return Promise.resolve('already-bootstrapped');
+    if (this.#membership !== undefined) {
+      const outcome = outcomeIn(this.#membership, addresses);
+      return typeof outcome === 'string' ? Promise.resolve(outcome) : Promise.reject(outcome);
+    }
     const attempt = this.#attempt ?? this.#beginAttempt(addresses);
     if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
       const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
@@ -180,16 +186,15 @@ export class Bootstrapper {
     }
     return new Promise((resolve, reject) => {
       attempt.callers = [...attempt.callers, { deadlineMs, resolve, reject }];
-      if (current !== undefined && attempt.membership === undefined)
-        this.#compareMembers(attempt, current);
     });
   }
 
   #beginAttempt(addresses: readonly PeerAddress[]): Attempt {
+    this.#listedMembers = addresses;
+    this.#updateSeeds();
     this.#attempt = {
       addresses,
       callers: [],
-      discoveryRounds: 0,
       conflict: undefined,
       membership: undefined,
       acceptedBy: new Set(),
@@ -217,9 +222,7 @@ export class Bootstrapper {
     if (nowMs - this.#lastDiscoverMs < intervalMs) return;
     this.#lastDiscoverMs = nowMs;
     for (const { id } of context.allConnectedPeers()) context.send(id, { kind: 'discover' });
-    if (this.#attempt === undefined) return;
-    this.#attempt.discoveryRounds += 1;
-    this.#advance(this.#attempt);
+    if (this.#attempt !== undefined) this.#advance(this.#attempt);
   }
 
   onMessage(from: PeerIdentity, message: BootstrapMessage): void {
@@ -234,7 +237,6 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
-        this.#settleConflict(from, message.membership);
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, /* distanceMin */ 1);
@@ -347,21 +349,6 @@ export class Bootstrapper {
     this.#finish('bootstrapped');
   }
 
-  /**
-   * Tries to settle a conflict between the caller's member list and the group's first
-   * configuration. The mismatch is an error only if that configuration is still current.
-   * `bootstrap` therefore succeeds if any replica reports a later configuration, and fails if a
-   * quorum reports the first one.
-   */
-  #settleConflict({ id, store }: Identity, reported: Membership): void {
-    const attempt = this.#attempt;
-    const current = this.#membership;
-    if (attempt?.conflict === undefined || reported.group !== current?.group) return;
-    if (reported.number > 1) return this.#finish('already-bootstrapped');
-    if (memberOf(current, id, store) !== undefined) attempt.confirmed.add(id);
-    if (new Quorum(current).isMetBy(attempt.confirmed)) this.#finish(this.#errorOf(attempt));
-  }
-
   #onPeerConfiguration({ membership }: BootstrappedMessage): void {
     if (this.#membership !== undefined)
       return this.#skipAheadIfSafe(membership, /* distanceMin */ 2);
@@ -427,22 +414,11 @@ export class Bootstrapper {
     if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
-  /**
-   * True if this replica may propose a new group now. Peers that the caller did not list never see
-   * the proposal, so they cannot refuse it. If there are such peers, they first get two discovery
-   * intervals to report an existing group.
-   */
-  #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
-    const isListed = ({ id }: { readonly id: number }): boolean =>
-      addresses.some((member) => member.id === id);
-    if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
-    // A peer's messages suggest that the group exists. Wait rather than risk creating a second one.
-    if (this.#context.mayGroupAlreadyExist()) return false;
-    const haveTwoIntervalsPassed = discoveryRounds > 2;
-    return (
-      haveTwoIntervalsPassed ||
-      [...this.#configuredPeers, ...this.#context.allConnectedPeers()].every(isListed)
-    );
+  #mayPropose({ addresses }: Attempt): boolean {
+    const isListed = addresses.some(({ id }) => id === this.#context.self.id);
+    if (!isListed || this.#membership !== undefined) return false;
+    // If a peer's messages suggest that the group exists, do not risk creating a second one.
+    return !this.#context.mayGroupAlreadyExist();
   }
 
   /** Builds the initial membership. Returns undefined until every member is connected. */
@@ -477,19 +453,9 @@ export class Bootstrapper {
       if (attempt === undefined) return;
       const isOwnProposal =
         attempt.membership?.group === membership.group && membership.number === 1;
-      if (isOwnProposal) return this.#onConfirmed(this.#context.self, membership);
-      attempt.membership = undefined;
-      attempt.confirmed.clear();
-      this.#compareMembers(attempt, membership);
+      if (isOwnProposal) this.#onConfirmed(this.#context.self, membership);
+      else this.#finish(outcomeIn(membership, attempt.addresses));
     });
-  }
-
-  #compareMembers(attempt: Attempt, membership: Membership): void {
-    const { addresses } = attempt;
-    if (isCompatible(membership, addresses)) return this.#finish('already-bootstrapped');
-    const message = `the group has members ${idsOf(membership.members)}, not ${idsOf(addresses)}`;
-    attempt.conflict = { message };
-    this.#settleConflict(this.#context.self, membership);
   }
 
   #rejectExpiredCalls(attempt: Attempt, nowMs: number): void {
@@ -530,12 +496,15 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
     .join(', ');
 
 /**
- * True if the caller listed the group's members, or if the membership has changed since bootstrap.
- * After a change the list cannot be checked, because the initial members may no longer be the
- * current ones.
+ * The outcome of `bootstrap` for a group that exists. The caller's list can be checked only against
+ * the first configuration, because later ones may have other members.
  */
-const isCompatible = (membership: Membership, addresses: readonly PeerAddress[]): boolean =>
-  membership.number > 1 || idsOf(membership.members) === idsOf(addresses);
+function outcomeIn(existing: Membership, listed: readonly PeerAddress[]): Result | BootstrapError {
+  const [actual, expected] = [idsOf(existing.members), idsOf(listed)];
+  if (existing.number > 1 || actual === expected) return 'already-bootstrapped';
+  const message = `the group exists with members ${actual}, not ${expected}; nothing was changed`;
+  return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message);
+}
 
 const describeState = (initialState: InitialState | undefined): string =>
   initialState === undefined

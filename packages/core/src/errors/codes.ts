@@ -132,8 +132,12 @@ export const errorCodes = {
   RSL_ALREADY_BOOTSTRAPPED: {
     class: 'BootstrapError',
     outcome: 'none',
-    meaning: "The group, or one member's log, was already bootstrapped with different members.",
-    action: 'Compare your member list with `status().members`. Never delete a log to bypass this.',
+    meaning:
+      'The group was not created, because the replica restarted with an existing group, or ' +
+      "because the group or one member's log was already bootstrapped with different members.",
+    action:
+      'Create a group only once, not at every start. Compare your member list with ' +
+      '`status().members`. Never delete a log to bypass this.',
   },
   RSL_BOOTSTRAP_INCOMPLETE: {
     class: 'BootstrapError',

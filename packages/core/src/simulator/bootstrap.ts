@@ -36,7 +36,10 @@ export class SimBootstrap {
       (error: { readonly code?: string }) => {
         // If the listener is gone, the process has exited and a retry is already scheduled.
         if (!coordinator.exitListeners.delete(retry)) return;
-        if (retryableCodes.has(error.code ?? '')) retry();
+        // The coordinator may have stored the configuration just before it crashed.
+        const hasGroup = (coordinator.replica?.status().configuration ?? 0) > 0;
+        if (error.code === 'RSL_ALREADY_BOOTSTRAPPED' && hasGroup) this.isDone = true;
+        else if (retryableCodes.has(error.code ?? '')) retry();
         else onFailure(error);
       },
     );

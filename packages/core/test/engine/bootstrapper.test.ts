@@ -259,7 +259,6 @@ test('the ID of a recovered group depends on the lost group and the slot (S9)', 
 });
 
 const second = { ...initial, number: 2, firstSlot: 10, members: initial.members.slice(1) };
-const stateOf = (call: Promise<unknown>) => Promise.race([call, Promise.resolve('pending')]);
 
 test('a refusal does not fail a replica that then learns of the existing group', async () => {
   // The replica has lost its log, and the reply to `discover` arrives while it is writing.
@@ -273,20 +272,19 @@ test('a refusal does not fail a replica that then learns of the existing group',
   expect(await result).toBe('already-bootstrapped');
 });
 
-test('a replica that missed a membership change asks its peers before it rejects', async () => {
-  const { bootstrapper, receive } = createFixture(initial, initial);
-  const result = bootstrapper.bootstrap(addresses.slice(1), 10_000);
-  bootstrapper.onTick(0, 100);
-  expect(await stateOf(result)).toBe('pending');
-  receive(2, { kind: 'bootstrapped', membership: second });
-  expect(await result).toBe('already-bootstrapped');
+test('rejects a list that contradicts the first configuration', async () => {
+  const { bootstrapper, receive, completeWrites } = createFixture(undefined, initial);
+  const before = bootstrapper.bootstrap(addresses.slice(1), 10_000);
+  receive(2, { kind: 'bootstrapped', membership: initial });
+  completeWrites();
+  for (const call of [before, bootstrapper.bootstrap(addresses.slice(1), 10_000)])
+    await expect(call).rejects.toThrow('the group exists with members 1, 2, 3, not 2, 3');
+  expect(await bootstrapper.bootstrap(addresses, 10_000)).toBe('already-bootstrapped');
 });
 
-test('rejects a contradicting list once a quorum reports the first configuration', async () => {
-  const { bootstrapper, receive } = createFixture(initial, initial);
-  const result = bootstrapper.bootstrap(addresses.slice(1), 10_000);
-  receive(2, { kind: 'bootstrapped', membership: initial });
-  await expect(stateOf(result)).rejects.toThrow('the group has members 1, 2, 3, not 2, 3');
+test('rejects every call on a replica that has restarted with its group (S10)', async () => {
+  const { bootstrapper } = createFixture(initial, initial);
+  await expect(bootstrapper.bootstrap(addresses, 10_000)).rejects.toThrow('only once');
 });
 
 test('a replica that is not listed proposes nothing, and says so on timeout (S10)', async () => {
@@ -295,18 +293,6 @@ test('a replica that is not listed proposes nothing, and says so on timeout (S10
   for (let nowMs = 0; nowMs <= 1_000; nowMs += 100) bootstrapper.onTick(nowMs, 100);
   await expect(result).rejects.toThrow('replica 1 is not among members 2, 3');
   expect(writes).toEqual([]);
-});
-
-test('lets unlisted peers report their group before it creates one (S10)', async () => {
-  // The group began as replica 1 alone, which has now lost its log.
-  const { bootstrapper, bootstrapped, receive, completeWrites, writes } = createFixture();
-  const result = bootstrapper.bootstrap(addresses.slice(0, 1), 10_000);
-  for (const nowMs of [0, 100]) bootstrapper.onTick(nowMs, 100);
-  expect(writes).toEqual([]);
-  receive(2, { kind: 'bootstrapped', membership: second });
-  bootstrapper.onTick(200, 100);
-  completeWrites();
-  expect([await result, bootstrapped]).toEqual(['already-bootstrapped', [second]]);
 });
 
 test('concurrent calls share one attempt, and each keeps its own deadline', async () => {

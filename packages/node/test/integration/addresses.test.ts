@@ -9,6 +9,7 @@ test('all nodes restart with a corrected list, and the group stores the addresse
   const [group, authority] = [await TestGroup.create(), await createAuthority()];
   const tlsOf = (id: number) => issueMemberCertificate(authority, { group: 'default', id });
   for (const id of three) await group.start(id, three, { tls: await tlsOf(id) });
+  await group.node(1).createGroup();
   await group.node(1).commands.open('alice', patiently);
   await group.node(1).commands.deposit({ id: 'alice', amount: 5n }, patiently);
   for (const id of three) await group.balanceOn(id);
@@ -27,7 +28,7 @@ test('all nodes restart with a corrected list, and the group stores the addresse
 
 test('an unchanged list does not undo a move, and its ignored parts are logged', async () => {
   const group = await TestGroup.create();
-  const node = await group.startWithAccount([1], { bootstrap: true });
+  const node = await group.startWithAccount([1]);
   await node.members.move({ 1: 'proxy.example:7001' });
   await group.stop(1);
   const restarted = await group.start(1, [1, 2]);
@@ -40,7 +41,7 @@ test('an unchanged list does not undo a move, and its ignored parts are logged',
 
 test('a node without an entry, as after `rsl-server join`, stores a changed `listen`', async () => {
   const group = await TestGroup.create();
-  const first = await group.startWithAccount([1], { bootstrap: true });
+  const first = await group.startWithAccount([1]);
   await group.start(2, [1], { listen: group.address(2) });
   await first.members.add(group.members(2), patiently);
   await group.stop(2);

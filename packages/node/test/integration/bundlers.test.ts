@@ -38,6 +38,7 @@ describe.each(['cjs', 'esm'] as const)('in a bundle of format %s', (format) => {
     const code = `
       const log = fileLog('log', { sync: 'inline' });
       const node = await startNode({ ...options, log, isolation: 'inline' });
+      await node.createGroup();
       const client = connect({ addresses: [address] });
       console.log(await client.commands.ping());
       await client.close();

@@ -24,12 +24,13 @@ function optionsOf(
   group: TestGroup,
   options: Partial<NodeOptions> = {},
 ): NodeOptions<typeof machine> {
-  return { ...group.options(1, [1]), bootstrap: true, leaderCookie: secret, ...options, machine };
+  return { ...group.options(1, [1]), leaderCookie: secret, ...options, machine };
 }
 
 /** Resolves once the node has failed and closed. */
 async function fail(options: NodeOptions<typeof machine>, onError = (): void => {}): Promise<void> {
   const node = await startNode(options);
+  await node.createGroup();
   node.once('error', onError);
   const failed = once(node, 'error');
   node.commands.fail(secret, patiently).catch(() => {});

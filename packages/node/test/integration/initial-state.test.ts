@@ -14,7 +14,8 @@ test('a group can start from the output of createSnapshot or rewriteSnapshot', a
       accounts.set('alice', Object.assign(new Account(new Date(0)), { balance: 7n })),
   });
   await restoreBackup({ dataDir: group.dataDir(2), backup: location });
-  for (const id of [2, 1]) await group.start(id, [1, 2], id === 1 ? { bootstrap: true } : {});
+  for (const id of [2, 1]) await group.start(id, [1, 2]);
+  await group.node(1).createGroup();
   expect(await group.node(2).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(8n);
   const { location: backup } = await group.node(2).snapshots.saveNow();
   await expect(restoreBackup({ dataDir: group.dataDir(1), backup })).rejects.toThrow(
@@ -30,7 +31,8 @@ test('a group can start from the output of createSnapshot or rewriteSnapshot', a
       for (const account of accounts.values()) account.balance *= 100n;
     },
   });
-  const node = await group.start(3, [3], { bootstrap: true });
+  const node = await group.start(3, [3]);
+  await node.createGroup();
   expect(await node.commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(801n);
   expect(node.status().executedThrough).toBeGreaterThan(1_000);
 });
@@ -46,7 +48,8 @@ test('a created state has the latest version, and is not migrated again', async 
   const { dataDir = '', members } = group.options(1, [1]);
   await createSnapshot({ dataDir, machine, edit: ({ steps }) => steps.push('edited') });
   const log = { segmentBytes: 256 * 1024 };
-  const node = await startNode({ machine, id: 1, members, dataDir, log, bootstrap: true });
+  const node = await startNode({ machine, id: 1, members, dataDir, log });
+  await node.createGroup();
   onTestFinished(() => node.close());
   expect(await node.commands.read(undefined, patiently)).toEqual(['initial', 'migrated', 'edited']);
   await node.close();

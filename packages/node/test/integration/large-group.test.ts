@@ -21,10 +21,10 @@ test('25 nodes agree, and continue after the leader and 11 others have stopped',
     await group.start(id, ids, {
       ...storage,
       timings,
-      bootstrap: id === 1,
       leaderCookie: `node ${id}`,
     });
   }
+  await group.node(1).createGroup();
   await group.node(25).commands.open('alice', patiently);
   let balance = 0n;
   async function depositThrough(nodes: readonly BankNode[]): Promise<void> {

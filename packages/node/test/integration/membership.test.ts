@@ -1,4 +1,4 @@
-/** Creating, rejoining and changing a group with the `members` option and `node.members`. */
+/** Rejoining and changing a group with the `members` option and `node.members`. */
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import { connect } from '../../src/index.ts';
@@ -10,20 +10,6 @@ const four = [1, 2, 3, 4];
 
 const isVoting = (group: TestGroup, id: number) => (): boolean =>
   ['follower', 'leader'].includes(group.node(id).status().state);
-
-test('nodes log what they wait for, and create the group once all are up', async () => {
-  const group = await TestGroup.create();
-  const opened = (await group.start(3, three)).commands.open('alice', patiently);
-  await group.start(1, three);
-  const ofNode = (id: number) => () =>
-    group.warnings.findLast((line) => line.startsWith(`${id}: wait`));
-  for (const id of [1, 3])
-    await expect.poll(ofNode(id)).toContain(`reach 2 at ${group.address(2)}`);
-  expect(idsOf(group.node(1))).toEqual([]);
-  await group.start(2, three);
-  await opened;
-  for (const id of three) expect(await group.balanceOn(id)).toBe(0n);
-});
 
 test('a majority restarts alone', async () => {
   const group = await TestGroup.create();
@@ -75,10 +61,8 @@ test.each([
 
 test('a new node that starts before the group exists does not help to create it', async () => {
   const group = await TestGroup.create();
-  // Node 4 has all of its members as soon as node 1 starts, and has already waited for a group.
-  for (const id of [4, 2, 3]) await group.start(id, id === 4 ? four : three);
-  await expect.poll(() => group.warnings.join()).toContain('4: waiting for the group');
-  await (await group.start(1, three)).commands.open('alice', patiently);
+  await group.start(4, four);
+  await group.startWithAccount(three);
   expect(idsOf(group.node(1))).toEqual(three);
   await expect.poll(() => group.warnings.join()).toContain('4: this replica is not a member');
 });
@@ -86,7 +70,7 @@ test('a new node that starts before the group exists does not help to create it'
 test('a new node with the lowest ID joins, and creates no second group', async () => {
   const group = await TestGroup.create();
   await group.startWithAccount([2, 3]);
-  const node = await group.start(1, three, { bootstrap: true });
+  const node = await group.start(1, three);
   await group.node(2).members.add(group.members(1));
   expect(await group.balanceOn(1)).toBe(5n);
   expect(idsOf(node)).toEqual(three);
@@ -94,6 +78,8 @@ test('a new node with the lowest ID joins, and creates no second group', async (
 
 test('every node may add the same member, also right after its start', async () => {
   const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  await group.stop(...three);
   const adds: Promise<unknown>[] = [];
   for (const id of three) adds.push((await group.start(id, three)).members.add(group.members(4)));
   await group.start(4, four);
@@ -157,36 +143,10 @@ test('a wiped majority creates no second group', async () => {
       .map(({ store }) => store);
   const original = stores();
   await Promise.all([group.wipe(1), group.wipe(2)]);
-  for (const id of [1, 2]) await group.start(id, three, { bootstrap: true });
+  for (const id of [1, 2]) await group.start(id, three);
   await expect.poll(stores).toEqual(original);
   const write = group.node(1).commands.open('bob', { timeoutMs: 200 });
   await expect(write).rejects.toMatchObject({ outcome: 'not-executed' });
-});
-
-test.each([
-  ['', 0],
-  [', even if its event loop stalls at startup', 1_500],
-])('a wiped node that lists only itself rejoins its grown group%s', async (_, stallMs) => {
-  const group = await TestGroup.create();
-  const first = await group.startWithAccount([1]);
-  for (const id of [2, 3]) await group.start(id, three);
-  await first.members.add(group.members(2, 3));
-  await group.wipe(1);
-  await group.start(1, [1]);
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
-  expect(await group.balanceOn(1)).toBe(5n);
-  expect(idsOf(group.node(1))).toEqual(three);
-});
-
-test('a wiped node waits for peers that are configured to reconnect slowly', async () => {
-  const group = await TestGroup.create();
-  const options = { transport: { reconnectDelayMsMin: 4_000 } };
-  const first = await group.startWithAccount([1]);
-  for (const id of [2, 3]) await group.start(id, three, options);
-  await first.members.add(group.members(2, 3), patiently);
-  await group.wipe(1);
-  await group.start(1, [1], options);
-  expect(await group.balanceOn(1)).toBe(5n);
 });
 
 test('a client that knows one follower finds a leader that was added later', async () => {
@@ -200,15 +160,13 @@ test('a client that knows one follower finds a leader that was added later', asy
   await client.close();
 });
 
-test('a second group that a wiped node creates raises alarms, and can be undone', async () => {
+test('a second group that is created by mistake raises alarms, and can be undone', async () => {
   const group = await TestGroup.create();
   const first = await group.startWithAccount([1]);
   for (const id of [2, 3]) await group.start(id, three);
-  expect(group.warnings.join()).not.toContain('lists only this node');
   await first.members.add(group.members(2, 3));
-  expect(group.warnings.join()).toMatch(/1: the group has grown.*lists only this node/);
   await Promise.all([group.stop(2, 3), group.wipe(1)]);
-  await (await group.start(1, [1])).commands.open('alice', patiently);
+  await group.startWithAccount([1]);
   for (const id of [2, 3]) await group.start(id, three);
   for (const id of [2, 3])
     await expect.poll(() => group.warnings.join()).toContain(`${id}: two groups have the same`);

@@ -12,8 +12,6 @@ import { type ConnectOptions, connect, startNode } from '../../src/index.ts';
 import { Account, bank } from '../bank.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
-const alone = { bootstrap: true };
-
 function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>> = {}) {
   const client = connect<typeof bank>({ addresses: [address], ...options });
   onTestFinished(() => client[Symbol.asyncDispose]());
@@ -22,7 +20,7 @@ function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>
 
 test('a node runs commands, queries, sessions and streams, and closes when disposed', async () => {
   const group = await TestGroup.create();
-  const node = await group.startWithAccount([1], alone);
+  const node = await group.startWithAccount([1]);
   expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'snapshots']);
   expect(await node.queries.balance('alice', { consistency: 'local' })).toBe(5n);
   await expect(node.commands.deposit({ id: 'bob', amount: 1n })).rejects.toThrow(ApplicationError);
@@ -63,7 +61,7 @@ test.each(['inline', 'thread'] as const)(
 test('a node listens on its `listen` address, but advertises its `members` address', async () => {
   const group = await TestGroup.create();
   const listen = group.address(1).replace('127.0.0.1', '0.0.0.0');
-  const node = await group.startWithAccount([1], { ...alone, listen, allowPlaintext: true });
+  const node = await group.startWithAccount([1], { listen, allowPlaintext: true });
   expect(node.clients?.address).toBe(listen);
   expect(node.members.list()[0]?.addresses).toEqual({
     tcp: group.address(1),
@@ -75,7 +73,6 @@ test('a node listens on its `listen` address, but advertises its `members` addre
 test('the log, the snapshot store and the transport can be replaced', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], {
-    ...alone,
     members: { 1: { tcp: group.address(1), client: group.address(2) } },
     log: memoryLog(),
     snapshots: { store: memorySnapshots() },
@@ -90,6 +87,7 @@ test('a replaced transport that takes the only port leaves a warning about clien
   const group = await TestGroup.create();
   const layer = snapshots({ store: fileSnapshots(join(group.folder, 'elsewhere')) });
   const node = await group.start(1, [1], { transport: tcp(group.address(1)), snapshots: layer });
+  await node.createGroup();
   expect(node.snapshots).toBe(layer);
   expect(node.clients).toBeUndefined();
   expect(group.warnings.join()).toContain('serving no clients');
@@ -98,7 +96,6 @@ test('a replaced transport that takes the only port leaves a warning about clien
 test('a log of fixed size takes many times its size in commands', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], {
-    ...alone,
     log: { storeBytesMax: 2 ** 22 },
     limits: { commandBytesMax: 2 ** 15, batchBytesMax: 2 ** 15, slotsInFlightMax: 8 },
   });
@@ -119,7 +116,8 @@ test('a byte-level state machine runs too, and its failure is an `error` event',
     save: () => [],
     load: async () => {},
   };
-  const node = await startNode({ ...group.options(1, [1]), ...alone, machine });
+  const node = await startNode({ ...group.options(1, [1]), machine });
+  await node.createGroup();
   onTestFinished(() => node.close());
   expect([...(await node.replica.propose(Uint8Array.of(7), patiently))]).toEqual([7]);
   const failed = once(node, 'error');
@@ -133,7 +131,7 @@ test('saving and loading a snapshot is published on `rsl:snapshot`', async () =>
   subscribe('rsl:snapshot', onMessage);
   onTestFinished(() => void unsubscribe('rsl:snapshot', onMessage));
   const group = await TestGroup.create();
-  await (await group.startWithAccount([1], alone)).snapshots.saveNow();
+  await (await group.startWithAccount([1])).snapshots.saveNow();
   await group.stop(1);
   await group.start(1, [1]);
   for (const kind of ['saved', 'loaded'])

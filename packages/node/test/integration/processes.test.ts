@@ -49,6 +49,7 @@ test('the state survives kill -9 of all three nodes, and a restore from snapshot
   onTestFinished(() => client.close());
   const amount = 2n ** 70n;
   const deposit = () => client.commands.deposit({ id: 'alice', amount }, patiently);
+  await nodes[0]?.ask('create');
   await client.commands.open('alice', patiently);
   await client.commands.tag({ id: 'alice', tag: 'gold' }, patiently);
   await Promise.all(Array.from({ length: 100 }, deposit));
@@ -85,6 +86,7 @@ test('a process whose node is still waiting for its group exits after close', as
 test('a fatal error that nobody handles ends the process with the error', async () => {
   const group = await TestGroup.create();
   const node = spawnNode(group, 1, [1]);
+  await node.ask('create');
   await node.ask('report');
   rmSync(group.dataDir(1), { recursive: true, maxRetries: 3 });
   const client = connect<typeof bank>({ addresses: [group.address(1)] });
@@ -98,11 +100,12 @@ test('a fatal error that nobody handles ends the process with the error', async 
 
 test('a node and its threads run in a script that is passed with --input-type', async () => {
   const { dataDir, log, members } = (await TestGroup.create()).options(1, [1]);
-  const options = { id: 1, members, dataDir, log, bootstrap: true, isolation: 'thread' };
+  const options = { id: 1, members, dataDir, log, isolation: 'thread' };
   const script = `
     import { startNode } from '${new URL('../../src/index.ts', import.meta.url).href}';
     import { bank } from '${new URL('../bank.ts', import.meta.url).href}';
     const node = await startNode({ ...${JSON.stringify(options)}, machine: bank });
+    await node.createGroup();
     await node.commands.open('alice', { timeoutMs: 60_000 });
     console.log(await node.queries.balance('alice'));
     await node.close();`;

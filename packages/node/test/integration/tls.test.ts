@@ -50,6 +50,7 @@ test('rotating the CA and all certificates under load fails no command', async (
       isolation,
     });
   }
+  await group.node(1).createGroup();
   const nodes = ids.map((id) => group.node(id));
   const client = connectTo(Object.values(group.members(...ids)), { tls: await clientTls() });
   const relayed = connectTo([group.address(2)], { tls: await clientTls(), connectTo: 'any' });
@@ -82,7 +83,7 @@ test('rotating the CA and all certificates under load fails no command', async (
 
 test('a running group moves from plaintext to TLS one member at a time', async () => {
   const group = await TestGroup.create();
-  await group.startWithAccount(ids, { bootstrap: true });
+  await group.startWithAccount(ids);
   for (const id of ids) {
     const stop = startLoad(ids.filter((other) => other !== id).map((other) => group.node(other)));
     await group.stop(id);
@@ -106,7 +107,7 @@ test('a node with users accepts a password without a certificate on its client p
   const users = `app read-write ${await hashPassword('correct horse', { cost: 10 })}`;
   const members = { 1: { tcp: group.address(1), client: group.address(2) } };
   const tls = await memberTls(1);
-  const node = await group.startWithAccount([1], { bootstrap: true, members, tls, users });
+  const node = await group.startWithAccount([1], { members, tls, users });
   await node.reloadTls({ ...(await memberTls(1, newCa)) });
   const options = { tls: { ca: newCa.cert }, resolve: () => group.address(2) };
   const auth = { username: 'app', password: 'correct horse' };
@@ -127,7 +128,7 @@ test('rejects `tls` if a replaced part would stay unencrypted', async () => {
     /^transport.tls: pass tls directly/,
   );
   expect(() => connect({ addresses: ['a:1'], transport: tcpConnector(), tls })).toThrow(/^tls: /);
-  await group.startWithAccount([1], { ...replaced, bootstrap: true, clients: { tls } });
+  await group.startWithAccount([1], { ...replaced, clients: { tls } });
   const client = connectTo([group.address(1)], { tls: await clientTls() });
   expect(await client.queries.balance('alice', patiently)).toBe(5n);
 });

@@ -76,8 +76,10 @@ export class TutorialApp {
   }
 
   async #startServers(): Promise<Server[]> {
+    const isRestart = existsSync(join(this.folder, 'data'));
     const servers = commands
-      .filter((command) => / server\.ts \d$/.test(command))
+      .filter((command) => / server\.ts \d( init)?$/.test(command))
+      .map((command) => (isRestart ? command.replace(/ init$/, '') : command))
       // Starting npx for each of the rehearsal's 18 servers would only add time.
       .map((command) => new Server(command.replace('npx ', 'node_modules/.bin/'), this.folder));
     assert.equal(servers.length, 3);

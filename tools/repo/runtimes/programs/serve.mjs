@@ -1,9 +1,15 @@
 // Starts a node with the options in the argument, and prints `started` or the error code.
+import { readdirSync } from 'node:fs';
 import { silentLogger } from '@rsl/core';
 import { startNode } from '@rsl/node';
 import { stock } from './stock.mjs';
 
-await startNode({ ...JSON.parse(process.argv[2]), machine: stock, logger: silentLogger }).then(
-  () => console.log('started'),
-  (error) => console.log(error.code),
-);
+const options = JSON.parse(process.argv[2]);
+const isFirstRun = readdirSync(options.dataDir).length === 0;
+try {
+  const node = await startNode({ ...options, machine: stock, logger: silentLogger });
+  if (isFirstRun) await node.createGroup();
+  console.log('started');
+} catch (error) {
+  console.log(error.code);
+}

@@ -63,14 +63,12 @@ export class ServerProcesses {
       ports.map((port, i) => {
         const args = [...startArgs, '--id', String(i + 1), '--members', members];
         args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
-        args.push(
-          '--session-listen',
-          sessionAddresses[i] as string,
-          ...(i === 0 ? ['--bootstrap'] : []),
-        );
+        args.push('--session-listen', sessionAddresses[i] as string);
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
+    const initArgs = ['init', '--members', members, '--client', `127.0.0.1:${ports[0]}`];
+    await exec(process.execPath, [serverProgramPath(), ...initArgs]);
     return ports;
   }
 

@@ -14,7 +14,7 @@ test('a server is migrated to persistent memory, where the offline commands work
   const nvm = `nvm:${join(folder, 'log.nvm')}`;
   const members = ['--members', `1=127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
   // With a window of 1, the log marks each slot as decided at once, so that `replay` executes it.
-  const start = ['start', '--id', '1', '--bootstrap', '--window', '1', ...members];
+  const start = ['start', '--id', '1', '--window', '1', ...members];
   const migrate = ['migrate', '--id', '1', ...data, '--from', 'file', '--to', nvm];
   const spawn = (args: string[]) => {
     const child = new ServerProcess(...args);
@@ -28,7 +28,7 @@ test('a server is migrated to persistent memory, where the offline commands work
     return text;
   };
   const increment = async (...args: string[]): Promise<string> => {
-    const server = spawn([...start, ...args]);
+    const server = await spawn([...start, ...args]).createGroup();
     const address = { host: '127.0.0.1', port: await server.clientPort() };
     const reply = await withAdminClient(address, async (client) => {
       await client.request('INCR', 'count');

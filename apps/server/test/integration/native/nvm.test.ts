@@ -24,7 +24,7 @@ test('a server with a persistent-memory log retains its data after SIGKILL', asy
   const start = () => {
     const args = ['--members', members, '--client', '127.0.0.1:0', '--data', folder];
     const logArgs = ['--log', `nvm:${file}`, '--log-bytes', `${32 * MiB}`];
-    const server = new ServerProcess('start', '--id', '1', '--bootstrap', ...args, ...logArgs);
+    const server = new ServerProcess('start', '--id', '1', ...args, ...logArgs);
     onTestFinished(() => server.signal('SIGKILL'));
     return server;
   };
@@ -35,7 +35,7 @@ test('a server with a persistent-memory log retains its data after SIGKILL', asy
     );
   };
 
-  const first = start();
+  const first = await start().createGroup();
   expect(await request(first, 'SET', 'key', 'kept')).toBe('OK');
   const status = JSON.parse(await request(first, 'RSL.STATUS')) as ReplicaStatus;
   expect(status.log.mode).toMatch(/^nvm, /);

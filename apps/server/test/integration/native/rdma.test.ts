@@ -27,14 +27,7 @@ async function startWithScheme(
   const members = `1=${scheme}127.0.0.1:${await freePort()}`;
   const args = ['--members', members, '--client', '127.0.0.1:0', '--data', `${folder}/data`];
   const resolvedOptions = options.map((option) => (option === 'KEY' ? keyFile : option));
-  const server = new ServerProcess(
-    'start',
-    '--id',
-    '1',
-    '--bootstrap',
-    ...args,
-    ...resolvedOptions,
-  );
+  const server = new ServerProcess('start', '--id', '1', ...args, ...resolvedOptions);
   onTestFinished(() => server.signal('SIGKILL'));
   return server;
 }
@@ -48,6 +41,7 @@ function useFakeVerbs(): void {
 test('a server with the RDMA transport bootstraps and serves clients', async () => {
   useFakeVerbs();
   const server = await start('--transport', 'rdma', '--shared-key-file', 'KEY');
+  await server.createGroup();
   const port = await server.clientPort();
   const request = (...words: string[]): Promise<string> =>
     withAdminClient({ host: '127.0.0.1', port }, async (client) =>

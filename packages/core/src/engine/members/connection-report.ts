@@ -52,10 +52,9 @@ export function describeConnections(status: EngineStatus, self: ReplicaId): stri
   const reason =
     noLeaderReason === undefined ? '' : `There is no leader, because ${noLeaderReason}. `;
   if (members.length > 0) return `${reason}The members are:${listConnections(members, self)}`;
-  const problem = 'The group has not been bootstrapped';
-  if (peers.length === 0) return `${problem}; call bootstrap with its members first`;
-  return (
-    `${problem}, or this replica has not joined it yet. A bootstrap needs every member. ` +
-    `This replica has tried:${listConnections(peers, self)}`
-  );
+  const problem =
+    'This replica has no group yet. If the group has never existed, create it once, with ' +
+    'node.createGroup(), replica.bootstrap() or `rsl-server init`';
+  if (peers.length === 0) return problem;
+  return `${problem}. This replica has tried:${listConnections(peers, self)}`;
 }

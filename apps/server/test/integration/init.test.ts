@@ -1,0 +1,69 @@
+/** Tests that `rsl-server init` creates a group, and that nothing else does. */
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { freePort } from '../free-port.ts';
+import { ServerGroup } from '../server-group.ts';
+import { ServerProcess } from '../server-process.ts';
+
+async function setUp(...ids: number[]): Promise<ServerGroup> {
+  const group = await ServerGroup.create(ids);
+  onTestFinished(() => group.destroy());
+  return group;
+}
+
+async function call(group: ServerGroup, id: number, ...args: string[]): Promise<unknown> {
+  const client = await group.connect(id);
+  return client.call(...args).finally(() => client.close());
+}
+
+test('a wiped server that lists only itself waits until its grown group is back', async () => {
+  const group = await setUp(1, 2, 3);
+  const startFirst = () => group.start(1, '--members', group.formatMembers(1));
+  await startFirst().createGroup();
+  expect(await call(group, 1, 'SET', 'lock', 'a')).toBe('OK');
+  for (const id of [2, 3]) await group.join(id, 1);
+  const added = await group.runCli(1, 'members', 'add', group.formatMembers(2, 3));
+  expect(added).toMatchObject({ exitCode: 0 });
+  await group.stop(1);
+  rmSync(group.dataDirectory(1), { recursive: true });
+
+  for (const id of [2, 3]) group.server(id).signal('SIGSTOP');
+  const { msg } = await startFirst().waitForEvent('waiting');
+  expect(msg).toMatch(/^waiting for a group.*`rsl-server init`/);
+  for (const id of [2, 3]) group.server(id).signal('SIGCONT');
+  expect(await call(group, 1, 'SET', 'lock', 'b', 'NX')).toBe(null);
+  expect(await call(group, 1, 'GET', 'lock')).toBe('a');
+});
+
+test('init waits for a server that is not listening yet, even behind a proxy', async () => {
+  const group = await setUp(1);
+  const port = await freePort();
+  const client = ['--client', `127.0.0.1:${port}`];
+  const proxy = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
+  const init = new ServerProcess('init', '--members', group.formatMembers(1), ...client);
+  await once(proxy, 'connection');
+  await once(proxy.close(), 'close');
+  group.start(1, ...client);
+  expect(await init.waitForStderr()).toBe('');
+  expect(JSON.parse(init.output)).toEqual({ outcome: 'bootstrapped', members: [1] });
+});
+
+test('init fails with the reason if no server appears within its timeout', async () => {
+  const client = ['--client', `127.0.0.1:${await freePort()}`];
+  const init = new ServerProcess('init', '--members', '1=db1:7401', '--timeout', '1', ...client);
+  expect(await init.waitForStderr()).toContain('ECONNREFUSED');
+  expect(await init.exitCode).toBe(1);
+});
+
+test('init changes nothing on a server that has restarted with its group', async () => {
+  const group = await setUp(1, 2);
+  await group.bootstrap(1);
+  await group.stop(1);
+  group.start(1);
+  const repeated = await group.runCli(1, 'init', '--members', group.formatMembers(1));
+  expect(JSON.parse(repeated.output)).toEqual({ outcome: 'already-bootstrapped', members: [1] });
+  const other = await group.runCli(1, 'init', '--members', group.formatMembers(1, 2));
+  expect(other.stderr).toContain('the group exists with members 1, not 1, 2');
+});
