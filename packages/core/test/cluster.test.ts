@@ -82,7 +82,7 @@ test('the group recovers after all of its replicas restart', async () => {
   await Promise.all(cluster.ids.map((id) => cluster.stop(id)));
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   await cluster.leader();
-  expect(await cluster.replica(2).bootstrap(cluster.members)).toBe('already-bootstrapped');
+  await expect(cluster.replica(2).bootstrap(cluster.members)).rejects.toThrow('only once');
   await cluster.replica(2).barrier('linearizable');
   expect(cluster.replicas.size).toBe(3);
   expect(cluster.digest(2)).not.toBe(0);

@@ -86,7 +86,7 @@ async function start(self: number, transport: TcpEndpoint['transport'] = tcp('12
 test('bootstrap, propose and barrier list what answered at each address', async () => {
   const { replica, address: own } = await start(1);
   const propose = () => replica.propose(Uint8Array.of(1), { timeoutMs: 1 });
-  await expect(propose()).rejects.toThrow(/has not been bootstrapped; call bootstrap/);
+  await expect(propose()).rejects.toThrow(/has no group yet.* replica\.bootstrap/);
   const outcomes = [
     [(await openTestPeer(2)).address, 'connected'],
     [closedPort, 'connection refused'],

@@ -30,7 +30,7 @@ function optionsOf(
 /** Resolves once the node has failed and closed. */
 async function fail(options: NodeOptions<typeof machine>, onError = (): void => {}): Promise<void> {
   const node = await startNode(options);
-  await node.createGroup();
+  if (node.status().configuration === 0) await node.createGroup();
   node.once('error', onError);
   const failed = once(node, 'error');
   node.commands.fail(secret, patiently).catch(() => {});

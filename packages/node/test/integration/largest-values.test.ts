@@ -24,6 +24,7 @@ test('a client’s command of the largest size is replicated and read back', asy
   const options = { limits: highest, timings, isolation: 'thread' } as const;
   const first = await group.start(1, [1, 2], options);
   await group.start(2, [1, 2], options);
+  await first.createGroup();
   await first.campaign(patiently);
   const addresses = [group.address(1)];
   const client = connect({ machine: bank, addresses, limits: { commandBytesMax: 16 * MiB } });
