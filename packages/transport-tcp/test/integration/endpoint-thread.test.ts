@@ -77,7 +77,7 @@ test("calls that time out report each lane's last error", async () => {
   const members = [1, 2].map((id) => ({ id, addresses: { tcp: `127.0.0.1:${id}` } }));
   await expect(replica.bootstrap(members, { timeoutMs: 1 })).rejects.toThrow(/replica 2 at/);
   await until(() => replica.status().peers[0]?.lastError?.includes(';') === true, 'both fail');
-  const report = /not been bootstrapped.*127.0.0.1:2: votes lane: connection refused.*; bulk lane/s;
+  const report = /has no group yet.*127.0.0.1:2: votes lane: connection refused.*; bulk lane/s;
   await expect(replica.propose(Uint8Array.of(1), { timeoutMs: 1 })).rejects.toThrow(report);
   await expect(replica.barrier('linearizable', { timeoutMs: 1 })).rejects.toThrow(report);
 });
