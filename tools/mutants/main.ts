@@ -1,7 +1,4 @@
-/**
- * `npm run mutants`: applies each mutant to a copy of the sources and checks that its tests kill
- * it, both with and without contracts. Prints a JSON summary as the last line.
- */
+/** `npm run mutants`: applies each mutant to a copy of the sources, and checks that it is killed. */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -10,8 +7,7 @@ import { membershipSeedsTestFile } from './sandbox.ts';
 import { mutants } from './list/all.ts';
 import { MutantRunner } from './mutant-runner.ts';
 import type { Mutant } from './mutant.ts';
-import { formatVerdict, saveResults, loadResults, summarizeVerdicts } from './report.ts';
-import { killingTrials, seedsTrial, type Verdict, testMutant, checkControlRun } from './verdict.ts';
+import { testMutant, checkControlRun } from './verdict.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const { values } = parseArgs({
@@ -19,21 +15,13 @@ const { values } = parseArgs({
     only: { type: 'string', multiple: true },
     recent: { type: 'string' },
     jobs: { type: 'string', default: String(Math.min(2, availableParallelism())) },
-    json: { type: 'boolean', default: false },
-    'killers-only': { type: 'boolean', default: false },
     simulated: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
   },
 });
 
 const { only, simulated } = values;
-const isKillersOnly = values['killers-only'] || simulated;
 /** A generous limit that only serves to detect a hang. */
 const trialTimeoutMs = simulated ? 600_000 : 180_000;
-if (isKillersOnly && values.write) {
-  console.error('--write cannot be combined with --killers-only or --simulated');
-  process.exit(2);
-}
 const recent = values.recent === undefined ? undefined : Number(values.recent);
 if (recent !== undefined && !(Number.isSafeInteger(recent) && recent >= 1)) {
   console.error(`--recent must be a positive integer, got "${values.recent}"`);
@@ -41,15 +29,15 @@ if (recent !== undefined && !(Number.isSafeInteger(recent) && recent >= 1)) {
 }
 /** With --simulated, the simulator alone must kill these membership change mutants. */
 const simulatedMutantNames = [
-  'leaves a configuration before its stop',
-  'saves a snapshot at a stop with the old membership',
-  'identifies a member by replica ID without its store',
-  'lets a non-voter promise',
+  'R2: leaves a configuration before its stop',
+  'R8: saves a snapshot at a stop with the old membership',
+  'S2: identifies a member by replica ID without its store',
+  'S2: lets a non-voter promise',
 ];
 const simulatedMutants = simulatedMutantNames.map((name) => {
   const mutant = mutants.find((candidate) => candidate.name === name);
   if (mutant === undefined) throw new Error(`there is no mutant named '${name}'`);
-  return { ...mutant, killers: [membershipSeedsTestFile] };
+  return { ...mutant, killer: membershipSeedsTestFile };
 });
 const matching = (simulated ? simulatedMutants : mutants).filter(
   ({ name, file }) => only === undefined || only.some((text) => `${file} ${name}`.includes(text)),
@@ -59,7 +47,6 @@ const selected =
 process.exitCode = await main(selected);
 
 async function main(selectedMutants: readonly Mutant[]): Promise<number> {
-  const startedMs = performance.now();
   const runners = Array.from(
     { length: Number(values.jobs) },
     () => new MutantRunner(root, trialTimeoutMs),
@@ -72,44 +59,23 @@ async function main(selectedMutants: readonly Mutant[]): Promise<number> {
     process.once(signal, () => void close().finally(() => process.exit(1)));
   }
   try {
-    // --write records the first failure of a full run, so it must not start from earlier results.
-    const previousResults = values.write ? [] : loadResults(root);
-    const verdicts = await runInParallel(selectedMutants, runners, async (mutant, runner) => {
-      const previous = previousResults.find((result) => result.mutant === mutant.name);
-      const verdict = await testMutant(mutant, runner, { isKillersOnly, previous });
-      if (!values.json) console.log(formatVerdict(verdict));
-      return verdict;
+    const kills = await runInParallel(selectedMutants, runners, async (mutant, runner) => {
+      const { detail, outcome } = await testMutant(mutant, runner);
+      console.log(`${outcome === 'killed' ? '' : 'FAIL '}${mutant.name} → ${outcome}: ${detail}`);
+      return outcome === 'killed';
     });
-    const seedTrials = verdicts.some((verdict) => verdict.seeds === 'found') ? [seedsTrial] : [];
-    const controlResults = await runInParallel(
-      [...seedTrials, ...killingTrials(verdicts)],
-      runners,
-      checkControlRun,
-    );
+    // A test that always fails proves nothing, so run the killers on the original sources too.
+    const killers = [...new Set(selectedMutants.map(({ killer }) => killer))];
+    const controlResults = await runInParallel(killers, runners, checkControlRun);
     const controlFailures = controlResults.filter((failure) => failure !== undefined);
-    for (const failure of controlFailures) console.error(`FAIL without any mutant: ${failure}`);
-    const seconds = (performance.now() - startedMs) / 1_000;
-    return reportResults(verdicts, seconds, controlFailures.length);
+    for (const failure of controlFailures) console.log(`FAIL without any mutant: ${failure}`);
+    const passed = kills.filter((isKilled) => isKilled).length;
+    const failed = kills.length - passed + controlFailures.length;
+    console.log(`${passed} passed, ${failed} failed, 0 skipped`);
+    return passed > 0 && failed === 0 ? 0 : 1;
   } finally {
     await close();
   }
-}
-
-function reportResults(
-  verdicts: readonly Verdict[],
-  seconds: number,
-  controlFailureCount: number,
-): number {
-  const summary = summarizeVerdicts(verdicts, seconds);
-  for (const verdict of verdicts) {
-    if (verdict.outcome !== 'killed') console.error(`FAIL ${formatVerdict(verdict)}`);
-  }
-  if (values.json) console.log(JSON.stringify(verdicts, null, 2));
-  if (values.write) saveResults(verdicts, mutants, root);
-  console.log(JSON.stringify(summary));
-  return verdicts.length > 0 && summary.killed === summary.mutants && controlFailureCount === 0
-    ? 0
-    : 1;
 }
 
 /** Runs each item on the next free runner. The results are in the order of the items. */

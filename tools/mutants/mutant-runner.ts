@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Sandbox } from './sandbox.ts';
 import type { Mutant } from './mutant.ts';
-import type { TrialResponse, TrialRequest, Trial } from './messages.ts';
+import type { TrialResponse, TrialRequest } from './messages.ts';
 
 const vitestProcessFile = fileURLToPath(new URL('vitest-process.ts', import.meta.url));
 const loader = new URL('../repo/build/run-sources.mjs', import.meta.url).href;
@@ -31,15 +31,12 @@ export class MutantRunner {
     }
   }
 
-  /** Resolves with undefined on timeout. */
-  async runTrial(
-    trial: Trial,
-    timeoutMs = this.#trialTimeoutMs,
-  ): Promise<TrialResponse | undefined> {
+  /** Runs a test file. Resolves with undefined on timeout. */
+  async runTrial(file: string): Promise<TrialResponse | undefined> {
     const child = await this.#ensureStarted();
     const changedFiles = this.#changedFiles.splice(0);
-    const pendingResponse = nextMessage<TrialResponse>(child, timeoutMs);
-    child.send({ ...trial, changedFiles } satisfies TrialRequest);
+    const pendingResponse = nextMessage<TrialResponse>(child, this.#trialTimeoutMs);
+    child.send({ file, changedFiles } satisfies TrialRequest);
     const response = await pendingResponse;
     if (response === undefined) await this.#killProcess();
     return response;

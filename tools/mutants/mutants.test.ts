@@ -3,10 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { renderMutantsDocument, type MutantRecord } from './document.ts';
 import { mutants } from './list/all.ts';
 import { type Mutant, applyMutant } from './mutant.ts';
-import { documentFile, resultsFile, summarizeVerdicts } from './report.ts';
 import { type TrialRunner, testMutant, checkControlRun } from './verdict.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -24,67 +22,44 @@ test('every mutant applies exactly once', () => {
   expect(problems).toEqual([]);
 });
 
-test('every mutant has a unique name and killers that exist', () => {
+test('there are at most 150 mutants, each with a unique name and a killer that exists', () => {
   const names = mutants.map(({ name }) => name);
+  expect(names.length).toBeLessThanOrEqual(150);
   expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
-  const killerFiles = mutants.flatMap(({ name, killers }) =>
-    killers.map((file) => ({ name, file })),
-  );
-  expect(killerFiles.filter(({ file }) => !existsSync(join(root, file)))).toEqual([]);
-  expect(mutants.filter(({ killers }) => killers.length === 0)).toEqual([]);
+  expect(mutants.filter(({ killer }) => !existsSync(join(root, killer)))).toEqual([]);
 });
 
-test('the results and document match the mutant list (npm run mutants -- --write)', () => {
-  const results = JSON.parse(read(resultsFile)) as MutantRecord[];
-  const recorded = results.map(({ mutant, rule, file }) => ({ name: mutant, rule, file }));
-  expect(recorded).toEqual(mutants.map(({ name, rule, file }) => ({ name, rule, file })));
-  expect(read(documentFile)).toBe(renderMutantsDocument(results));
+test('each mutant is named after a safety rule, and each safety rule has a mutant', () => {
+  const ids = read('docs/internals/protocol.md').match(/(?<=^- \*\*)[PQRSV]\d+[a-z]?(?=\.)/gm);
+  // Q4 defines local reads, which guarantee nothing that a mutant could break.
+  const rules = new Set(ids?.filter((id) => id !== 'Q4'));
+  expect(new Set(mutants.map(({ name }) => name.split(':')[0]))).toEqual(rules);
 });
 
-const equivalentMutant: Mutant = {
-  name: 'equivalent',
-  rule: 'none',
-  file: 'packages/core/src/paxos/ballot.ts',
-  find: 'compareBallots(a, b) === 0',
-  replace: '(compareBallots(a, b) === 0)',
-  killers: ['packages/core/src/paxos/ballot.test.ts'],
-};
+const mutant = mutants[0] as Mutant;
 
 /** Creates a fake runner that returns the same response to every trial. */
 const fakeRunner = (response: Awaited<ReturnType<TrialRunner['runTrial']>>): TrialRunner => ({
   withMutant: (_, run) => run(),
-  runTrial: () => Promise.resolve(response),
+  runTrial: async () => response,
 });
 
 test('a timeout does not count as a kill', async () => {
-  const message = 'Test timed out in 5000ms.';
-  const timedOut = { passed: 3, failure: { test: 'it waits', message, contract: undefined } };
-  expect((await testMutant(equivalentMutant, fakeRunner(timedOut))).outcome).toBe('timed out');
-  expect((await testMutant(equivalentMutant, fakeRunner(undefined))).outcome).toBe('timed out');
+  const failure = { test: 'it waits', message: 'Test timed out in 5000ms.' };
+  for (const response of [{ passed: 3, failure }, undefined])
+    expect((await testMutant(mutant, fakeRunner(response))).outcome).toBe('timed out');
 });
 
 test('a mutant that breaks loading the test file does not apply', async () => {
-  const failure = { test: undefined, message: 'syntax error', contract: undefined };
-  const verdict = await testMutant(equivalentMutant, fakeRunner({ passed: 0, failure }));
+  const failure = { test: undefined, message: 'syntax error' };
+  const verdict = await testMutant(mutant, fakeRunner({ passed: 0, failure }));
   expect(verdict).toMatchObject({ outcome: 'does not apply' });
 });
 
-test('the control run reports a killer that fails, has no tests or times out', async () => {
-  const failure = { test: 'it fails', message: 'anyway', contract: undefined };
-  const trial = { build: 'plain', file: 'a' } as const;
-  expect(await checkControlRun(trial, fakeRunner({ passed: 1, failure }))).toMatch(
-    'it fails: anyway',
-  );
-  expect(await checkControlRun(trial, fakeRunner({ passed: 0, failure: undefined }))).toMatch(
-    'no test ran',
-  );
-  expect(await checkControlRun(trial, fakeRunner(undefined))).toMatch('timed out');
-});
-
-test('the summary counts surviving mutants', async () => {
-  const survived = await testMutant(
-    equivalentMutant,
-    fakeRunner({ passed: 1, failure: undefined }),
-  );
-  expect(summarizeVerdicts([survived], 1)).toMatchObject({ mutants: 1, killed: 0, survived: 1 });
+test.each([
+  ['it fails: anyway', { passed: 1, failure: { test: 'it fails', message: 'anyway' } }],
+  ['no test ran', { passed: 0, failure: undefined }],
+  ['timed out', undefined],
+])('the control run reports "%s"', async (message, response) => {
+  expect(await checkControlRun('a', fakeRunner(response))).toMatch(message);
 });

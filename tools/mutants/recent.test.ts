@@ -1,17 +1,23 @@
 /** Tests the selection of mutants for CI. */
 import { expect, test } from 'vitest';
-import { inFile } from './mutant.ts';
 import { selectRecentMutants } from './recent.ts';
 
-const edit = (name: string) => ({ name, rule: '', find: 'a', replace: 'b' });
+const mutant = (name: string, file: string, killer = 'old.ts') => ({
+  name,
+  file,
+  killer,
+  find: 'a',
+  replace: 'b',
+});
 const mutants = [
-  ...inFile('old.ts', [], [edit('old')]),
-  ...inFile('recent.ts', [], [edit('recent 1'), edit('recent 2')]),
-  ...inFile('old.ts', ['recent.test.ts'], [edit('recent killer')]),
-  ...inFile('untracked.ts', [], [edit('untracked')]),
+  mutant('old', 'old.ts'),
+  mutant('recent 1', 'recent.ts'),
+  mutant('recent 2', 'recent.ts'),
+  mutant('recent killer', 'old.ts', 'recent.test.ts'),
+  mutant('untracked', 'untracked.ts'),
 ];
 
-test('selects mutants by the latest change to their source file or killers', () => {
+test('selects mutants by the latest change to their source file or killer', () => {
   const changed = ['README.md', 'recent.ts', 'recent.test.ts', 'old.ts', 'recent.ts'];
   const names = selectRecentMutants(mutants, changed, 4).map(({ name }) => name);
   expect(names).toEqual(['untracked', 'recent 1', 'recent 2', 'recent killer']);

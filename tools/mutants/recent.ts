@@ -10,7 +10,7 @@ export function changedFiles(root: string): string[] {
   return [...uncommitted, ...git('log', '--name-only', '--format=')].filter((path) => path !== '');
 }
 
-/** Returns the `count` mutants whose source file or killers come first in `changed`. */
+/** Returns the `count` mutants whose source file or killer comes first in `changed`. */
 export function selectRecentMutants(
   mutants: readonly Mutant[],
   changed: readonly string[],
@@ -18,7 +18,7 @@ export function selectRecentMutants(
 ): Mutant[] {
   const age = new Map([...new Set(changed)].map((path, i) => [path, i]));
   // An untracked file counts as the newest.
-  const ageOf = ({ file, killers }: Mutant): number =>
-    Math.min(...[file, ...killers].map((path) => age.get(path) ?? -1));
+  const ageOf = ({ file, killer }: Mutant): number =>
+    Math.min(...[file, killer].map((path) => age.get(path) ?? -1));
   return mutants.toSorted((a, b) => ageOf(a) - ageOf(b)).slice(0, count);
 }

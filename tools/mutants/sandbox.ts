@@ -1,13 +1,5 @@
 /** A temporary copy of the sources that can be mutated without touching the working tree. */
-import {
-  copyFileSync,
-  cpSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { type Mutant, applyMutant } from './mutant.ts';
@@ -15,9 +7,7 @@ import { type Mutant, applyMutant } from './mutant.ts';
 const sources = ['packages', 'apps', 'tools', 'docs', 'package.json', 'tsconfig.base.json'];
 const notCopied = new Set(['dist', 'coverage', '.turbo', 'mutants']);
 
-/** This test file and the next exist only in sandboxes. */
-export const fixedSeedsTestFile = 'packages/core/test/fixed-seeds.test.ts';
-/** Runs the simulator seeds with membership changes. */
+/** Runs the simulator seeds with membership changes. It exists only in sandboxes. */
 export const membershipSeedsTestFile = 'packages/core/test/membership-seeds.test.ts';
 
 export class Sandbox {
@@ -31,13 +21,8 @@ export class Sandbox {
       cpSync(join(root, source), join(this.folder, source), options);
     }
     symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'));
-    copyFileSync(
-      join(import.meta.dirname, 'fixed-seeds.ts'),
-      join(this.folder, fixedSeedsTestFile),
-    );
     const seeds = "import '../../../tools/simulate/membership-seeds.ts';";
     writeFileSync(join(this.folder, membershipSeedsTestFile), seeds);
-    this.#recordContracts();
   }
 
   /** Returns a function that reverts the mutant. */
@@ -50,17 +35,5 @@ export class Sandbox {
 
   remove(): void {
     rmSync(this.folder, { recursive: true, force: true });
-  }
-
-  /** A replica catches contract violations, so record the first one where setup.ts can read it. */
-  #recordContracts(): void {
-    this.apply({
-      name: 'record the first violated contract',
-      rule: '',
-      file: 'packages/contracts/src/index.ts',
-      find: 'this.contract = contract;',
-      replace: 'this.contract = contract; (globalThis as any).rslViolatedContract ??= contract;',
-      killers: [],
-    });
   }
 }

@@ -1,19 +1,9 @@
 /** The child process of a MutantRunner. Runs sandbox test files on request in a single vitest. */
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { createVitest, type TestModule, type Vitest } from 'vitest/node';
-import type { TrialResponse, Build, TrialRequest } from './messages.ts';
+import type { TrialResponse, TrialRequest } from './messages.ts';
 
-const packageNames = [
-  'admin',
-  'config-change',
-  'core',
-  'log-file',
-  'node',
-  'peering',
-  'snapshot',
-  'transport-tcp',
-  'server',
-];
 const conditions = ['@rsl/source', 'module', 'node'];
 
 const [folder = ''] = process.argv.slice(2);
@@ -25,9 +15,8 @@ process.on('disconnect', () => process.exit());
 process.send?.('ready');
 
 async function startVitest(root: string): Promise<Vitest> {
-  const builds = ['contracts', 'plain'] as const;
-  const projects = builds.flatMap((build) =>
-    packageNames.map((packageName) => createProject(root, packageName, build)),
+  const projects = ['packages', 'apps'].flatMap((parent) =>
+    readdirSync(join(root, parent)).map((name) => createProject(root, `${parent}/${name}`)),
   );
   const silent = { reporters: [{}], watch: false, config: false as const };
   const instance = await createVitest('test', {
@@ -41,22 +30,21 @@ async function startVitest(root: string): Promise<Vitest> {
   return instance;
 }
 
-function createProject(root: string, packageName: string, build: Build) {
-  const folder = `${packageName === 'server' ? 'apps' : 'packages'}/${packageName}`;
-  const include = ['src', 'test'].map((part) => `${folder}/${part}/**/*.test.ts`);
+function createProject(root: string, packageFolder: string) {
+  const name = basename(packageFolder);
+  const include = ['src', 'test'].map((part) => `${packageFolder}/${part}/**/*.test.ts`);
   // Threads start faster than processes, but only the tests of core can run in one. The other
   // packages' tests start worker threads, which need the slow TypeScript loader.
   const loader = ['--import', join(root, 'tools/repo/build/run-sources.mjs')];
   const poolOptions =
-    packageName === 'core'
-      ? { pool: 'threads' as const }
-      : { pool: 'forks' as const, execArgv: loader };
+    name === 'core' ? { pool: 'threads' as const } : { pool: 'forks' as const, execArgv: loader };
   return {
-    define: { CONTRACTS: String(build === 'contracts') },
+    // No rule may be protected by a contract alone, because the production build has none.
+    define: { CONTRACTS: 'false' },
     resolve: { conditions },
     ssr: { resolve: { conditions, externalConditions: conditions } },
     test: {
-      name: projectName(packageName, build),
+      name,
       root,
       include,
       // The tests rely on the same timeouts as in vitest.config.ts.
@@ -68,20 +56,13 @@ function createProject(root: string, packageName: string, build: Build) {
   };
 }
 
-function projectName(packageName: string, build: Build): string {
-  return `${packageName} ${build}`;
-}
-
-async function runTrial({ build, file, only, changedFiles }: TrialRequest): Promise<TrialResponse> {
+async function runTrial({ file, changedFiles }: TrialRequest): Promise<TrialResponse> {
   for (const path of changedFiles) vitest.invalidateFile(join(folder, path));
-  const name = projectName(file.split('/')[1] ?? '', build);
+  const name = file.split('/')[1];
   const specifications = vitest
     .getModuleSpecifications(join(folder, file))
     .filter(({ project }) => project.name === name);
   if (specifications.length === 0) throw new Error(`${file} is not a test file`);
-  // The pattern is matched against the full name, which starts with the names of the suites.
-  if (only === undefined) vitest.resetGlobalTestNamePattern();
-  else vitest.setGlobalTestNamePattern(new RegExp(`(^| )${only.replace(/\W/g, '\\$&')}$`));
   // The result also includes the modules of earlier runs.
   const { testModules } = await vitest.runTestSpecifications(specifications);
   const [module] = testModules.filter(
@@ -98,7 +79,5 @@ function createResponse(module: TestModule): TrialResponse {
   const [error] = failing?.result().errors ?? module.errors();
   const hasPassed = failing === undefined && error === undefined;
   if (hasPassed) return { passed, failure: undefined };
-  const { violatedContract } = (failing?.meta() ?? {}) as { violatedContract?: string };
-  const message = error?.message ?? '';
-  return { passed, failure: { test: failing?.name, message, contract: violatedContract } };
+  return { passed, failure: { test: failing?.name, message: error?.message ?? '' } };
 }

@@ -1,109 +1,98 @@
-/** Mutants of linearizable reads through the read index protocol. */
-import { inFile, type Mutant } from '../mutant.ts';
+/** Mutants of the rules for reads. */
+import type { Mutant } from '../mutant.ts';
 
-const readIndexTest = 'packages/core/test/paxos/read-index.test.ts';
-const leaderChangesTest = 'packages/core/test/paxos/leader-changes.test.ts';
-const leaderReadsTest = 'packages/core/src/paxos/reads/leader-reads.test.ts';
-
-const leaderReads = inFile(
-  'packages/core/src/paxos/reads/leader-reads.ts',
-  [leaderReadsTest, readIndexTest],
-  [
-    {
-      name: 'adds a late read to the running round',
-      rule: 'Q1',
-      find: 'this.#waitingReads.push(read);',
-      replace: `if (this.#runningRound === undefined) this.#waitingReads.push(read);
-    else (this.#runningRound.requests as ReadIndexRequest[]).push(read);`,
-    },
-    {
-      name: 'confirms a read round with replies to an earlier heartbeat',
-      rule: 'Q1',
-      find: 'number: this.#round + 1,',
-      replace: 'number: this.#round,',
-    },
-    {
-      name: 'confirms a read round without a quorum',
-      rule: 'Q1',
-      find: 'if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;',
-      replace: '',
-    },
-    {
-      name: 'dates quorum contact from the latest heartbeat instead of the answered one',
-      rule: 'L2',
-      find: 'const sentAtMs = this.#sentAtMsByRound.get(round) ?? -Infinity;',
-      replace: 'const sentAtMs = this.#sentAtMsByRound.get(this.#round) ?? -Infinity;',
-      killers: [leaderReadsTest, leaderChangesTest],
-    },
-    {
-      name: 'does not reject the reads of the running round when leadership ends',
-      rule: 'Q1',
-      find: '...(this.#runningRound?.requests ?? []),',
-      replace: '',
-    },
-  ],
-);
-
-const readIndex = inFile(
-  'packages/core/src/paxos/reads/read-index.ts',
-  ['packages/core/src/paxos/reads/read-index.test.ts', readIndexTest],
-  [
-    {
-      name: 'sets a read’s target below the barrier',
-      rule: 'Q1',
-      find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
-      replace: 'this.#executor.dispatchedThrough',
-    },
-    {
-      name: 'sets a read’s target below the slots already decided',
-      rule: 'Q1',
-      find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
-      replace: 'barrier',
-    },
-    {
-      name: 'serves a read once its slot is dispatched rather than executed',
-      rule: 'Q1',
-      find: 'this.#localReads.emitReadyReads(this.#executor.executedThrough, out);',
-      replace: 'this.#localReads.emitReadyReads(this.#executor.dispatchedThrough, out);',
-    },
-  ],
-);
-
-const pendingReads = inFile(
-  'packages/core/src/paxos/reads/pending-reads.ts',
-  ['packages/core/src/paxos/reads/pending-reads.test.ts', readIndexTest],
-  [
-    {
-      name: 'accepts a reply to an earlier read request',
-      rule: 'Q1',
-      find: 'if (this.#inFlight?.number !== number) return;',
-      replace: 'if (this.#inFlight === undefined) return;',
-    },
-    {
-      name: 'serves a read before its slot is executed',
-      rule: 'Q1',
-      find: 'const ready = this.#answered.filter((answer) => answer.target <= executedThrough);',
-      replace: 'const ready = this.#answered;',
-    },
-    {
-      name: 'keeps waiting for a read target from an earlier leader',
-      rule: 'Q1, L6',
-      find: 'if (!sameBallot(ballot, this.#ballot)) this.#onNewLeader(ballot);',
-      replace: '',
-    },
-    {
-      name: 'adds later reads to a repeated read request',
-      rule: 'Q1',
-      find: 'this.#inFlight.atMs = nowMs;',
-      replace: 'this.#inFlight.atMs = nowMs; this.#inFlight.reads.push(...this.#unsent.splice(0));',
-    },
-    {
-      name: 'does not resend a lost read request',
-      rule: 'L6',
-      find: 'if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;',
-      replace: 'return undefined;',
-    },
-  ],
-);
-
-export const readMutants: readonly Mutant[] = [...leaderReads, ...readIndex, ...pendingReads];
+export const readMutants: readonly Mutant[] = [
+  {
+    name: 'Q1: sets the barrier below the adopted slots',
+    file: 'packages/core/src/paxos/proposer.ts',
+    find: 'this.#barrier = this.#nextSlot - 1;',
+    replace: 'this.#barrier = base - 1;',
+    killer: 'packages/core/test/paxos/read-index.test.ts',
+  },
+  {
+    name: 'Q1: confirms a read round with replies to an earlier heartbeat',
+    file: 'packages/core/src/paxos/reads/leader-reads.ts',
+    find: 'number: this.#round + 1,',
+    replace: 'number: this.#round,',
+    killer: 'packages/core/src/paxos/reads/leader-reads.test.ts',
+  },
+  {
+    name: 'Q1: confirms a read round without a quorum',
+    file: 'packages/core/src/paxos/reads/leader-reads.ts',
+    find: 'if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;',
+    replace: '',
+    killer: 'packages/core/src/paxos/reads/leader-reads.test.ts',
+  },
+  {
+    name: 'Q1: serves a read once its slot is dispatched rather than executed',
+    file: 'packages/core/src/paxos/reads/read-index.ts',
+    find: 'this.#localReads.emitReadyReads(this.#executor.executedThrough, out);',
+    replace: 'this.#localReads.emitReadyReads(this.#executor.dispatchedThrough, out);',
+    killer: 'packages/core/test/paxos/read-index.test.ts',
+  },
+  {
+    name: 'Q1: runs a query without waiting for its read level',
+    file: 'packages/core/src/client/gateway-connection.ts',
+    find: 'await replica.barrier(consistency, barrierOptions);',
+    replace: "await replica.barrier('local', options);",
+    killer: 'packages/core/src/client/gateway-connection.test.ts',
+  },
+  {
+    name: 'Q2: ignores clock drift in the lease duration',
+    file: 'packages/core/src/paxos/reads/lease.ts',
+    find: '(durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs',
+    replace: 'durationMs - suspendMarginMs',
+    killer: 'packages/core/test/properties/leases.test.ts',
+  },
+  {
+    name: 'Q2: holds a lease with a single grant instead of a quorum',
+    file: 'packages/core/src/paxos/reads/lease.ts',
+    find: 'return this.#quorum.highestReached(grantStartOf) +',
+    replace: 'return Math.max(...this.#grantStartMs.values(), -Infinity) +',
+    killer: 'packages/core/src/paxos/reads/lease.test.ts',
+  },
+  {
+    name: 'Q2: retains the lease after proposing a stop',
+    file: 'packages/core/src/paxos/proposer.ts',
+    find: 'this.#reads?.lease.relinquish();',
+    replace: '',
+    killer: 'packages/core/test/paxos/leases.test.ts',
+  },
+  {
+    name: 'Q2: retains the lease during a leadership transfer',
+    file: 'packages/core/src/paxos/election/transfer-attempt.ts',
+    find: 'proposer.reads?.lease.relinquish();',
+    replace: '',
+    killer: 'packages/core/test/paxos/leases.test.ts',
+  },
+  {
+    name: 'Q2: does not wait out granted leases after a restart',
+    file: 'packages/core/src/paxos/reads/lease-grantor.ts',
+    find: 'if (nowMs < this.#restartWaitUntilMs) return false;',
+    replace: '',
+    killer: 'packages/core/src/paxos/reads/lease-grantor.test.ts',
+  },
+  {
+    name: 'Q2: promises another candidate while a granted lease is valid',
+    file: 'packages/core/src/paxos/multi-paxos.ts',
+    find: `if (!this.leaseGrantor.canPromise(from, nowMs)) return;
+    if (!this.acceptor.on1a`,
+    replace: 'if (!this.acceptor.on1a',
+    killer: 'packages/core/test/paxos/leases.test.ts',
+  },
+  {
+    name: 'Q2: retains the lease after a suspend',
+    file: 'packages/core/src/paxos/multi-paxos.ts',
+    find: 'return this.proposer.reads?.lease.relinquish();',
+    replace: 'return;',
+    killer: 'packages/core/test/paxos/leases.test.ts',
+  },
+  {
+    name: 'Q3: resolves an atLeast read before its slot executes',
+    file: 'packages/core/src/application/local-application.ts',
+    find: 'this.#runner.execute(slot, value, live);',
+    replace: `this.#barriers.onExecuted(slot);
+    this.#runner.execute(slot, value, live);`,
+    killer: 'packages/core/src/application/local-application.test.ts',
+  },
+];

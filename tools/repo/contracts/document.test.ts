@@ -1,8 +1,7 @@
-/** Tests how docs/internals/contracts.md selects the tests and mutants of each contract. */
+/** Tests how docs/internals/contracts.md selects the tests of each contract. */
 import { expect, test } from 'vitest';
 import { renderContractsDocument, parseDocumentedTests } from './document.ts';
 import type { TestCoverage } from './test-coverage.ts';
-import { groupByContract } from './mutants.ts';
 import type { Contract } from './scan.ts';
 
 const contract: Contract = {
@@ -22,24 +21,18 @@ const createCoverage = (file: string, title: string, ...sentences: string[]): Te
   checked: new Set(sentences),
 });
 
-/** Returns the test, property and mutants cells of the contract's row. */
-function renderCells(
-  tests: readonly TestCoverage[],
-  mutants: ReadonlyMap<string, readonly string[]> = new Map(),
-  previousDocument = '',
-): string[] {
+/** Returns the test and property cells of the contract's row. */
+function renderCells(tests: readonly TestCoverage[], previousDocument = ''): string[] {
   const rows = renderContractsDocument([contract], {
     tests,
-    mutants,
     previous: parseDocumentedTests(previousDocument),
   }).split('\n');
-  return (rows.find((row) => row.startsWith('| x-1 ')) ?? '').split(' | ').slice(4);
+  return (rows.find((row) => row.startsWith('| x-1 ')) ?? '').slice(0, -2).split(' | ').slice(4);
 }
 
 test('lists a contract under the heading of its file', () => {
   const text = renderContractsDocument([contract], {
     tests: [],
-    mutants: new Map(),
     previous: new Map(),
   });
   expect(text).toContain('## core: paxos/x.ts\n');
@@ -77,11 +70,10 @@ test('retains the previously listed test while it still reaches the contract', (
   ];
   const previousDocument = renderContractsDocument([contract], {
     tests: [b],
-    mutants: new Map(),
     previous: new Map(),
   });
-  expect(renderCells([a, b], new Map(), previousDocument)[0]).toBe('*b: “two”*');
-  expect(renderCells([a], new Map(), previousDocument)[0]).toBe('*a: “one”*');
+  expect(renderCells([a, b], previousDocument)[0]).toBe('*b: “two”*');
+  expect(renderCells([a], previousDocument)[0]).toBe('*a: “one”*');
 });
 
 test('lists the property test that reaches the fewest contracts', () => {
@@ -93,14 +85,4 @@ test('lists the property test that reaches the fewest contracts', () => {
   ];
   expect(renderCells(tests)[1]).toBe('`b`');
   expect(renderCells(tests.slice(-1))[1]).toBe('`simulate`');
-});
-
-test('lists only the mutants that the contract detected first', () => {
-  const mutants = groupByContract([
-    { mutant: 'vote below', contract: 'x-1: a | b' },
-    { mutant: 'no raise', contract: 'x-1' },
-    { mutant: 'by a test', contract: null },
-  ]);
-  expect(mutants).toEqual(new Map([['x-1', ['no raise', 'vote below']]]));
-  expect(renderCells([], mutants)[2]).toBe('no raise, vote below |');
 });

@@ -10,8 +10,6 @@ export interface DocumentedTests {
 
 export interface ContractEvidence {
   readonly tests: readonly TestCoverage[];
-  /** Mutant names, keyed by the ID of the contract that detected them first. */
-  readonly mutants: ReadonlyMap<string, readonly string[]>;
   /** The tests that the existing document lists, keyed by contract ID. */
   readonly previous: ReadonlyMap<string, DocumentedTests>;
 }
@@ -35,7 +33,6 @@ followed by its sentence. Contracts roughly double the CPU time of a simulation.
   test that reaches this contract and few others.
 - **property**: a property test in which the contract applied. If there are several, this is the one
   that reaches the fewest other contracts. \`simulate\` stands for the simulator's seeds.
-- **mutants**: the [mutants](mutants.md) that this contract detected before any other check did.
 `;
 
 export function renderContractsDocument(
@@ -48,8 +45,8 @@ export function renderContractsDocument(
       .filter((contract) => contract.file === file)
       .map((contract) => renderRow(contract, evidence));
     const heading = `## ${file.replace(/^(packages|apps)\//, '').replace('/src/', ': ')}`;
-    const columns = '| ID | scope | sentence | kind | test | property | mutants |';
-    return [heading, '', columns, '|---|---|---|---|---|---|---|', ...rows, ''].join('\n');
+    const columns = '| ID | scope | sentence | kind | test | property |';
+    return [heading, '', columns, '|---|---|---|---|---|---|', ...rows, ''].join('\n');
   });
   return `${introduction}\n${sections.join('\n')}`;
 }
@@ -63,7 +60,6 @@ function renderRow(contract: Contract, evidence: ContractEvidence): string {
     isConditional ? `${kind}, *when*` : kind,
     selectTest(contract, evidence),
     selectPropertyTest(contract, evidence),
-    (evidence.mutants.get(id) ?? []).join(', '),
   ];
   return `| ${cells.map(escapeCell).join(' | ')} |`;
 }

@@ -20,7 +20,6 @@ import {
   findUncoveredContracts,
   findUnknownContracts,
 } from './test-coverage.ts';
-import { loadMutantsByContract } from './mutants.ts';
 import { scanContracts, shippedFiles } from './scan.ts';
 
 const document = 'docs/internals/contracts.md';
@@ -38,12 +37,10 @@ const problems = [
   ...findUncoveredContracts(contracts, tests),
   ...findUnknownContracts(contracts, tests),
 ];
-const mutants = loadMutantsByContract(join(source.root, 'tools/mutants/results.json'));
 const path = join(source.root, document);
 const currentText = existsSync(path) ? readFileSync(path, 'utf8') : '';
 const expectedText = renderContractsDocument(contracts, {
   tests,
-  mutants,
   previous: parseDocumentedTests(currentText),
 });
 

@@ -11,7 +11,7 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 24 24" fill="
 const logo = `data:image/svg+xml,${encodeURIComponent(icon)}`;
 
 /** Generated lists that mention almost every term. */
-const unsearchable = ['internals/contracts.md', 'internals/mutants.md'];
+const unsearchable = ['internals/contracts.md'];
 
 export default defineConfig({
   title: 'RSL',
