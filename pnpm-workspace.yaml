@@ -1,9 +1,28 @@
 packages:
   - packages/*
   - apps/*
+  # These hold dependencies that only some scripts install; see tools/repo/scripts.mjs.
+  - apps/server/test
   - tools
+  - tools/cluster
   - tools/docs
   - tools/repo/changeset
+  - tools/stryker
+
+# Every install includes the root's dependencies, so the root has only what a build needs. The other
+# tools that all packages use are dependencies of tools/, and are linked into the root.
+publicHoistPattern:
+  - '@biomejs/biome'
+  - '@vitest/coverage-v8'
+  - fast-check
+  - oxlint
+  - oxlint-tsgolint
+  - typescript7
+  - vitest
+
+# tsup does not use this optional peer here, and it would add about 40 packages to `npm start`.
+overrides:
+  tsup>@microsoft/api-extractor: '-'
 
 # pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
@@ -21,6 +40,8 @@ catalog:
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
   '@socket.io/redis-adapter': 8.3.0
+  '@stryker-mutator/core': 9.6.1
+  '@stryker-mutator/vitest-runner': 9.6.1
   '@types/cli-progress': 3.11.6
   '@types/express': 5.0.6
   '@types/express-session': 1.19.0

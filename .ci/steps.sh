@@ -17,7 +17,7 @@ touch "$work/failures"
 use_pinned_pnpm() {
   local pin
   pin=$(node -p 'require("./package.json").packageManager')
-  PATH="$PWD/node_modules/.bin:$(npm exec --yes --package="$pin" -- node -p process.env.PATH)"
+  PATH="$PWD/node_modules/.bin:$PWD/tools/node_modules/.bin:$(npm exec --yes --package="$pin" -- node -p process.env.PATH)"
 }
 
 # step <name> <command...>

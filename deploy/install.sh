@@ -11,7 +11,7 @@ pnpm() {
   npm exec --yes --package="$(node -p 'require("./package.json").packageManager')" -- pnpm "$@"
 }
 
-pnpm install --frozen-lockfile
+pnpm install --frozen-lockfile --filter=@rsl/server...
 pnpm exec turbo run build:production --filter=@rsl/server --output-logs=errors-only
 # By default, the files would be hard links into pnpm's store and this checkout.
 pnpm --filter=@rsl/server deploy --prod --config.package-import-method=copy "$target"

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { stepsFor, UsageError } from './scripts.mjs';
+import { installFilterFor, stepsFor, UsageError } from './scripts.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const progressIntervalMs = 5_000;
@@ -17,15 +17,15 @@ const steps = parseCommandLine();
 // npm describes its own run in these variables, and they would mislead pnpm.
 const setByNpm = /^npm_(config_(?!registry$)|package_|lifecycle_)/;
 let env = process.env;
-const path = [join(root, 'node_modules', '.bin'), await pathWithPnpm()].join(delimiter);
+const binFolders = ['.', 'tools'].map((folder) => join(root, folder, 'node_modules', '.bin'));
+const path = [...binFolders, await pathWithPnpm()].join(delimiter);
 env = {
   ...Object.fromEntries(Object.entries(env).filter(([name]) => !setByNpm.test(name))),
   PATH: path,
   TURBO_TELEMETRY_DISABLED: '1',
 };
 
-// The documentation site has many dependencies, which the demo should not wait for.
-const filter = process.argv[2] === 'start' ? ['--filter=!@rsl/docs'] : [];
+const filter = installFilterFor(process.argv[2]).map((selector) => `--filter=${selector}`);
 await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile', ...filter]);
 for (const { setup, command, env: extraEnv } of steps) {
   if (setup !== undefined) await setUp(setup, command);

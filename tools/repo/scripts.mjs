@@ -25,6 +25,7 @@ const buildServer = {
   command: turbo('build:production', '--filter=@rsl/server'),
 };
 
+const stryker = 'tools/stryker/node_modules/.bin/stryker';
 const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e', 'tools/cluster');
 
 /** `npm run check -- <name>`: each check's description and steps. */
@@ -132,10 +133,18 @@ const scripts = {
     onSources('tools/simulate/main.ts', ...args),
   ],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
+  stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],
   bench,
+  tarballs: () => [buildAll, onBuild('tools/repo/release/write-tarballs.ts')],
   changeset: (args) => [exec('changeset', ...args)],
   release,
 };
+
+/** Returns pnpm's selectors for the workspace packages whose dependencies a script needs. */
+export function installFilterFor(script) {
+  if (script === 'start') return ['@rsl/demo...'];
+  return script === 'stryker' ? [] : ['!@rsl/stryker'];
+}
 
 /** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */
 export function stepsFor(script, args) {

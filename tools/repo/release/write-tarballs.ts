@@ -1,0 +1,9 @@
+/** `npm run tarballs`: packs the built packages, for projects that use them before a release. */
+import { dirname } from 'node:path';
+import { root } from '../packages/tarballs.ts';
+import { packAll } from './pack.ts';
+
+const tarballs = await packAll(root);
+const folder = dirname(tarballs[0]?.path ?? '');
+console.log(`Packed ${tarballs.length} packages. To install them, run this in your project:`);
+console.log(`  npm install ${folder}/*.tgz`);
