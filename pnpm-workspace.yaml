@@ -32,6 +32,7 @@ catalog:
   '@vitest/coverage-v8': 4.1.12
   axe-core: 4.14.1
   birpc: 4.2.0
+  bull: 4.16.5
   cli-progress: 3.12.0
   cluster-key-slot: 1.1.2
   commander: 14.0.3

@@ -10,7 +10,6 @@ import {
   type SlotContext,
   type StateMachine,
 } from '@rsl/core';
-import type { Refusal } from './bundle/bundle-budget.ts';
 import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
@@ -26,7 +25,7 @@ import { applicationVersion } from './state/application-version.ts';
 import type { Keyspace } from './state/keyspace.ts';
 import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
-import { Work, workLimits, WorkMeter } from './state/work.ts';
+import { type Refusal, Work, workLimits, WorkMeter } from './state/work.ts';
 
 /**
  * The size limit for one bundle's replies. Replicas compare results, and cache them in the
@@ -118,7 +117,10 @@ export class KeyValueMachine implements StateMachine {
       const cursor = this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
       if (cursor.offset < cursor.end) writer.version = cursor.readByte() === 3 ? 3 : 2;
       const isWanted = results.isWanted(i);
-      this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
+      const reply = isWanted ? writer : nullReplySink;
+      const { replyBytesMax, sessionReplyBytesMax } = workLimits;
+      const bytesMax = batch.session(i) === undefined ? replyBytesMax : sessionReplyBytesMax;
+      this.#executor.executeLogged(cursor, reply, results, i, bytesMax);
       this.#checkCapacity(keyspace.usedBytes);
       // `results.isWanted(i)` can become false during execution, because the replies of a costly
       // bundle are not compared between replicas.

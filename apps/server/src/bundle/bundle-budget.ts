@@ -3,22 +3,20 @@
  * *bundle* is a list of Redis commands from one client. Work is measured in deterministic *steps*;
  * one step is about the cost of replying with one short list item.
  */
-import { outOfMemory } from '../state/error-messages.ts';
+import { outOfMemory, overloaded } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { type Work, workLimits, WorkMeter } from '../state/work.ts';
-
-/**
- * Why a command or transaction was refused:
- * - `memory`: the keyspace is full.
- * - `too-costly`: it exceeds a limit on its own.
- * - `busy`: earlier commands have used too much of the budget. A retry may succeed.
- */
-export type Refusal = 'memory' | 'too-costly' | 'busy';
+import { type Refusal, type Work, workLimits, WorkMeter } from '../state/work.ts';
+import { LimitError } from '../state-commands/command.ts';
 
 export class BundleBudget {
   /** The work that the bundle has done so far. */
   steps = 0;
-  #replyBytes = 0;
+  /** An upper bound on the size of the bundle's replies so far. */
+  replyBytes = 0;
+  #replyBytesMax = 0;
+  /** The values of `steps` and `replyBytes` when the current command or transaction began. */
+  #stepsBefore = 0;
+  #replyBytesBefore = 0;
   #freeStepsLeft = 0;
   #cheapStepsLeft = 0;
   #meter = new WorkMeter();
@@ -32,9 +30,10 @@ export class BundleBudget {
    *
    * For example, a 1,000-step command in a 100-byte bundle costs `meter` 900 steps.
    */
-  begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number): void {
+  begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number, replyBytesMax: number = workLimits.replyBytesMax): void {
     this.steps = 0;
-    this.#replyBytes = 0;
+    this.replyBytes = 0;
+    this.#replyBytesMax = replyBytesMax;
     this.#freeStepsLeft = bundleBytes;
     this.#cheapStepsLeft = cheapSteps;
     this.#meter = meter;
@@ -47,40 +46,53 @@ export class BundleBudget {
   }
 
   get replyBytesAvailable(): number {
-    return workLimits.replyBytesMax - this.#replyBytes;
+    return this.#replyBytesMax - this.replyBytes;
   }
 
   /**
-   * Returns the reason to refuse `work`, or undefined if it may start. Refused work is still
-   * charged for the cost of estimating it.
+   * Starts a command or transaction, or throws LimitError if its estimate, `work`, is too high.
+   * Refused work is still charged for the cost of estimating it.
    */
-  check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Charge for the replies of scripts that have run since the last check. The total may then
-    // exceed `replyBytesMax`. The size limit on a bundle's result allows for that excess.
-    this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
-    keyspace.scripts.unchargedReplyBytes = 0;
-    const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);
-    if (refusal !== undefined) this.chargeEstimate(work);
-    return refusal;
+  checkStart(work: Work, keyspace: Keyspace): void {
+    this.#stepsBefore = this.steps;
+    this.#replyBytesBefore = this.replyBytes;
+    // As in Redis, the write that first exceeds `bytesMax` succeeds.
+    if (work.growthBytes > 0 && keyspace.usedBytes > keyspace.memoryLimits.bytesMax)
+      this.#refuse(work, outOfMemory, 'memory');
+    this.checkNext(work, keyspace);
+  }
+
+  /** Like `checkStart`, for the next command of a transaction that has started. */
+  checkNext(work: Work, { memoryLimits, usedBytes }: Keyspace): void {
+    if (work.growthBytes > Math.max(0, memoryLimits.hardLimitBytes - usedBytes))
+      this.#refuse(work, outOfMemory, 'memory');
+    const steps = this.steps - this.#stepsBefore + work.steps;
+    const replyBytes = this.replyBytes - this.#replyBytesBefore + work.replyBytes;
+    if (steps > workLimits.stepsMax) {
+      const need = `at least ${steps} steps of work`;
+      this.#refuse(work, formatTooCostly(need, workLimits.stepsMax), 'too-costly');
+    }
+    if (replyBytes > this.#replyBytesMax) {
+      const need = `${replyBytes} bytes of replies`;
+      this.#refuse(work, formatTooCostly(need, this.#replyBytesMax), 'too-costly');
+    }
+    if (work.steps > this.stepsAvailable || work.replyBytes > this.replyBytesAvailable)
+      this.#refuse(work, overloaded, 'busy');
   }
 
   charge(work: Work): void {
-    this.#replyBytes += work.replyBytes;
+    this.replyBytes += work.replyBytes;
     this.#spend(work.steps);
   }
 
-  /** Charges only the cost of computing the estimate, for work that will not execute. */
-  chargeEstimate(work: Work): void {
-    this.#spend(work.estimationSteps);
+  /** Frees the room of the replies of a transaction that has been undone. Its steps stay spent. */
+  refundReplies(): void {
+    this.replyBytes = this.#replyBytesBefore;
   }
 
-  #checkWork({ isScriptThrottled, replyBytes, steps }: Work): Refusal | undefined {
-    const { replyBytesMax, stepsMax } = workLimits;
-    if (steps > stepsMax || replyBytes > replyBytesMax) return 'too-costly';
-    if (isScriptThrottled) return 'busy';
-    return steps <= this.stepsAvailable && replyBytes <= this.replyBytesAvailable
-      ? undefined
-      : 'busy';
+  #refuse(work: Work, message: string, refusal: Refusal): never {
+    this.#spend(work.estimationSteps);
+    throw new LimitError(message, refusal);
   }
 
   #spend(steps: number): void {
@@ -96,27 +108,6 @@ export class BundleBudget {
   }
 }
 
-/**
- * Whether a write must be refused for lack of memory. As in Redis, the write that first exceeds
- * `bytesMax` succeeds, unless it would also exceed the hard limit, `hardLimitBytes`.
- */
-function isOutOfMemory(growthBytes: number, keyspace: Keyspace): boolean {
-  const { memoryLimits, usedBytes } = keyspace;
-  if (growthBytes === 0) return false;
-  if (usedBytes > memoryLimits.bytesMax) return true;
-  return usedBytes + growthBytes > memoryLimits.hardLimitBytes;
-}
-
-/** Returns the error reply for refused work. */
-export function formatRefusal(refusal: Refusal, { replyBytes, steps }: Work): string {
-  if (refusal === 'memory') return outOfMemory;
-  if (refusal === 'busy') {
-    return 'RSL_OVERLOADED recent commands have used up the work budget; retry with backoff';
-  }
-  const { replyBytesMax, stepsMax } = workLimits;
-  const excess =
-    steps > stepsMax
-      ? `at least ${steps} steps of work, more than the ${stepsMax} allowed`
-      : `${replyBytes} bytes of replies, more than the ${replyBytesMax} allowed`;
-  return `ERR too much work: it needs ${excess}; request fewer items at a time`;
-}
+export const formatTooCostly = (need: string, limit: number): string =>
+  `ERR too much work: it needs ${need}, more than the ${limit} allowed; ` +
+  'request fewer items at a time';

@@ -74,11 +74,8 @@ export function estimateNextCommands(
       readArguments(cursor, scratchArgs);
       const isInGroupVersion = command !== undefined && command.version <= keyspace.groupVersion;
       const countWithName = scratchArgs.count + 1;
-      if (isInGroupVersion && matchesArity(command, countWithName)) {
-        const stepsBefore = work.steps;
+      if (isInGroupVersion && matchesArity(command, countWithName))
         estimateCommand(command, keyspace, scratchArgs, work);
-        if (command.kind === 'write') work.writeSteps += work.steps - stepsBefore;
-      }
     } catch (error) {
       // A malformed command costs nothing. It gets its error when it executes.
       if (!(error instanceof MalformedError)) throw error;

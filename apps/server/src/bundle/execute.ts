@@ -2,17 +2,19 @@
  * Decodes and executes bundles, which are sequences of encoded Redis commands from one client.
  * Every command passes through here, so this is where memory and work are limited. Work is measured
  * in *steps*. *Cheap* commands, of at most `cheapStepsMax` steps, have an extra budget.
+ * A script or transaction that exceeds a limit after it has started is undone.
  */
 import { type BatchResults, IncompatibleError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
-import { formatWrongArity } from '../state/error-messages.ts';
+import { formatWrongArity, undoLogFull } from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
-import { Work, workLimits, type WorkMeter } from '../state/work.ts';
-import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { scriptWorkLimits } from '../state/scripts/script-meter.ts';
+import { type Refusal, Work, workLimits, type WorkMeter } from '../state/work.ts';
+import { CommandError, LimitError, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { BundleBudget, formatRefusal, type Refusal } from './bundle-budget.ts';
+import { BundleBudget, formatTooCostly } from './bundle-budget.ts';
 import {
   estimateCommand,
   estimateNextCommands,
@@ -25,6 +27,8 @@ import { narrowToNextCommand, execCommandId, readArguments } from './framing.ts'
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
 const args = new Args();
 const work = new Work();
+/** Whether each command, by ID, is one that only servers propose. They cannot be undone. */
+const isInternalById = stateCommandById.map((command) => command?.name.startsWith('rsl.'));
 
 export class BundleExecutor {
   keyspace = new Keyspace();
@@ -36,6 +40,7 @@ export class BundleExecutor {
   /** The results of the current slot. Undefined for reads that bypass the log. */
   #results: BatchResults | undefined;
   #index = 0; // The bundle's index in `#results`.
+  #bundleCount = 0;
   #cheapStepsPerBundle = 0;
   /**
    * True once the bundle has exceeded `comparedStepsMax`. To detect divergence, replicas then
@@ -48,11 +53,8 @@ export class BundleExecutor {
    */
   #isSkippableRead = false;
   #fastCommandsSkipCostCheck = false;
-  /**
-   * The steps left in the current transaction. Reads and writes are counted separately, so that
-   * reads cannot make a write fail for lack of steps.
-   */
-  readonly #stepsLeft = { reads: 0, writes: 0 };
+  /** True while a command that may change the state is executing. */
+  #isWriting = false;
 
   constructor(onRefusal: (refusal: Refusal) => void) {
     this.#onRefusal = onRefusal;
@@ -64,6 +66,7 @@ export class BundleExecutor {
    */
   beginSlot(bundleCount: number): void {
     this.commandsInSlot = 0;
+    this.#bundleCount = bundleCount;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
     this.#cheapStepsPerBundle = Math.floor(cheapSteps / Math.max(1, bundleCount));
   }
@@ -72,9 +75,11 @@ export class BundleExecutor {
    * Executes a logged bundle, starting at `cursor`. `index` is the bundle's position in its slot.
    * The effects and the recorded errors are the same even if `reply` discards its output.
    */
-  executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number): void {
+  executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number, replyBytesMax: number): void {
     const { keyspace } = this;
-    this.#budget.begin(keyspace.workMeter, cursor.end - cursor.offset, this.#cheapStepsPerBundle);
+    const bundleBytes = cursor.end - cursor.offset;
+    this.#budget.begin(keyspace.workMeter, bundleBytes, this.#cheapStepsPerBundle, replyBytesMax);
+    keyspace.scripts.meter.beginBundle(this.#bundleCount - index);
     this.#begin(reply, results);
     this.#index = index;
     for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor);
@@ -103,7 +108,6 @@ export class BundleExecutor {
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
     this.#reply = reply;
     this.#results = results;
-    this.keyspace.scripts.unchargedReplyBytes = 0;
     this.#isSummarized = false;
     this.#fastCommandsSkipCostCheck = false;
   }
@@ -111,11 +115,13 @@ export class BundleExecutor {
   /**
    * Executes the command at the cursor and advances past it. Writes exactly one reply, which is an
    * error if the command throws. If the command's length is invalid, skips the rest of the bundle.
+   * Inside a transaction, rethrows an error that must undo the transaction.
    */
   #executeNext(cursor: Cursor, isInTransaction = false): void {
     const { end: outerEnd, offset: start } = cursor;
     const replyStart = this.#reply.length;
     let end = outerEnd;
+    this.#isWriting = false;
     if (this.#results !== undefined) this.keyspace.random.beginCommand(this.#index, start);
     try {
       const id = narrowToNextCommand(cursor);
@@ -126,12 +132,23 @@ export class BundleExecutor {
       // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
       // could make this replica diverge.
       if (error instanceof IncompatibleError) throw error;
+      if (isInTransaction && this.#stopsTransaction(error)) throw error;
+      if (error instanceof LimitError && error.refusal !== undefined) this.#onRefusal(error.refusal);
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }
     this.#isSkippableRead = false;
     cursor.offset = end;
     cursor.end = outerEnd;
+  }
+
+  /**
+   * As in Redis, a transaction continues after an error such as WRONGTYPE. It also continues after
+   * a bug in a read, because replicas that need no reply might not encounter that bug.
+   */
+  #stopsTransaction(error: unknown): boolean {
+    if (error instanceof LimitError) return !this.#isSkippableRead;
+    return this.#isWriting && !(error instanceof CommandError);
   }
 
   /**
@@ -178,49 +195,47 @@ export class BundleExecutor {
       this.#admit(command);
     this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
-    command.execute(keyspace, args, this.#reply);
+    this.#isWriting = command.kind === 'write';
+    if (command.group !== 'scripting') command.execute(keyspace, args, this.#reply);
+    else if (isInTransaction) this.#executeScript(command);
+    else keyspace.atomically(this.#executeScript.bind(this, command));
+  }
+
+  /** The size of a script's reply cannot be estimated, so the script checks and reports it. */
+  #executeScript(command: StateCommand): void {
+    const { scripts } = this.keyspace;
+    const { replyBytesAvailable } = this.#budget;
+    scripts.replyBytesLeft = replyBytesAvailable;
+    command.execute(this.keyspace, args, this.#reply);
+    this.#budget.replyBytes += replyBytesAvailable - scripts.replyBytesLeft;
   }
 
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
-    this.keyspace.scripts.resetStepsLeft();
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
-    const refusal = this.#budget.check(work, this.keyspace);
-    if (refusal !== undefined) this.#refuse(refusal, formatRefusal(refusal, work));
+    this.#budget.checkStart(work, this.keyspace);
     this.#charge();
   }
 
   /**
-   * Checks and charges the cost of a command inside a transaction. The whole transaction was
-   * estimated before it started, but its writes can make its later commands costlier. A command
-   * that exceeds the budget fails and the transaction continues, as it does after a WRONGTYPE
-   * error.
+   * Like `#admit`, for a command inside a transaction. The whole transaction was estimated before it
+   * started, but its writes can make its later commands costlier.
    */
   #admitInTransaction(command: StateCommand): void {
-    if (command.estimate === 'argument-size-only' && isFarFromMemoryLimit(this.keyspace, args))
-      return;
-    const kind = command.kind === 'write' ? 'writes' : 'reads';
-    const stepsLeft = Math.max(0, this.#stepsLeft[kind]);
-    estimateCommand(command, this.keyspace, args, work.reset(stepsLeft));
-    const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
-    // A command that does not fit still pays for the items that its estimate scanned.
-    this.#stepsLeft[kind] -= fits ? work.steps : work.estimationSteps;
-    const { memoryLimits, usedBytes } = this.keyspace;
-    const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.hardLimitBytes - usedBytes);
-    if (fits && hasRoom) return this.#charge();
-    this.#budget.chargeEstimate(work);
-    if (!hasRoom) this.#refuse('memory', formatRefusal('memory', work));
-    this.#refuse(
-      'too-costly',
-      'ERR too much work: earlier commands of the transaction have used up its work budget',
-    );
-  }
-
-  #refuse(refusal: Refusal, text: string): never {
-    this.#onRefusal(refusal);
-    throw new CommandError(text);
+    const { keyspace } = this;
+    if (isInternalById[command.id] === true)
+      throw new CommandError('ERR Command not allowed inside a transaction');
+    if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
+    if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args)) return;
+    estimateCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
+    this.#budget.checkNext(work, keyspace);
+    this.#charge();
+    keyspace.scripts.meter.chargeOtherWork(work.steps);
+    if (!keyspace.scripts.meter.isOverStepsMax) return;
+    const need = 'more steps of work for its scripts and other commands together';
+    throw new LimitError(formatTooCostly(need, scriptWorkLimits.stepsMax), 'too-costly');
   }
 
   /**
@@ -238,7 +253,7 @@ export class BundleExecutor {
     if (!results.isWanted(this.#index)) this.#reply = nullReplySink;
   }
 
-  /** Executes all commands of a transaction, or none if it is refused or a watched key changed. */
+  /** Executes all commands of a transaction, or none if it exceeds a limit or a watched key changed. */
   #executeTransaction(cursor: Cursor): void {
     const { keyspace } = this;
     const watchedCount = cursor.readVarint();
@@ -249,19 +264,20 @@ export class BundleExecutor {
     const count = cursor.readVarint();
     // The loop below does not stop at the end of the data, so reject an impossible count here.
     if (count > cursor.end - cursor.offset) throw new MalformedError('unexpected end of data');
-    const { stepsAvailable } = this.#budget;
-    estimateNextCommands(cursor, count, keyspace, work.reset(stepsAvailable));
-    const refusal = this.#budget.check(work, keyspace);
-    if (refusal !== undefined) {
-      const reason = formatRefusal(refusal, work);
-      this.#refuse(refusal, `EXECABORT Transaction discarded because of: ${reason}`);
+    try {
+      estimateNextCommands(cursor, count, keyspace, work.reset(this.#budget.stepsAvailable));
+      this.#budget.checkStart(work, keyspace);
+      keyspace.atomically(() => {
+        // Estimates omit the work on arguments, so count one step per byte.
+        keyspace.scripts.meter.chargeOtherWork(cursor.end - cursor.offset);
+        this.#reply.array(count);
+        for (let i = 0; i < count; i++) this.#executeNext(cursor, /* isInTransaction */ true);
+      });
+    } catch (error) {
+      if (!(error instanceof LimitError)) throw error;
+      this.#budget.refundReplies();
+      const message = `EXECABORT Transaction discarded because of: ${error.message}`;
+      throw new LimitError(message, error.refusal);
     }
-    // Reads get one extra step per byte of the transaction. That is enough to read back every item
-    // that the transaction adds, because each item takes at least one byte.
-    this.#stepsLeft.reads = stepsAvailable - work.writeSteps + (cursor.end - cursor.offset);
-    this.#stepsLeft.writes = 2 * workLimits.stepsMax;
-    keyspace.scripts.resetStepsLeft();
-    this.#reply.array(count);
-    for (let i = 0; i < count; i++) this.#executeNext(cursor, /* isInTransaction */ true);
   }
 }

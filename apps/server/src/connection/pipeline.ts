@@ -266,8 +266,8 @@ export class Pipeline implements ResultListener {
 
   resultRange(_index: number, bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
-    const isTooLong = end - start > this.#limits.outputBytesMax;
-    if (start === end || isTooLong) return this.#callbacks.onReplyOverflow();
+    // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
+    if (start === end) return this.#callbacks.onReplyOverflow();
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
   }

@@ -19,6 +19,8 @@ const tags = {
 } as const;
 const headerBytes = 5;
 const numberBytes = 8;
+const loopCopyLengthMax = 32;
+const nameLengthMax = 32;
 
 /** Stops a script, with the same reason on every replica. Lua code cannot catch it. */
 export class ScriptAbort extends Error {
@@ -48,24 +50,47 @@ export function encodeArguments(words: readonly string[]): Buffer {
   let offset = bytes.writeUInt32LE(words.length);
   for (const word of words) {
     offset = bytes.writeUInt32LE(word.length, offset);
-    offset += bytes.write(word, offset, 'latin1');
+    offset = writeText(bytes, offset, word);
   }
   return bytes;
 }
 
-/** Returns the command's name, if there is one, and puts the other words in `args`. */
-export function decodeCommand(bytes: Buffer, args: Args): string | undefined {
+/**
+ * Decodes the command in a range of `bytes`. Returns its name, if it has one, and puts the other
+ * words in `args`.
+ */
+export function decodeCommand(
+  bytes: Buffer,
+  rangeStart: number,
+  rangeEnd: number,
+  args: Args,
+): string | undefined {
   let name: string | undefined;
   args.resetTo(bytes);
   // Skip the 4-byte count.
-  for (let end = 4; end < bytes.length; ) {
-    const length = readLength(bytes, end);
-    const start = checkRange(bytes, end + 4, length);
-    end = start + length;
-    if (name === undefined) name = bytes.toString('latin1', start, end);
+  for (let end = rangeStart + 4; end < rangeEnd; ) {
+    const start = end + 4;
+    end = start + readLength(bytes, end);
+    if (end > rangeEnd) throw new ScriptAbort('fault');
+    if (name === undefined) name = readName(bytes, start, end);
     else args.add(start, end);
   }
   return name;
+}
+
+/** Truncates a name that is too long for a command. A loop is faster than a call into C++. */
+function readName(bytes: Buffer, start: number, end: number): string {
+  let name = '';
+  for (let i = start; i < end && name.length < nameLengthMax; i++)
+    name += String.fromCharCode(bytes[i] as number);
+  return name;
+}
+
+/** Writes latin1 text, and returns its end. For short text, a loop beats a call into C++. */
+export function writeText(bytes: Buffer, offset: number, text: string): number {
+  if (text.length > loopCopyLengthMax) return offset + bytes.write(text, offset, 'latin1');
+  for (let i = 0; i < text.length; i++) bytes[offset + i] = text.charCodeAt(i);
+  return offset + text.length;
 }
 
 /** Decodes a flat array of strings and integers. */
@@ -90,8 +115,11 @@ export class LuaReplyWriter implements ReplySink {
   length = 0;
   #bytes = Buffer.allocUnsafe(256);
 
-  get bytes(): Buffer {
-    return this.#bytes.subarray(0, this.length);
+  /** Copies the reply to `target`, which must have room for it. */
+  copyTo(target: Buffer, offset: number): void {
+    const bytes = this.#bytes;
+    if (this.length > loopCopyLengthMax) bytes.copy(target, offset, 0, this.length);
+    else for (let i = 0; i < this.length; i++) target[offset + i] = bytes[i] as number;
   }
 
   truncate(length: number): void {
@@ -107,7 +135,9 @@ export class LuaReplyWriter implements ReplySink {
   }
 
   integer(value: number): void {
-    this.integerString(String(value));
+    this.#writeHeader(tags.integer, numberBytes, numberBytes);
+    this.#bytes.writeUInt32LE(value >>> 0, this.length);
+    this.length = this.#bytes.writeInt32LE(Math.floor(value / 2 ** 32), this.length + 4);
   }
 
   integerString(digits: string): void {
@@ -160,13 +190,13 @@ export class LuaReplyWriter implements ReplySink {
 
   #writeText(tag: number, text: string): void {
     this.#writeHeader(tag, text.length, text.length);
-    this.length += this.#bytes.write(text, this.length, 'latin1');
+    this.length = writeText(this.#bytes, this.length, text);
   }
 
   #writeHeader(tag: number, count: number, contentBytes = 0): void {
     const end = this.length + headerBytes + contentBytes;
     // Grow the buffer, leaving `this.length` spare bytes. `concat` pads the copy to the given size.
-    if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.bytes], end + this.length);
+    if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], end + this.length);
     this.#bytes[this.length] = tag;
     this.length = this.#bytes.writeUInt32LE(count, this.length + 1);
   }

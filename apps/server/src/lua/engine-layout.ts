@@ -12,6 +12,15 @@ export const engineLayout = {
   redisCallFunction: 51,
   /** `lua_tolstring`. */
   toStringFunction: 70,
+  /** The functions that convert a Lua number to a string: `luaV_tostring` and the interpreter. */
+  numberToStringFunctions: [231, 236],
+  sprintfFunction: 471,
+  /** An import that no script can reach, with the same parameters as `sprintf`. */
+  spareImport: { index: 12, name: '__syscall_fcntl64' },
+  /** The functions of `cjson.encode`, `cmsgpack.pack` and `struct.pack` that convert numbers. */
+  jsonEncodeFunction: 371,
+  msgpackEncodeFunction: 387,
+  structPackFunction: 398,
   /** The string `%.14g`. */
   numberFormatAddress: 4307,
   /** The C stack grows downwards, from the top address to the bottom address. */

@@ -1,7 +1,7 @@
 /**
  * Rewrites the Lua engine's WebAssembly so that it is bounded and deterministic. The rewritten code
  * traps when it exceeds its instruction budget (*fuel*) or its call depth limit. It also gives
- * every NaN result the same bit pattern.
+ * every NaN result the same bit pattern, and corrects the engine's conversions of large numbers.
  */
 import { createRequire } from 'node:module';
 import type * as WasmParser from 'wasmparser';
@@ -15,6 +15,7 @@ const op = {
   return: 0x0f,
   call: 0x10,
   callIndirect: 0x11,
+  drop: 0x1a,
   select: 0x1b,
   globalGet: 0x23,
   globalSet: 0x24,
@@ -25,9 +26,21 @@ const op = {
   lessThan: 0x48,
   equalF32: 0x5b,
   equalF64: 0x61,
+  lessThanF64: 0x63,
+  atLeastF64: 0x66,
   add: 0x6a,
   subtract: 0x6b,
+  or: 0x72,
   shiftRight: 0x76,
+  absF64: 0x99,
+  truncateF64: 0x9d,
+  subtractF64: 0xa1,
+  multiplyF64: 0xa2,
+  minF64: 0xa4,
+  wrapI64: 0xa7,
+  clampToI32: 0xfc02,
+  clampToU32: 0xfc03,
+  clampToI64: 0xfc06,
   memoryCopy: 0xfc0a,
   memoryFill: 0xfc0b,
 } as const;
@@ -36,7 +49,7 @@ const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
 const memoryCount = 1; // The number of entries in the memory section.
 const hasMaximumFlag = 1;
 const mutableFlag = 1;
-const globalExportKind = 3;
+const exportKinds = { function: 0, global: 3 } as const;
 /** The indexes of the globals. The original binary has the first two; this module adds the rest. */
 const globals = {
   stackPointer: 0,
@@ -58,6 +71,10 @@ const nanF64 = [op.f64Const, 0, 0, 0, 0, 0, 0, 0xf8, 0xff];
 const leb = (value: number): number[] =>
   value < 64 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
 const constant = (value: number): number[] => [op.i32Const, ...leb(value)];
+const constantF64 = (value: number): number[] => [
+  op.f64Const,
+  ...new Uint8Array(Float64Array.of(value).buffer),
+];
 const withLength = (bytes: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
 
@@ -115,13 +132,15 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
       ...leb(memoryPages.max),
     );
   if (id === sections.export) {
-    return extend(
-      Object.entries(globals).map(([name, index]) => [
-        ...withLength(Buffer.from(name)),
-        globalExportKind,
-        index,
-      ]),
-    );
+    const entry = (name: string, kind: number, index: number): number[] => [
+      ...withLength(Buffer.from(name)),
+      kind,
+      ...leb(index),
+    ];
+    return extend([
+      ...Object.entries(globals).map(([name, index]) => entry(name, exportKinds.global, index)),
+      entry('sprintf', exportKinds.function, engineLayout.sprintfFunction),
+    ]);
   }
   if (id !== sections.global) return body;
   // Declare the added globals in the order of `globals`.
@@ -165,15 +184,49 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
       unchargedInstructions = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
-    // As in Redis, `redis.call` converts numbers to strings with 17 digits instead of Lua's 14.
-    if (
-      index === engineLayout.redisCallFunction &&
-      operator.funcIndex === engineLayout.toStringFunction
-    ) {
-      output.push(...setPrecision(17), ...bytes, ...setPrecision(14));
-    } else output.push(...bytes);
+    output.push(...(correctConversion(index, operator, bytes) ?? bytes));
   }
   return Buffer.from(output);
+}
+
+/**
+ * Returns the replacement for an instruction that converts a number in function `index`, or
+ * undefined for any other instruction. WebAssembly clamps a number that is too large for an integer
+ * type, and the engine's `long` has only 32 bits. The C code expects neither.
+ */
+function correctConversion(
+  index: number,
+  operator: WasmParser.IOperatorInformation,
+  bytes: number[],
+): number[] | undefined {
+  const code: number = operator.code;
+  const layout = engineLayout;
+  const store = [op.globalSet, globals.scratchF64];
+  const x = [op.globalGet, globals.scratchF64];
+  // As in Redis, `redis.call` converts numbers to strings with 17 digits instead of Lua's 14.
+  if (index === layout.redisCallFunction && operator.funcIndex === layout.toStringFunction)
+    return [...setPrecision(17), ...bytes, ...setPrecision(14)];
+  // Let `LuaEngine` print numbers, because the engine's `sprintf` is slow even for integers.
+  const isToString = layout.numberToStringFunctions.some((other) => other === index);
+  if (isToString && operator.funcIndex === layout.sprintfFunction)
+    return [op.call, layout.spareImport.index, op.drop];
+  // cmsgpack packs a whole number as an integer unless `abs(x)` is infinite. Make that test true
+  // for all numbers outside the range of 64-bit integers, so that they are packed as floats.
+  if (index === layout.msgpackEncodeFunction && code === op.absF64) {
+    const isAbove = [...x, ...constantF64(2 ** 63), op.atLeastF64];
+    const isBelow = [...x, ...constantF64(-(2 ** 63)), op.lessThanF64];
+    return [...store, ...constantF64(Infinity), ...x, ...isAbove, ...isBelow, op.or, op.select];
+  }
+  // cjson takes a key for an array index if `trunc(x) == x`. Make that test false above 31 bits.
+  if (index === layout.jsonEncodeFunction && code === op.truncateF64)
+    return [...bytes, ...constantF64(2 ** 31 - 1), op.minF64];
+  // As in Redis, struct keeps the low bits of an integer. Compute `x - trunc(x / 2^32) * 2^32`.
+  if (index === layout.structPackFunction && (code === op.clampToI32 || code === op.clampToU32)) {
+    const quotient = [...x, ...constantF64(1 / 2 ** 32), op.multiplyF64, op.truncateF64];
+    const rest = [...x, ...quotient, ...constantF64(2 ** 32), op.multiplyF64, op.subtractF64];
+    return [...store, ...rest, op.clampToI64 >> 8, op.clampToI64 & 0xff, op.wrapI64];
+  }
+  return undefined;
 }
 
 /** Returns code that overwrites the last digit of the engine's number format, `%.14g`. */

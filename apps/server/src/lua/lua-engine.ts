@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { IncompatibleError } from '@rsl/core';
 import { loadEngineBinary } from './engine-binary.ts';
-import { checkRange, decodeList, encodeArguments, ScriptAbort } from './engine-codec.ts';
+import { checkRange, decodeList, encodeArguments, type LuaReplyWriter, ScriptAbort, writeText } from './engine-codec.ts';
 import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
 import { prelude } from './prelude.ts';
 
@@ -19,7 +19,8 @@ type Exports = Record<'fuel' | 'depthLeft' | 'stackPointer' | 'longjmpValue', { 
     | 'init'
     | 'alloc'
     | 'eval_with_args'
-    | 'setThrew',
+    | 'setThrew'
+    | 'sprintf',
     WasmFunction
   > & {
     memory: { buffer: ArrayBuffer; grow: WasmFunction };
@@ -34,17 +35,30 @@ declare const WebAssembly: {
 };
 
 export interface ScriptHost {
-  /** Executes an encoded command, and returns its encoded reply. Throws only ScriptAbort. */
-  call(request: Buffer): Buffer;
+  /** Executes the command encoded in a range of `memory`. Throws only ScriptAbort. */
+  call(memory: Buffer, start: number, end: number): LuaReplyWriter;
   setRespVersion(version: 2 | 3): void;
+}
+
+export interface ScriptRun {
+  readonly source: string;
+  /** The keys, followed by the other arguments. */
+  readonly words: readonly string[];
+  readonly keyCount: number;
+  /** The seed of `math.random`. Without a seed, the script is only compiled. */
+  readonly seed?: number;
 }
 
 const fuelPerStep = 256;
 /** Low enough that a script never overflows the native stack, whose size varies by replica. */
 const callDepthMax = 1_200;
 /** The cost, in steps, of each operation that runs outside WebAssembly. */
-const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256 };
+const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256, number: 2, image: 3_000 };
+/** The most scripts that are kept compiled at a time. */
+const compiledCountMax = 16;
 const copiedBytesPerStep = 32;
+/** The prelude makes `_G` callable. Calling it compiles and runs the script. */
+const runScriptCode = 'return _G()';
 /** Thrown to emulate C's `longjmp`, with which Lua raises errors. `#callProtected` catches it. */
 const longjmp = new Error('longjmp');
 
@@ -98,17 +112,20 @@ export class LuaEngine {
   }
 
   /**
-   * Runs a script with a budget of `steps`. The last two items of `keysAndArgs` are the script's
-   * source and a random seed. See prelude.ts for the format of the result.
+   * Runs a script with a budget of `steps`. See prelude.ts for the format of the result.
+   *
+   * The engine notes each source in `compiled`. When a source comes again, it adds an image of the
+   * memory just after compilation, from which later runs start. Those runs take fewer steps, so all
+   * replicas must clear `compiled` at the same points.
    *
    * Throws IncompatibleError after a failure that may be specific to this replica. That error must
    * stop the replica, which could otherwise diverge.
    */
   run(
-    keysAndArgs: readonly string[],
-    keyCount: number,
+    { keyCount, seed, source, words }: ScriptRun,
     steps: number,
     host: ScriptHost,
+    compiled: Map<string, Buffer | undefined>,
   ): string[] | ScriptAbort {
     this.#host = host;
     try {
@@ -118,10 +135,10 @@ export class LuaEngine {
         this.#memory = Buffer.from(this.#wasm.memory.buffer);
       }
       this.#resetGlobals(steps);
-      this.spend(costs.start + keysAndArgs.length);
-      this.#memory.set(this.#image);
-      // The prelude makes `_G` callable. Calling it runs the script.
-      return this.#evaluate('return _G()', keysAndArgs, keyCount);
+      this.spend(costs.start + words.length);
+      const isCompiled = this.#restoreMemory(source, compiled);
+      const keysAndArgs = [...words, isCompiled ? '' : source, String(seed ?? '')];
+      return this.#evaluate(runScriptCode, keysAndArgs, keyCount);
     } catch (error) {
       if (error instanceof ScriptAbort) return error;
       if (error !== longjmp && !(error instanceof WebAssembly.RuntimeError))
@@ -133,6 +150,23 @@ export class LuaEngine {
     } finally {
       this.#host = undefined;
     }
+  }
+
+  /** Prepares the memory for a run. Returns true if the memory holds the compiled script. */
+  #restoreMemory(source: string, compiled: Map<string, Buffer | undefined>): boolean {
+    const image = compiled.get(source);
+    this.#memory.set(image ?? this.#image);
+    if (image !== undefined) return true;
+    if (!compiled.has(source)) {
+      if (compiled.size < compiledCountMax) compiled.set(source, undefined);
+      return false;
+    }
+    const isCompiled = this.#evaluate(runScriptCode, [source, ''], /* keyCount */ 0).length === 0;
+    if (isCompiled && this.#memory.length === this.#image.length) {
+      this.spend(costs.image);
+      compiled.set(source, Buffer.from(this.#memory));
+    }
+    return isCompiled;
   }
 
   #resetGlobals(steps: number): void {
@@ -170,20 +204,37 @@ export class LuaEngine {
     return address;
   }
 
-  /** Copies `bytes` into memory, and stores their address and length at `resultAddress`. */
-  #setResult(resultAddress: number, bytes: Buffer): void {
-    const address = this.#copyIn(bytes);
-    const range = this.#view(resultAddress, 8);
-    range.writeUInt32LE(address, 0);
-    range.writeUInt32LE(bytes.length, 4);
+  /** Allocates a result, and stores its address and length at `resultAddress`. */
+  #allocateResult(resultAddress: number, length: number): number {
+    const address = this.#wasm.alloc(length);
+    const memory = this.#memory; // The allocation may have replaced it.
+    memory.writeUInt32LE(checkRange(memory, address, length), checkRange(memory, resultAddress, 8));
+    memory.writeUInt32LE(length, resultAddress + 4);
+    return address;
+  }
+
+  #callCommand(resultAddress: number, address: number, length: number): void {
+    checkRange(this.#memory, address, length);
+    const reply = (this.#host as ScriptHost).call(this.#memory, address, address + length);
+    this.spend((length + reply.length) / copiedBytesPerStep);
+    const replyAddress = this.#allocateResult(resultAddress, reply.length);
+    reply.copyTo(this.#memory, replyAddress);
+  }
+
+  /** Does what `sprintf` does for Lua's number format, but is much faster for small integers. */
+  #printNumber(address: number, format: number, valueAddress: number): void {
+    const memory = this.#memory;
+    const value = memory.readDoubleLE(checkRange(memory, valueAddress, 8));
+    this.spend(costs.number);
+    // The format may have only 14 digits, and gives 0 a sign.
+    if (Number.isInteger(value) && Math.abs(value) < 1e14 && !Object.is(value, -0)) {
+      const text = String(value);
+      memory[writeText(memory, checkRange(memory, address, text.length + 1), text)] = 0;
+    } else this.#wasm.sprintf(address, format, valueAddress);
   }
 
   #instantiate(): Exports {
-    const call = (resultAddress: number, address: number, length: number): void =>
-      this.#setResult(
-        resultAddress,
-        (this.#host as ScriptHost).call(this.#view(address, length >>> 0)),
-      );
+    const call = this.#callCommand.bind(this);
     const provided: Record<string | symbol, (...values: number[]) => unknown> = {
       host_redis_call: call,
       host_redis_pcall: call,
@@ -201,8 +252,11 @@ export class LuaEngine {
       },
       host_sha1hex: (resultAddress, address, length) => {
         this.spend(costs.hash);
-        this.#setResult(resultAddress, Buffer.from(sha1Of(this.#view(address, length >>> 0))));
+        const digest = sha1Of(this.#view(address, length >>> 0));
+        const digestAddress = this.#allocateResult(resultAddress, digest.length);
+        writeText(this.#memory, digestAddress, digest);
       },
+      [engineLayout.spareImport.name]: this.#printNumber.bind(this),
       invoke_vii: (index, first, second) => this.#callProtected(index, first, second),
       _emscripten_throw_longjmp: () => {
         const callDepth = callDepthMax - this.#wasm.depthLeft.value;

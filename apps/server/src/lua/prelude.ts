@@ -4,8 +4,9 @@
  *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
  * last two items of ARGV are the script's source and a random seed. If the seed is empty, the
- * script is only compiled. The result is a flat list of reply kinds and values. For example,
- * `return {'a', 'b'}` yields `{'array', 2, 'bulk', 'a', 'bulk', 'b'}`.
+ * script is only compiled, and the next call runs it instead of its own source. The result is a
+ * flat list of reply kinds and values. For example, `return {'a', 'b'}` yields
+ * `{'array', 2, 'bulk', 'a', 'bulk', 'b'}`.
  *
  * In the code below:
  * - `protect` makes the built-in tables read-only (1) or writable (0). It calls `redis.log`, which
@@ -21,8 +22,9 @@ import { wideIntegerWrappers } from './wide-integers.ts';
 export const prelude = `
 local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
 local setresp, commandpcall, meta = redis.setresp, redis.pcall, getmetatable(_G)
+local randomseed = math.randomseed
 local function protect(flag)
-  for _, t in ipairs({_G, meta, redis, string, struct}) do redis.log(flag, tostring(t)) end
+  for _, t in ipairs({_G, meta, math, redis, string, struct}) do redis.log(flag, tostring(t)) end
 end
 protect(0)
 do ${wideIntegerWrappers} end
@@ -72,7 +74,8 @@ local function flatten(value, depth)
   local kind = type(value)
   if kind == 'string' then return emit('bulk', value) end
   if kind == 'number' then
-    return emit('integerString', value >= -2^63 and value < 2^63 and value or -2^63)
+    if value >= -2^63 and value < 2^63 then return emit('integerString', value) end
+    return emit('error', 'ERR the number ' .. value .. ' is not a 64-bit integer; return a string')
   end
   if kind == 'boolean' and version == 3 then return emit('boolean', value and 1 or 0) end
   if value == true then return emit('integerString', 1) end
@@ -106,15 +109,15 @@ local function locate(problem)
   problem = tostring(problem)
   return problem:find('__RLUA_E__:command-arg-type', 1, true) and {err = badArgument} or problem
 end
-local hasStarted = false
+local hasStarted, script, problem = false
 function meta.__call()
   if hasStarted then error('attempt to call a table value', 2) end
-  hasStarted = true
-  local seed = tonumber(table.remove(ARGV))
-  local script, problem = loadstring(table.remove(ARGV), '@user_script')
+  local seed, source = tonumber(table.remove(ARGV)), table.remove(ARGV)
+  if not script then script, problem = loadstring(source, '@user_script') end
   if not script then return {'syntaxError', problem} end
   if not seed then return out end
-  math.randomseed(seed)
+  hasStarted = true
+  randomseed(seed)
   local ok, result = xpcall(script, locate)
   if ok then flatten(result, 1) return out end
   if type(result) ~= 'table' then return {'thrownText', result, 'line', line or 1} end

@@ -3,7 +3,9 @@
  * WebAssembly, so the original functions silently clamp larger numbers, such as a time in
  * milliseconds.
  *
- * - `string.format` formats negative and large integers in Lua instead of C.
+ * - `string.format` formats negative and large integers in Lua instead of C. It rejects a number
+ *   that the format cannot represent.
+ * - `math.random` accepts large bounds, and `math.randomseed` uses the low bits of a large seed.
  * - `tonumber` parses large non-decimal numbers in Lua instead of C.
  * - `struct` rejects the formats `l`, `L` and `T`, and sizes above 4 bytes, such as `i8` or `I16`.
  */
@@ -11,8 +13,12 @@ export const wideIntegerWrappers = `
 local format, parse, floor = string.format, tonumber, math.floor
 
 local function formatInteger(value, flags, width, precision, kind)
+  local isSigned = kind == 'd' or kind == 'i'
+  if not (isSigned and math.abs(value) < 1/0 or value >= -2^63 and value < 2^64) then
+    error('the number ' .. value .. ' does not fit the format %' .. kind .. '; use %.17g', 0)
+  end
   local magnitude, prefix, digits = floor(math.abs(value)), '', ''
-  if kind == 'd' or kind == 'i' then
+  if isSigned then
     prefix = value < 0 and '-' or flags:match('%+') or flags:match(' ') or ''
     digits = format('%.0f', magnitude)
   else
@@ -38,8 +44,12 @@ function string.format(template, ...)
   local function widen(flags, width, precision, kind)
     if kind == '%' then return end
     index = index + 1
-    local value = kind:find('[diouxX]') and parse(values[index])
+    local value = kind:find('[cdiouxX]') and parse(values[index])
     if not value or (value > -1 and value < 2^31) then return end
+    if kind == 'c' then
+      if math.abs(value) < 2^31 then return end
+      error('the number ' .. value .. ' does not fit the format %c; use 0 to 255', 0)
+    end
     values[index] = formatInteger(value, flags, width, precision, kind)
     return '%s'
   end
@@ -55,8 +65,24 @@ function tonumber(text, base)
     low = low * base + (parse(digit, base) or 0)
     high, low = high * base + floor(low / 2^32), low % 2^32
   end
-  value = math.min(high * 2^32 + low, 2^64)
+  if high >= 2^32 then return 2^64 end
+  value = high * 2^32 + low
   return string.find(text, '%-') and 2^64 - value or value
+end
+
+local random, randomseed = math.random, math.randomseed
+function math.randomseed(seed) randomseed(parse(seed) and bit.tobit(math.modf(seed)) or seed) end
+function math.random(...)
+  local count, low, high = select('#', ...), ...
+  if count == 1 then low, high = 1, low end
+  low, high = parse(low or ''), parse(high or '')
+  if count > 2 or not low or not high or math.max(-low, high, high - low + 1) < 2^31 and low <= high
+    then return random(...) end
+  low, high = math.modf(low), (math.modf(high))
+  if not (low <= high and high - low < 1/0) then
+    error('bad argument #' .. count .. " to 'random' (interval is empty)", 2)
+  end
+  return math.min(high, low + floor((random() + random() / 2^31) * (high - low + 1)))
 end
 
 for _, name in ipairs({'pack', 'unpack', 'size'}) do

@@ -3,10 +3,10 @@
  * commands are refused because memory is full or because they need too much work.
  */
 import type { Logger, Replica } from '@rsl/core';
-import type { Refusal } from '../bundle/bundle-budget.ts';
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { hardLimitBytesOf } from '../state/memory-limits.ts';
+import type { Refusal } from '../state/work.ts';
 import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
 import { heapBytesNeededFor, type MemoryPlan } from './memory-plan.ts';
 

@@ -6,9 +6,8 @@
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { SortedSet } from '../state/collections/sorted-set.ts';
-import type { ListEnd } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { List } from '../state/list.ts';
+import { List, type ListEnd } from '../state/list.ts';
 import { planSortedPop } from './collections/sorted-pops.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { estimatePop, move, parseMove, popFromFirstExisting } from './lists/ends.ts';
@@ -67,7 +66,8 @@ function blockingPop<Request extends PopRequest>(
       const request = parse(args);
       const source = findFirstExisting(keyspace, request.keys);
       pop(keyspace, request, reply);
-      if (source !== undefined) keyspace.keyObserver?.onServed(source.key);
+      if (source === undefined) return;
+      keyspace.undoLog.afterCommit(() => keyspace.keyObserver?.onServed(source.key));
     },
   };
 }

@@ -5,7 +5,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { memoryModel, withHeapOverhead } from '../state/memory-model.ts';
-import type { Work } from '../state/work.ts';
+import type { Refusal, Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
 export type KeyPositions = readonly [first: number, last: number, step: number];
@@ -129,7 +129,7 @@ export function findSubcommandError(command: CommandSpec, args: Args): string | 
 
 /** Thrown to reject a command before it has any effect. The message is sent as the error reply. */
 export class CommandError extends Error {
-  override readonly name = 'CommandError';
+  override readonly name: string = 'CommandError';
 
   /** Captures no stack trace, because doing so takes longer than most commands. */
   constructor(message: string) {
@@ -137,5 +137,20 @@ export class CommandError extends Error {
     Error.stackTraceLimit = 0;
     super(message);
     Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/**
+ * Thrown when work exceeds a limit of this server. Unlike after other errors, a script or
+ * transaction does not continue: it is undone and fails as a whole.
+ */
+export class LimitError extends CommandError {
+  override readonly name = 'LimitError';
+  /** The counter of refusals that includes this error, if any. */
+  readonly refusal: Refusal | undefined;
+
+  constructor(message: string, refusal?: Refusal) {
+    super(message);
+    this.refusal = refusal;
   }
 }

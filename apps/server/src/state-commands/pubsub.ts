@@ -109,7 +109,7 @@ function publish(kind: TopicKind): StateCommand['execute'] {
   return ({ pubsub }, args, reply) => {
     const channel = args.text(0);
     // Deliver without consulting `counts`, which may expire while subscribers are still connected.
-    pubsub.listener?.onMessage(kind, channel, args.text(1));
+    pubsub.publish(kind, channel, args.text(1));
     reply.integer(pubsub.counts.countReceivers(kind, channel));
   };
 }

@@ -6,7 +6,7 @@ import { notAnInteger } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { scriptLimits } from '../state/scripts/script-state.ts';
-import { CommandError, findSubcommandError, type StateCommand } from './command.ts';
+import { CommandError, LimitError, findSubcommandError, type StateCommand } from './command.ts';
 import { checkScript, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
@@ -50,10 +50,8 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
     differenceFromRedis:
       'The script cache has a size limit, and survives restarts. `SCRIPT KILL` always replies ' +
       'that no script is running. `SCRIPT DEBUG` is not supported.',
-    estimate({ scripts }, args, work) {
+    estimate(_keyspace, args, work) {
       work.replyBytes += 4 * args.count; // EXISTS replies `:0\r\n` or `:1\r\n` per argument.
-      if (args.count === 2 && args.is(0, 'LOAD'))
-        work.isScriptThrottled ||= !scripts.canStart(sha1OfArg(args, 1));
     },
     execute: manageScripts,
   },
@@ -99,14 +97,12 @@ function createEval(
     role: isReadOnly ? 'read-only' : 'read-write',
     differenceFromRedis:
       'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
-    estimate({ scripts }, args, work) {
-      work.isScriptThrottled ||= !scripts.canStart(shaOf(args));
-    },
+    estimate: 'argument-size-only', // A script is charged while it runs.
     execute(keyspace, args, reply) {
       const sha = shaOf(args);
       if (sha.length !== sha1HexLength) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
-      const source = isBySha ? keyspace.scripts.find(sha)?.source : args.text(0);
+      const source = isBySha ? keyspace.scripts.find(sha) : args.text(0);
       if (source === undefined) throw new CommandError(noScript);
       const words = args.texts(2);
       runScript(keyspace, { sha, source, words, keyCount, isReadOnly, findCommand }, reply);
@@ -134,7 +130,8 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
       return reply.bulk(loadScript(keyspace, args));
     case 'exists':
       reply.array(args.count - 1);
-      for (const sha of args.texts(1)) reply.integer(scripts.find(sha.toLowerCase()) ? 1 : 0);
+      for (const sha of args.texts(1))
+        reply.integer(scripts.find(sha.toLowerCase()) === undefined ? 0 : 1);
       return;
     case 'flush':
       if (args.count !== (args.is(1, 'SYNC') || args.is(1, 'ASYNC') ? 2 : 1)) {
@@ -156,7 +153,7 @@ function loadScript(keyspace: Keyspace, args: Args): string {
   checkScript(keyspace, source);
   if (keyspace.scripts.load(sha, source)) return sha;
   const { cachedBytesMax, cachedCountMax } = scriptLimits;
-  throw new CommandError(
+  throw new LimitError(
     `ERR the script cache is limited to ${cachedCountMax} scripts and ${cachedBytesMax} bytes; ` +
       'use EVAL, or run SCRIPT FLUSH',
   );

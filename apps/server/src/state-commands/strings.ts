@@ -4,15 +4,14 @@
  */
 import type { Args } from '../args.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { stateLimits } from '../state/state-limits.ts';
-import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
+import { formatWrongArity } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expiryLimitNote } from './parsing/expiry-time.ts';
 import { createSetExHandler, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
-import { checkRoomForKeys, estimateStringReply, stringOf } from './values.ts';
+import { checkRoomForKeys, checkStringLimit, estimateStringReply, stringOf } from './values.ts';
 
 const write = {
   kind: 'write',
@@ -96,7 +95,7 @@ export const stringCommands: readonly StateCommand[] = [
       const current = keyspace.find(key);
       const oldValue = stringOf(current);
       const length = (oldValue?.length ?? 0) + args.length(1);
-      if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
+      checkStringLimit(length);
       if (current === undefined || oldValue === undefined) {
         checkRoomForKeys(keyspace, 1);
         keyspace.put(key, args.text(1));

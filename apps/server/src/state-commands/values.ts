@@ -5,11 +5,11 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { HashValue, SetValue } from '../state/collections/item-table.ts';
 import { SortedSet } from '../state/collections/sorted-set.ts';
 import { List } from '../state/list.ts';
-import { tooManyItems, tooManyKeys, notAnInteger, wrongType } from '../state/error-messages.ts';
+import { stringTooLong, tooManyItems, tooManyKeys, notAnInteger, wrongType } from '../state/error-messages.ts';
 import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import type { Work } from '../state/work.ts';
-import { CommandError } from './command.ts';
+import { CommandError, LimitError } from './command.ts';
 
 // The accessors below return undefined for a missing key, and throw for the wrong type.
 export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
@@ -68,9 +68,17 @@ export function requireInteger(text: string): Integer {
 }
 
 export function checkRoomForKeys(keyspace: Keyspace, newKeys: number): void {
-  if (keyspace.size + newKeys > stateLimits.keysMax) throw new CommandError(tooManyKeys);
+  if (keyspace.size + newKeys > stateLimits.keysMax) throw new LimitError(tooManyKeys);
+}
+
+/** Redis refuses longer strings too, and a script or transaction then continues. */
+const redisStringBytesMax = 512 * 1024 * 1024;
+
+export function checkStringLimit(length: number): void {
+  if (length > redisStringBytesMax) throw new CommandError(stringTooLong);
+  if (length > stateLimits.stringBytesMax) throw new LimitError(stringTooLong);
 }
 
 export function checkItemLimit(itemCount: number): void {
-  if (itemCount > stateLimits.itemsMax) throw new CommandError(tooManyItems);
+  if (itemCount > stateLimits.itemsMax) throw new LimitError(tooManyItems);
 }

@@ -44,10 +44,12 @@ export class EntryTable {
     this.#viewsOpenedAtCopy.pop();
   }
 
-  clear(): void {
-    this.#shards = [];
-    this.#viewsOpenedAtCopy = [];
-    this.#size = 0;
+  /** Reverses the latest change, which was the removal of `entry`. */
+  undoRemove(entry: Entry): void {
+    const index = entry.tableIndex;
+    if (index === this.#size) return this.add(entry);
+    this.add(this.at(index));
+    this.#put(entry, index);
   }
 
   /** Opens a view that yields the current shards, and releases each shard after yielding it. */

@@ -1,15 +1,14 @@
 /** A keyspace entry, and the types of value that it can hold. */
-import type { HashValue, SetValue } from './collections/item-table.ts';
+import type { HashValue, ItemTable, SetValue } from './collections/item-table.ts';
 import type { SortedSet } from './collections/sorted-set.ts';
-import { List } from './list.ts';
+import { List, type ListEnd } from './list.ts';
 import {
   fitsEstimatedSize,
   itemBytesByType,
   memoryModel,
   withHeapOverhead,
 } from './memory-model.ts';
-
-export type ListEnd = 'left' | 'right';
+import type { UndoLog } from './undo-log.ts';
 
 /** A value whose items have unique names: the fields of a hash, or the members of a set. */
 export type Collection = HashValue | SetValue | SortedSet;
@@ -33,8 +32,9 @@ export interface ReadonlyEntry {
 
 /**
  * A key with its value and metadata. Change the value only through these methods, which keep
- * `itemTextBytes` correct, and then call `Keyspace.markChanged`. Each method assumes the right type
- * of value, such as a list for `pushItem`.
+ * `itemTextBytes` correct and record how to undo changes to items, and then call
+ * `Keyspace.markChanged`. Each method assumes the right type of value, such as a list for
+ * `pushItem`.
  */
 export class Entry implements ReadonlyEntry {
   readonly key: string;
@@ -57,7 +57,12 @@ export class Entry implements ReadonlyEntry {
    * The number of snapshots started before this entry was created. If it is 3, snapshots 1 to 3 do
    * not include the entry, so it can be changed in place until snapshot 4 starts.
    */
-  readonly generation: number;
+  generation: number;
+  /**
+   * Receives the changes to the value's items while it is recording. It is undefined for a value
+   * that the current script or transaction has created, because a rollback discards that value.
+   */
+  undoLog: UndoLog | undefined;
 
   constructor(key: string, value: Value, generation: number) {
     this.key = key;
@@ -85,51 +90,98 @@ export class Entry implements ReadonlyEntry {
   }
 
   pushItem(end: ListEnd, item: string): void {
-    if (end === 'left') (this.value as List).unshift(item);
-    else (this.value as List).push(item);
+    const list = this.value as List;
+    list.pushAt(end, item);
     this.itemTextBytes += item.length;
+    recordingLogOf(this)?.record(list.popAt.bind(list, end));
   }
 
   /** Replaces the list item at `index`, which must exist. */
   setItem(index: number, item: string): void {
-    const items = this.value as List;
-    this.itemTextBytes += item.length - items.at(index).length;
-    items.set(index, item);
+    const list = this.value as List;
+    const old = list.at(index);
+    list.set(index, item);
+    this.itemTextBytes += item.length - old.length;
+    recordingLogOf(this)?.record(list.set.bind(list, index, old), old.length);
   }
 
-  /** Removes and returns the first or last item of the list, which must not be empty. */
-  popItem(end: ListEnd): string {
-    const item = end === 'left' ? (this.value as List).shift() : (this.value as List).pop();
-    this.itemTextBytes -= item.length;
-    return item;
+  /** Removes and returns `count` items of the list, outermost first. The items must exist. */
+  popItems(end: ListEnd, count: number): readonly string[] {
+    const list = this.value as List;
+    const items = list.popMany(end, count);
+    let textBytes = 0;
+    for (const item of items) textBytes += item.length;
+    this.itemTextBytes -= textBytes;
+    const bytes = textBytes + count * memoryModel.listItemBytes;
+    recordingLogOf(this)?.record(list.pushBack.bind(list, end, items), bytes);
+    return items;
+  }
+
+  /** Inserts `item` into the list, with `distance` items between it and `end`. */
+  insertItem(end: ListEnd, distance: number, item: string): void {
+    const list = this.value as List;
+    list.insertAt(end, [distance], item);
+    this.itemTextBytes += item.length;
+    recordingLogOf(this)?.record(list.removeAt.bind(list, end, [distance]));
+  }
+
+  /** Removes the list items at ascending `distances` from `end`. All must equal `item`. */
+  removeMatches(end: ListEnd, distances: readonly number[], item: string): void {
+    const list = this.value as List;
+    list.removeAt(end, distances);
+    this.itemTextBytes -= distances.length * item.length;
+    const bytes = item.length + distances.length * memoryModel.listItemBytes;
+    recordingLogOf(this)?.record(list.insertAt.bind(list, end, distances, item), bytes);
   }
 
   /** Returns true if the field is new. */
   setField(field: string, value: string): boolean {
-    const old = (this.value as HashValue).put(field, value);
+    const hash = this.value as HashValue;
+    const old = hash.put(field, value);
     this.itemTextBytes += value.length + (old === undefined ? field.length : -old.length);
+    recordingLogOf(this)?.record(hash.undoOfPut(field, old), field.length + (old?.length ?? 0));
     return old === undefined;
   }
 
   /** Returns true if the member is new. */
   addMember(member: string): boolean {
-    const isNew = (this.value as SetValue).put(member, true) === undefined;
-    if (isNew) this.itemTextBytes += member.length;
-    return isNew;
+    const set = this.value as SetValue;
+    if (set.put(member, true) !== undefined) return false;
+    this.itemTextBytes += member.length;
+    recordingLogOf(this)?.record(set.undoOfPut(member, undefined));
+    return true;
   }
 
   /** Adds a member to the sorted set, or updates its score. The score must not be NaN. */
   setScore(member: string, score: number): void {
-    const isNew = (this.value as SortedSet).put(member, { score }) === undefined;
-    if (isNew) this.itemTextBytes += member.length;
+    const sortedSet = this.value as SortedSet;
+    const old = sortedSet.put(member, { score });
+    if (old === undefined) this.itemTextBytes += member.length;
+    recordingLogOf(this)?.record(sortedSet.undoOfPut(old?.member ?? member, old));
   }
 
   /** Removes a field or a member. Returns true if it existed. */
   removeItem(name: string): boolean {
-    const old = (this.value as Collection).remove(name);
+    const table = this.value as ItemTable<unknown>;
+    const position = recordingLogOf(this) && table.positionOf(name);
+    const undo = position === undefined ? undefined : table.undoOfRemove(position);
+    const old = table.remove(name);
     if (old === undefined) return false;
-    this.itemTextBytes -= name.length + (typeof old === 'string' ? old.length : 0);
+    const textBytes = name.length + (typeof old === 'string' ? old.length : 0);
+    this.itemTextBytes -= textBytes;
+    if (undo !== undefined) this.undoLog?.record(undo, textBytes);
     return true;
+  }
+
+  /** Takes the value and metadata of `saved`, except for its expiry and its positions. */
+  revertTo(saved: Entry): void {
+    this.value = saved.value;
+    this.version = saved.version;
+    this.fragmentCount = saved.fragmentCount;
+    this.itemTextBytes = saved.itemTextBytes;
+    this.countedBytes = saved.countedBytes;
+    // The generation determines whether a snapshot in progress shares the value.
+    this.generation = saved.generation;
   }
 
   /**
@@ -153,6 +205,9 @@ export class Entry implements ReadonlyEntry {
     return copy;
   }
 }
+
+const recordingLogOf = ({ undoLog }: Entry): UndoLog | undefined =>
+  undoLog?.isRecording === true ? undoLog : undefined;
 
 function itemOverheadBytesOf(value: Exclude<Value, string>): number {
   if (value instanceof List) return value.length * memoryModel.listItemBytes;

@@ -40,10 +40,6 @@ export class ExpiryHeap {
     if (entry.heapIndex >= 0) this.#put(replacement, entry.heapIndex);
   }
 
-  clear(): void {
-    this.#entries.length = 0;
-  }
-
   #sift(entry: Entry): void {
     let index = entry.heapIndex;
     while (index > 0) {

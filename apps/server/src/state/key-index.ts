@@ -9,11 +9,9 @@ import type { Entry } from './entry.ts';
 const defaultPrimarySizeMax = 2 ** 21;
 
 export class KeyIndex {
-  #entries: NameIndex<Entry>;
-  readonly #primarySizeMax: number;
+  readonly #entries: NameIndex<Entry>;
 
   constructor(primarySizeMax = defaultPrimarySizeMax) {
-    this.#primarySizeMax = primarySizeMax;
     this.#entries = new NameIndex(primarySizeMax);
   }
 
@@ -34,9 +32,5 @@ export class KeyIndex {
   /** The key must be present. */
   delete(key: string): void {
     this.#entries.delete(indexKeyOf(key));
-  }
-
-  clear(): void {
-    this.#entries = new NameIndex(this.#primarySizeMax);
   }
 }

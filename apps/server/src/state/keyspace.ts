@@ -4,19 +4,24 @@
  *
  * Opening a view starts a new *generation*. Each view and entry records the generation in which it
  * was created, so a view can share only entries of earlier generations.
+ *
+ * A script or transaction runs inside `atomically`, which records its changes in an undo log.
  */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
+import { SortedSet } from './collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
 import { EntryTable } from './entry-table.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { memoryModel } from './memory-model.ts';
 import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
+import { UndoLog } from './undo-log.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
@@ -51,11 +56,12 @@ export interface KeyObserver {
 }
 
 export class Keyspace {
-  readonly pubsub = new PubSubState();
-  readonly scripts = new ScriptState();
+  readonly undoLog = new UndoLog();
+  readonly pubsub = new PubSubState(this.undoLog);
+  readonly scripts = new ScriptState(this.undoLog);
   readonly random = new ReplicatedRandom();
   readonly removedKeys = new RemovedKeys();
-  readonly expiries = new ExpiryHeap();
+  expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
   /**
@@ -72,12 +78,16 @@ export class Keyspace {
   /** Measures the recent work of replicated commands, to rate-limit them. It drains over time. */
   readonly workMeter = new WorkMeter();
   keyObserver: KeyObserver | undefined;
-  readonly #index = new KeyIndex();
-  readonly #table = new EntryTable();
+  #index = new KeyIndex();
+  #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
   #viewsOpened = 0;
   /** The generation of the newest open view, or 0 if no view is open. */
   #openViewGeneration = 0;
+  /** The value of `changes` when the current script or transaction began. */
+  #changesAtBegin = 0;
+  /** The keys to report to `keyObserver` when the current script or transaction commits. */
+  readonly #uncommittedKeys = new Set<string>();
 
   get size(): number {
     return this.#table.size;
@@ -85,6 +95,46 @@ export class Keyspace {
 
   get isFull(): boolean {
     return this.#table.size >= stateLimits.keysMax;
+  }
+
+  /** Whether the current script or transaction has changed a key. */
+  get hasUncommittedChanges(): boolean {
+    return this.changes > this.#changesAtBegin;
+  }
+
+  /**
+   * Whether the current script or transaction keeps too much old data alive. Deleting a key only
+   * moves its bytes from the keyspace to the undo log, so the limit applies to their sum.
+   */
+  get isUndoLogFull(): boolean {
+    return this.usedBytes + this.undoLog.retainedBytes > this.memoryLimits.bytesMaxWithUndoLog;
+  }
+
+  /**
+   * Runs a script or transaction. If `run` throws, undoes everything except the charges to the work
+   * meters. Subscribers and blocked clients learn of the changes only once `run` has returned.
+   */
+  atomically(run: () => void): void {
+    const { changes, scripts, undoLog, usedBytes } = this;
+    this.#changesAtBegin = changes;
+    undoLog.begin();
+    scripts.meter.begin();
+    try {
+      run();
+      undoLog.commit();
+      for (const key of this.#uncommittedKeys) this.keyObserver?.onChanged(key);
+    } catch (error) {
+      if (undoLog.isRecording) {
+        undoLog.rollBack();
+        this.changes = changes;
+        this.usedBytes = usedBytes;
+      }
+      throw error;
+    } finally {
+      // Clearing allocates, even if there is nothing to clear.
+      if (this.#uncommittedKeys.size > 0) this.#uncommittedKeys.clear();
+      if (scripts.compiled.size > 0) scripts.compiled.clear();
+    }
   }
 
   /** Returns undefined if the key does not exist or has expired. */
@@ -123,9 +173,9 @@ export class Keyspace {
 
   /** Returns an entry that may be changed: `current`, or a copy of it if an open view shares it. */
   makeWritable(current: ReadonlyEntry): Entry {
-    const entry = current as Entry;
-    if (entry.generation >= this.#openViewGeneration) return entry;
-    return this.#replace(entry, entry.cloneForWriting(this.#viewsOpened));
+    const entry = this.#copyIfShared(current as Entry);
+    if (this.undoLog.isRecording && this.#isUnchanged(entry)) this.#recordEntry(entry, entry);
+    return entry;
   }
 
   /**
@@ -139,6 +189,7 @@ export class Keyspace {
         current.generation >= this.#openViewGeneration
           ? current
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
+      if (this.undoLog.isRecording) this.#recordNewValue(entry, current);
       entry.value = value;
       entry.fragmentCount = 0;
       entry.itemTextBytes = 0;
@@ -149,6 +200,7 @@ export class Keyspace {
     this.pubsub.notify(/* eventClass */ 'new', /* event */ 'new', key);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
+    if (this.undoLog.isRecording) this.undoLog.record(this.#delete.bind(this, entry));
     this.markChanged(entry);
     return entry;
   }
@@ -162,6 +214,9 @@ export class Keyspace {
     entry.value = source.value;
     entry.fragmentCount = source.fragmentCount;
     entry.itemTextBytes = source.itemTextBytes;
+    entry.undoLog = source.undoLog;
+    // If `source` is a renamed key, the undo log is no longer the only holder of its value.
+    this.undoLog.retainedBytes -= source.countedBytes;
     this.expiries.setExpiry(entry, expireAtMs);
     this.markChanged(entry);
   }
@@ -176,7 +231,9 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
-    if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
+    if (typeof entry.value === 'string' || this.keyObserver?.hasWaiters !== true) return;
+    if (this.undoLog.isRecording) this.#uncommittedKeys.add(entry.key);
+    else this.keyObserver.onChanged(entry.key);
   }
 
   /** Emits a keyspace notification. The events and their order must be the same as in Redis. */
@@ -196,27 +253,31 @@ export class Keyspace {
       () => this.#index.get(current.key) === current,
       'keyspace-1: only the current entry of a key is removed, never an older one held by a view',
     );
-    this.removedKeys.add(current.key, current.version);
-    this.#index.delete(current.key);
-    this.#table.remove(current as Entry);
-    this.expiries.remove(current as Entry);
-    this.usedBytes -= (current as Entry).countedBytes;
+    const entry = current as Entry;
+    if (this.undoLog.isRecording) this.#recordRemoval(entry);
+    else this.removedKeys.add(entry.key, entry.version);
+    this.#delete(entry);
+    this.usedBytes -= entry.countedBytes;
     this.changes++;
   }
 
   clear(): void {
+    const { changes, expiries, removedKeys, undoLog } = this;
+    const [index, table] = [this.#index, this.#table];
     // Record the removals for WATCH. If there are more keys than `removedKeys` is sure to remember,
     // record only that any key may have been removed.
-    if (this.size > rememberedKeysMin) this.removedKeys.assumeAllRemovedUpTo(this.changes);
-    else {
-      for (let i = 0; i < this.size; i++) {
-        const { key, version } = this.#table.at(i);
-        this.removedKeys.add(key, version);
-      }
+    undoLog.afterCommit(() => {
+      if (table.size > rememberedKeysMin) return removedKeys.assumeAllRemovedUpTo(changes);
+      for (let i = 0; i < table.size; i++) removedKeys.add(table.at(i).key, table.at(i).version);
+    });
+    if (undoLog.isRecording) {
+      undoLog.record(() => {
+        [this.#index, this.#table, this.expiries] = [index, table, expiries];
+      }, this.usedBytes);
     }
-    this.#index.clear();
-    this.#table.clear();
-    this.expiries.clear();
+    this.#index = new KeyIndex();
+    this.#table = new EntryTable();
+    this.expiries = new ExpiryHeap();
     this.usedBytes = 0;
     this.changes++;
   }
@@ -249,7 +310,7 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
-    this.scripts.beginSlot(elapsedMs);
+    this.scripts.meter.beginSlot(elapsedMs);
     this.pubsub.counts.beginSlot(this.timeMs);
     for (let removed = 0; removed < expiredPerSlotMax; removed++) {
       const first = this.expiries.first;
@@ -292,6 +353,55 @@ export class Keyspace {
   #add(entry: Entry): void {
     this.#index.add(entry);
     this.#table.add(entry);
+  }
+
+  #delete(entry: Entry): void {
+    this.#index.delete(entry.key);
+    this.#table.remove(entry);
+    this.expiries.remove(entry);
+  }
+
+  /** The copy has the same contents, so a rollback keeps it. */
+  #copyIfShared(entry: Entry): Entry {
+    if (entry.generation >= this.#openViewGeneration) return entry;
+    return this.#replace(entry, entry.cloneForWriting(this.#viewsOpened));
+  }
+
+  /** Whether the current script or transaction has neither created nor changed the entry. */
+  #isUnchanged(entry: Entry): boolean {
+    return entry.version <= this.#changesAtBegin;
+  }
+
+  /**
+   * Makes a rollback give `entry` the value and metadata that `original` has now. One such record
+   * covers all later changes to the entry, except for changes to the items of its value.
+   */
+  #recordEntry(entry: Entry, original: Entry): void {
+    const { value } = original;
+    const saved = original.withValue(value, original.generation);
+    if (value instanceof SortedSet) this.undoLog.record(value.undoOfTreeChanges());
+    this.undoLog.record(() => {
+      entry.revertTo(saved);
+      this.expiries.setExpiry(entry, saved.expireAtMs);
+    }, memoryModel.keyBytes);
+    entry.undoLog = this.undoLog;
+  }
+
+  /** Prepares to replace the value of `current`. `entry` is `current` or its writable copy. */
+  #recordNewValue(entry: Entry, current: Entry): void {
+    if (this.#isUnchanged(current)) this.#recordEntry(entry, current);
+    if (entry.undoLog !== undefined) this.undoLog.retainedBytes += current.countedBytes;
+    entry.undoLog = undefined;
+  }
+
+  #recordRemoval(entry: Entry): void {
+    // WATCH reads `removedKeys` only before a transaction begins, so this change can wait.
+    this.undoLog.afterCommit(() => this.removedKeys.add(entry.key, entry.version));
+    this.undoLog.record(() => {
+      this.#index.add(entry);
+      this.#table.undoRemove(entry);
+      this.expiries.setExpiry(entry, entry.expireAtMs);
+    }, entry.countedBytes);
   }
 
   #find(key: string): Entry | undefined {

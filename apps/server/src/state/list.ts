@@ -5,6 +5,8 @@
  */
 import { Deque } from './deque.ts';
 
+export type ListEnd = 'left' | 'right';
+
 const blockItems = 512;
 /** When the front or back reaches this size, one block of its items moves to the middle. */
 const frontOrBackItemsMax = 2 * blockItems;
@@ -82,6 +84,51 @@ export class List {
       else this.#front = new Deque(this.#middle.shift());
     }
     return (this.#front ?? this.#back).shift();
+  }
+
+  pushAt(end: ListEnd, item: string): void {
+    if (end === 'left') this.unshift(item);
+    else this.push(item);
+  }
+
+  /** The list must not be empty. */
+  popAt(end: ListEnd): string {
+    return end === 'left' ? this.shift() : this.pop();
+  }
+
+  /** Removes and returns `count` items, outermost first. The items must exist. */
+  popMany(end: ListEnd, count: number): string[] {
+    const items: string[] = [];
+    for (let i = 0; i < count; i++) items.push(this.popAt(end));
+    return items;
+  }
+
+  /** Reverses `popMany`. */
+  pushBack(end: ListEnd, popped: readonly string[]): void {
+    for (let i = popped.length - 1; i >= 0; i--) this.pushAt(end, popped[i] as string);
+  }
+
+  /**
+   * Removes the items at the given distances from `end`, which must ascend. Takes time in
+   * proportion to the greatest distance.
+   */
+  removeAt(end: ListEnd, distances: readonly number[]): void {
+    const kept: string[] = [];
+    for (const [removed, distance] of distances.entries()) {
+      while (kept.length + removed < distance) kept.push(this.popAt(end));
+      this.popAt(end);
+    }
+    this.pushBack(end, kept);
+  }
+
+  /** Reverses `removeAt`: inserts `item` so that it ends up at each of the distances. */
+  insertAt(end: ListEnd, distances: readonly number[], item: string): void {
+    const items: string[] = [];
+    for (const distance of distances) {
+      while (items.length < distance) items.push(this.popAt(end));
+      items.push(item);
+    }
+    this.pushBack(end, items);
   }
 
   copy(): List {

@@ -7,6 +7,9 @@
 /** A write may overshoot `--max-memory` by 12.5% or by this many bytes, whichever is more. */
 const overshootBytesMin = 1024 * 1024;
 
+/** An undo log may add half of `--max-memory` or this many bytes, whichever is more. */
+const undoLogBytesMin = 16 * 1024 * 1024;
+
 /** The members' limits. Immutable, so that a snapshot in progress can share the object. */
 export class MemoryLimits {
   /** Each member's limit in bytes, in ascending order of member ID. */
@@ -15,11 +18,14 @@ export class MemoryLimits {
   readonly bytesMax: number;
   /** The hard limit, which no write may exceed: `bytesMax` plus the allowed overshoot. */
   readonly hardLimitBytes: number;
+  /** The limit on the keys together with the old data that a script or transaction could restore. */
+  readonly bytesMaxWithUndoLog: number;
 
   constructor(limits: Iterable<readonly [member: number, bytes: number]> = []) {
     this.byMember = new Map([...new Map(limits)].sort(([a], [b]) => a - b));
     this.bytesMax = Math.min(...this.byMember.values());
     this.hardLimitBytes = hardLimitBytesOf(this.bytesMax);
+    this.bytesMaxWithUndoLog = this.hardLimitBytes + Math.max(undoLogBytesMin, this.bytesMax / 2);
   }
 
   /** The limit to report to clients. As in Redis, 0 means no limit. */

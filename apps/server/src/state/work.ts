@@ -18,6 +18,11 @@ export const workLimits = {
    * together. It leaves room for the longest allowed string.
    */
   replyBytesMax: 40 * 1024 * 1024,
+  /**
+   * Replaces `replyBytesMax` for a bundle of a session. The session's client could not receive a
+   * result above 8 MiB, and could not receive one above 4 MiB again after a retry.
+   */
+  sessionReplyBytesMax: 4_000_000,
   /** The sustained rate of work that is allowed for replicated commands. */
   stepsPerMs: 2_000,
   /**
@@ -37,6 +42,14 @@ export const workLimits = {
   comparedStepsMax: 4_096,
 } as const;
 
+/**
+ * Why a command, script or transaction was refused or stopped:
+ * - `memory`: the keyspace is full.
+ * - `too-costly`: it exceeds a limit on its own.
+ * - `busy`: earlier commands have used too much of the budget. A retry may succeed.
+ */
+export type Refusal = 'memory' | 'too-costly' | 'busy';
+
 /** Replying with this many bytes costs one step. */
 export const bytesPerStep = 64;
 /** The bytes charged for a string's RESP header and line ending. */
@@ -51,10 +64,6 @@ export class Work {
   growthBytes = 0;
   /** The steps spent on computing the estimate. Refused work is charged only these steps. */
   estimationSteps = 0;
-  /** For a transaction, the steps of its write commands alone. */
-  writeSteps = 0;
-  /** True if the work includes a script that cannot start yet because of a rate limit. */
-  isScriptThrottled = false;
   #stepsAvailable = 0;
 
   get steps(): number {
@@ -71,13 +80,7 @@ export class Work {
    * may stop counting at that point.
    */
   reset(stepsAvailable: number): this {
-    this.itemSteps =
-      this.replyBytes =
-      this.growthBytes =
-      this.estimationSteps =
-      this.writeSteps =
-        0;
-    this.isScriptThrottled = false;
+    this.itemSteps = this.replyBytes = this.growthBytes = this.estimationSteps = 0;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }

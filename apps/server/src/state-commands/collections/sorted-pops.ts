@@ -1,7 +1,7 @@
 /** Pops the members with the lowest or highest scores, for blocking and non-blocking commands. */
-import type { ListEnd } from '../../state/entry.ts';
 import { notPositive, syntaxError } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import type { ListEnd } from '../../state/list.ts';
 import { CommandError } from '../command.ts';
 import { findFirstExisting, type PopRequest, requireAtLeast } from '../lists/requests.ts';
 import { formatDouble } from '../parsing/floats.ts';

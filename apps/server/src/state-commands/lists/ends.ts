@@ -1,11 +1,11 @@
 /** Pushes, pops and moves items at the ends of lists. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import type { Entry, ListEnd, ReadonlyEntry } from '../../state/entry.ts';
+import type { Entry, ReadonlyEntry } from '../../state/entry.ts';
 import { formatWrongArity, notPositive, syntaxError } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { List } from '../../state/list.ts';
+import { List, type ListEnd } from '../../state/list.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkItemLimit, checkRoomForKeys, listOf } from '../values.ts';
@@ -98,7 +98,7 @@ function popItems(
   reply: ReplySink,
 ): void {
   const entry = keyspace.makeWritable(current);
-  for (let i = 0; i < count; i++) reply.bulk(entry.popItem(end));
+  for (const item of entry.popItems(end, count)) reply.bulk(item);
   finishChange(keyspace, entry, popEvents[end]);
 }
 
@@ -132,7 +132,7 @@ export function move(keyspace: Keyspace, request: MoveRequest, reply: ReplySink)
   const newItems = isRotation ? 0 : 1;
   const destination = openForPush(keyspace, request.destination, newItems);
   const source = isRotation ? destination : keyspace.makeWritable(current);
-  const item = source.popItem(request.end);
+  const [item = ''] = source.popItems(request.end, 1);
   destination.pushItem(request.destinationEnd, item);
   finishChange(keyspace, destination, pushEvents[request.destinationEnd]);
   finishChange(keyspace, source, popEvents[request.end]);

@@ -94,8 +94,8 @@ export function ltrim(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (keepsFew) {
     for (let i = first; i < first + count; i++) entry.pushItem('right', items.at(i));
   } else {
-    for (let i = 0; i < first; i++) entry.popItem('left');
-    for (let i = first + count; i < length; i++) entry.popItem('right');
+    entry.popItems('left', first);
+    entry.popItems('right', length - first - count);
   }
   finishChange(keyspace, entry, 'ltrim');
   reply.simple('OK');

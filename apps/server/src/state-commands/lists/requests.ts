@@ -1,9 +1,10 @@
 /** Parses the arguments that the list commands and the blocking commands have in common. */
 import type { Args } from '../../args.ts';
-import type { ListEnd, ReadonlyEntry } from '../../state/entry.ts';
+import type { ReadonlyEntry } from '../../state/entry.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import type { ListEnd } from '../../state/list.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 

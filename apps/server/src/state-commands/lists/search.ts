@@ -4,9 +4,10 @@
  */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import type { Entry, ListEnd, ReadonlyList } from '../../state/entry.ts';
+import type { ReadonlyList } from '../../state/entry.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import type { ListEnd } from '../../state/list.ts';
 import { type Work, workLimits } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkItemLimit, listOf, requireInteger } from '../values.ts';
@@ -120,13 +121,9 @@ export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   if (pivot === undefined) return reply.integer(-1);
   checkItemLimit(length + 1);
   const index = args.is(1, 'AFTER') ? pivot + 1 : pivot;
-  // Pop items from the nearer end up to `index`, push the new item, and restore the popped items.
   const end = index < length - index ? 'left' : 'right';
   const entry = keyspace.makeWritable(current);
-  const popped: string[] = [];
-  for (let i = Math.min(index, length - index); i > 0; i--) popped.push(entry.popItem(end));
-  entry.pushItem(end, args.text(3));
-  restorePopped(entry, end, popped);
+  entry.insertItem(end, Math.min(index, length - index), args.text(3));
   finishChange(keyspace, entry, 'linsert');
   reply.integer(length + 1);
 }
@@ -145,16 +142,11 @@ export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const { length } = items;
   const { indexes } = findMatches(items, search);
   if (indexes.length === 0) return reply.integer(0);
-  const { end, count } = fewestPopsToReach(indexes, length);
+  const { end } = fewestPopsToReach(indexes, length);
   if (end !== search.from) indexes.reverse();
   const entry = keyspace.makeWritable(current);
-  const kept: string[] = [];
-  for (let i = 0, removed = 0; i < count; i++) {
-    const item = entry.popItem(end);
-    if (indexes[removed] === (end === 'left' ? i : length - 1 - i)) removed++;
-    else kept.push(item);
-  }
-  restorePopped(entry, end, kept);
+  const distances = end === 'left' ? indexes : indexes.map((index) => length - 1 - index);
+  entry.removeMatches(end, distances, search.item);
   finishChange(keyspace, entry, 'lrem');
   reply.integer(indexes.length);
 }
@@ -175,8 +167,4 @@ function fewestPopsToReach(indexes: number[], length: number): { end: ListEnd; c
   const outermost = [indexes[0] ?? 0, indexes.at(-1) ?? 0];
   const [left, right] = [Math.max(...outermost) + 1, length - Math.min(...outermost)];
   return left < right ? { end: 'left', count: left } : { end: 'right', count: right };
-}
-
-function restorePopped(entry: Entry, end: ListEnd, popped: readonly string[]): void {
-  for (let i = popped.length - 1; i >= 0; i--) entry.pushItem(end, popped[i] as string);
 }

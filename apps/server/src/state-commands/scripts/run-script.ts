@@ -1,26 +1,27 @@
-/** Compiles and runs a Lua script within the command's work budget, and writes its reply. */
+/**
+ * Compiles and runs a Lua script within the command's work budget, and writes its reply. Throws
+ * LimitError to stop a script. The caller must then undo the script's effects.
+ */
 import { ScriptAbort } from '../../lua/engine-codec.ts';
 import { memoryPages, pageBytes } from '../../lua/engine-layout.ts';
-import { LuaEngine } from '../../lua/lua-engine.ts';
+import { LuaEngine, type ScriptRun } from '../../lua/lua-engine.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import { outOfMemory } from '../../state/error-messages.ts';
+import { outOfMemory, overloaded } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
 import { scriptLimits } from '../../state/scripts/script-state.ts';
-import { CommandError } from '../command.ts';
+import { framingBytes } from '../../state/work.ts';
+import { CommandError, LimitError } from '../command.ts';
 import { type FindCommand, ScriptCalls } from './script-calls.ts';
 
-interface ScriptRequest {
+interface ScriptRequest extends Omit<ScriptRun, 'seed'> {
   readonly sha: string;
-  readonly source: string;
-  /** The keys, followed by the other arguments. */
-  readonly words: readonly string[];
-  readonly keyCount: number;
   readonly isReadOnly: boolean;
   readonly findCommand: FindCommand;
 }
 
 const abortReasons = {
-  work: `it needs more than ${scriptLimits.stepsMax} steps of work; do less at a time`,
+  work: `it needs more than ${scriptWorkLimits.stepsMax} steps of work; do less at a time`,
   memory: `it needs more than ${memoryPages.max * pageBytes} bytes of memory; use smaller values`,
   stack: 'its calls, patterns or data are nested too deeply; use less nesting',
   fault: 'it caused a fault in the Lua engine; check its arguments to library functions',
@@ -33,15 +34,11 @@ const knownFlags = new Set([
   'allow-cross-slot-keys',
 ]);
 const shebangLengthMax = 256;
-/** Passed in place of the random seed, to compile a script without running it. */
-const compileOnly = '';
 
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
   const calls = new ScriptCalls(keyspace, /* findCommand */ () => undefined, /* flags */ []);
-  const words = [parseSource(source).body, compileOnly];
-  const result = runAndCharge(keyspace, words, /* keyCount */ 0, calls);
-  if (result instanceof ScriptAbort) throw abortError(result);
+  runAndCharge(keyspace, { source: parseSource(source).body, words: [], keyCount: 0 }, calls);
 }
 
 export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: ReplySink): void {
@@ -51,19 +48,15 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   if (flags !== undefined && !flags.includes('no-writes')) {
     if (isReadOnly)
       throw new CommandError('ERR Can not execute a script with write flag using *_ro command.');
-    if (usedBytes > memoryLimits.bytesMax && !flags.includes('allow-oom'))
-      throw new CommandError(outOfMemory);
+    const mayOvershoot = keyspace.hasUncommittedChanges || flags.includes('allow-oom');
+    if (usedBytes > memoryLimits.bytesMax && !mayOvershoot)
+      throw new LimitError(outOfMemory, 'memory');
   }
   const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
-  const stepsBefore = scripts.stepsLeft;
-  const seed = String(random.below(2 ** 31));
-  const result = runAndCharge(keyspace, [...words, body, seed], keyCount, calls);
-  scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
-  if (calls.exception !== undefined) throw calls.exception;
-  if (result instanceof ScriptAbort) throw abortError(result);
-  // `result` has the form [type name, value, type name, value, ...]. Its total length is about the
-  // size of the encoded reply.
-  for (const item of result) scripts.unchargedReplyBytes += item.length;
+  const seed = random.below(2 ** 31);
+  const result = runAndCharge(keyspace, { source: body, words, keyCount, seed }, calls);
+  chargeReply(keyspace, result);
+  scripts.recordRun(sha, source);
   const [kind, text = '', , line] = result; // For example, ['thrownText', 'oops', 'line', '3'].
   if (kind === 'thrownText' || kind === 'thrownReply') {
     const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';
@@ -73,26 +66,40 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
     writeValue(reply, result[i] ?? '', result[i + 1] ?? '');
 }
 
-/** Runs Lua. `words` ends with the source and then either a random seed or `compileOnly`. */
-function runAndCharge(
-  { scripts }: Keyspace,
-  words: readonly string[],
-  keyCount: number,
-  calls: ScriptCalls,
-): string[] | ScriptAbort {
-  if (scripts.stepsLeft === 0) throw abortError({ reason: 'work' });
+/** Runs Lua, and returns a result of the form [type name, value, type name, value, ...]. */
+function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls): string[] {
+  const { compiled, meter } = scripts;
+  const { stepsLeft } = meter;
   const engine = LuaEngine.shared;
-  const result = engine.run(words, keyCount, scripts.stepsLeft, calls);
+  const result = engine.run(run, stepsLeft, calls, compiled);
   // If the Lua engine crashed, charge the whole remaining budget. The work measured at a
   // WebAssembly trap may depend on how V8 compiled the engine, and so may differ between replicas.
-  const isFault = result instanceof ScriptAbort && result.reason === 'fault';
-  scripts.charge(scripts.stepsLeft - (isFault ? 0 : engine.stepsLeft));
-  if (result instanceof ScriptAbort || result[0] !== 'syntaxError') return result;
+  const isFault =
+    result instanceof ScriptAbort && result.reason === 'fault' && calls.exception === undefined;
+  meter.chargeScript(stepsLeft - (isFault ? 0 : engine.stepsLeft));
+  if (calls.exception !== undefined) throw calls.exception;
+  if (result instanceof ScriptAbort) {
+    if (result.reason === 'work' && meter.isThrottled) throw new LimitError(overloaded, 'busy');
+    throw createStopError(abortReasons[result.reason]);
+  }
+  if (result[0] !== 'syntaxError') return result;
   throw new CommandError(`ERR Error compiling script (new function): ${result[1]}`);
 }
 
-const abortError = ({ reason }: Pick<ScriptAbort, 'reason'>): CommandError =>
-  new CommandError(`ERR script stopped, and any writes so far remain: ${abortReasons[reason]}`);
+function chargeReply({ scripts }: Keyspace, result: readonly string[]): void {
+  let bytes = 0;
+  for (let i = 1; i < result.length; i += 2) bytes += (result[i] as string).length + framingBytes;
+  if (bytes > scripts.replyBytesLeft) {
+    throw createStopError(
+      `its reply needs ${bytes} bytes, but there is room for only ` +
+        `${scripts.replyBytesLeft}; return less, or send fewer commands at a time`,
+    );
+  }
+  scripts.replyBytesLeft -= bytes;
+}
+
+const createStopError = (reason: string): LimitError =>
+  new LimitError(`ERR script stopped, and had no effect: ${reason}`, 'too-costly');
 
 /** Splits off a first line such as `#!lua flags=no-writes`. Without one, `flags` is absent. */
 function parseSource(source: string): { body: string; flags?: string[] } {

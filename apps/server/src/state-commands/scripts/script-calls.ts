@@ -2,10 +2,10 @@
 import { Args } from '../../args.ts';
 import { decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
 import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
-import { outOfMemory } from '../../state/error-messages.ts';
+import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Work } from '../../state/work.ts';
-import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from '../command.ts';
+import { CommandError, growthBytesMaxOf, LimitError, matchesArity, type StateCommand } from '../command.ts';
 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
@@ -14,7 +14,7 @@ export type FindCommand = (name: string) => StateCommand | undefined;
  * The fixed cost of each call, argument and error, in steps (the unit of a script's work limit).
  * These costs are added to each command's own estimate.
  */
-const costs = { call: 30, argument: 6, error: 60 } as const;
+const costs = { call: 14, argument: 5, error: 60 } as const;
 
 /** All scripts share these two objects. That is safe because scripts cannot be nested. */
 const args = new Args();
@@ -23,7 +23,7 @@ const work = new Work();
 export class ScriptCalls implements ScriptHost {
   /** The latest error reply of a command. */
   lastError: string | undefined;
-  /** Set if a bug in a command has stopped the script. */
+  /** Set if a LimitError, or a bug in a command, has stopped the script. */
   exception: unknown;
   readonly #reply = new LuaReplyWriter();
   readonly #keyspace: Keyspace;
@@ -41,9 +41,9 @@ export class ScriptCalls implements ScriptHost {
     this.#reply.version = version;
   }
 
-  call(request: Buffer): Buffer {
+  call(memory: Buffer, start: number, end: number): LuaReplyWriter {
     const reply = this.#reply;
-    const name = decodeCommand(request, args);
+    const name = decodeCommand(memory, start, end, args);
     LuaEngine.shared.spend(costs.call + args.count * costs.argument);
     reply.truncate(0);
     try {
@@ -53,7 +53,7 @@ export class ScriptCalls implements ScriptHost {
       command.execute(this.#keyspace, args, reply);
     } catch (error) {
       if (error instanceof ScriptAbort) throw error;
-      if (!(error instanceof CommandError)) {
+      if (!(error instanceof CommandError) || error instanceof LimitError) {
         this.exception = error;
         throw new ScriptAbort('fault');
       }
@@ -62,7 +62,7 @@ export class ScriptCalls implements ScriptHost {
       reply.truncate(0);
       reply.error(error.message);
     }
-    return reply.bytes;
+    return reply;
   }
 
   #requireCommand(name: string | undefined): StateCommand {
@@ -94,16 +94,22 @@ export class ScriptCalls implements ScriptHost {
 
   #checkWorkAndMemory(command: StateCommand): void {
     const engine = LuaEngine.shared;
-    work.reset(engine.stepsLeft);
+    const keyspace = this.#keyspace;
+    if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
+    const { estimate } = command;
+    work.reset(estimate === 'argument-size-only' ? 0 : engine.stepsLeft);
     if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
-    if (command.estimate !== 'argument-size-only') command.estimate(this.#keyspace, args, work);
-    engine.spend(work.steps);
+    if (estimate !== 'argument-size-only') {
+      estimate(keyspace, args, work);
+      engine.spend(work.steps);
+    }
     if (work.growthBytes === 0) return;
-    const { memoryLimits, usedBytes } = this.#keyspace;
-    // A script that has begun to write may exceed `bytesMax`, so that it does not fail halfway.
-    const mayOvershoot = this.#hasWritten || this.#scriptFlags.includes('allow-oom');
+    const { memoryLimits, usedBytes } = keyspace;
+    // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.
+    const mayOvershoot =
+      this.#hasWritten || keyspace.hasUncommittedChanges || this.#scriptFlags.includes('allow-oom');
     const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
     if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
-      throw new CommandError(outOfMemory);
+      throw new LimitError(outOfMemory, 'memory');
   }
 }

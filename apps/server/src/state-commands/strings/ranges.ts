@@ -1,14 +1,13 @@
 /** GETRANGE and SETRANGE, which read and overwrite a part of a string. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import { stringTooLong } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { withHeapOverhead } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
-import { checkRoomForKeys, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
+import { checkRoomForKeys, checkStringLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
 
 /** A command's cost is measured in steps. Copying this many bytes of a value costs one step. */
 const copiedBytesPerStep = 256;
@@ -59,7 +58,7 @@ export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
   const oldValue = stringOf(existing) ?? '';
   if (args.length(2) === 0) return reply.integer(oldValue.length);
   const length = Math.max(oldValue.length, offset + args.length(2));
-  if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
+  checkStringLimit(length);
   if (existing === undefined) checkRoomForKeys(keyspace, 1);
   // Build the value in a buffer. Concatenating string slices would keep the old value in memory.
   const bytes = Buffer.alloc(length);

@@ -57,35 +57,44 @@ export abstract class ItemTable<Value> {
     return this.#cell(position, valueCell) as Value;
   }
 
+  positionOf(name: string): number | undefined {
+    return this.#requireIndex().get(indexKeyOf(name));
+  }
+
   /** Sets an item and returns its previous value, if any. An existing item keeps its position. */
   put(name: string, value: Value): Value | undefined {
-    const key = indexKeyOf(name);
-    const position = this.#requireIndex().get(key);
-    if (position === undefined) {
-      this.#requireIndex().add(key, this.#size);
-      this.#writableCells(this.#size++).push(name, value, key);
-      return undefined;
-    }
-    const previous = this.valueAt(position);
-    this.#writableCells(position)[offsetOf(position) + valueCell] = value;
-    return previous;
+    return this.#put(name, value);
   }
 
   /** Returns the value of the removed item, if any. */
   remove(name: string): Value | undefined {
-    const key = indexKeyOf(name);
-    const position = this.#requireIndex().get(key);
-    if (position === undefined) return undefined;
-    const value = this.valueAt(position);
-    const last = --this.#size;
-    this.#requireIndex().delete(key);
-    if (this.type === 'hash' && last < smallTableSizeMax) {
-      for (let i = position; i < last; i++) this.#move(i + 1, i);
-    } else if (position < last) this.#move(last, position);
-    // Shrink the arrays by setting `length`. In optimized code, V8's `pop` never frees capacity.
-    if (offsetOf(last) === 0) this.#shards.length--;
-    else this.#writableCells(last).length -= cellsPerItem;
-    return value;
+    return this.#remove(name);
+  }
+
+  /**
+   * Returns a function that undoes the latest change, which was a `put` that returned `previous`.
+   * Like `undoOfRemove`, it restores only the table, and not the tree of a sorted set.
+   */
+  undoOfPut(name: string, previous: Value | undefined): () => void {
+    return () => void (previous === undefined ? this.#remove(name) : this.#put(name, previous));
+  }
+
+  /** Returns a function that undoes the removal of the item that is now at `position`. */
+  undoOfRemove(position: number): () => void {
+    const [name, value] = [this.nameAt(position), this.valueAt(position)];
+    return () => {
+      const last = this.#size;
+      this.#put(name, value);
+      const key = this.#cell(last, indexKeyCell) as string;
+      if (this.#shiftsOnRemoval(last)) {
+        for (let i = last; i > position; i--) this.#move(i - 1, i);
+      } else this.#move(position, last);
+      const cells = this.#writableCells(position);
+      cells[offsetOf(position) + nameCell] = name;
+      cells[offsetOf(position) + valueCell] = value;
+      cells[offsetOf(position) + indexKeyCell] = key;
+      this.#requireIndex().replace(key, position);
+    };
   }
 
   /**
@@ -100,6 +109,39 @@ export abstract class ItemTable<Value> {
     clone.#generation = this.#generation + 1;
     this.#index = undefined;
     return clone;
+  }
+
+  #put(name: string, value: Value): Value | undefined {
+    const key = indexKeyOf(name);
+    const position = this.#requireIndex().get(key);
+    if (position === undefined) {
+      this.#requireIndex().add(key, this.#size);
+      this.#writableCells(this.#size++).push(name, value, key);
+      return undefined;
+    }
+    const previous = this.valueAt(position);
+    this.#writableCells(position)[offsetOf(position) + valueCell] = value;
+    return previous;
+  }
+
+  #remove(name: string): Value | undefined {
+    const key = indexKeyOf(name);
+    const position = this.#requireIndex().get(key);
+    if (position === undefined) return undefined;
+    const value = this.valueAt(position);
+    const last = --this.#size;
+    this.#requireIndex().delete(key);
+    if (this.#shiftsOnRemoval(last)) {
+      for (let i = position; i < last; i++) this.#move(i + 1, i);
+    } else if (position < last) this.#move(last, position);
+    // Shrink the arrays by setting `length`. In optimized code, V8's `pop` never frees capacity.
+    if (offsetOf(last) === 0) this.#shards.length--;
+    else this.#writableCells(last).length -= cellsPerItem;
+    return value;
+  }
+
+  #shiftsOnRemoval(lastPosition: number): boolean {
+    return this.type === 'hash' && lastPosition < smallTableSizeMax;
   }
 
   #requireIndex(): NameIndex {

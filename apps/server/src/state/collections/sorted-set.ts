@@ -47,6 +47,14 @@ export class SortedSet extends ItemTable<ScoredMember> {
     return clone;
   }
 
+  /** Returns a function that restores the current tree, in constant time. */
+  undoOfTreeChanges(): () => void {
+    const tree = this.#tree;
+    return () => {
+      this.#tree = tree;
+    };
+  }
+
   /** The number of members that sort before `item`, which need not be in the set. */
   rankOf(item: ScoredMember): number {
     return this.#tree.ge(item).index;

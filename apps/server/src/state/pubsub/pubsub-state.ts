@@ -1,5 +1,6 @@
 /** The replicated state of pub/sub, and the listener that receives published messages. */
 import { type Cursor, MalformedError } from '../../encoding.ts';
+import type { UndoLog } from '../undo-log.ts';
 import { channelFlags, eventClassFlags } from './event-flags.ts';
 import {
   isTopicId,
@@ -30,15 +31,26 @@ export class PubSubState {
   /** The setting `notify-keyspace-events`, as a bit set. */
   eventFlags = 0;
   readonly counts = new SubscriptionCounts();
+  readonly #undoLog: UndoLog;
+
+  constructor(undoLog: UndoLog) {
+    this.#undoLog = undoLog;
+  }
+
+  /** Delivers a message to local subscribers, once any script or transaction has committed. */
+  publish(kind: TopicKind, channel: string, payload: string): void {
+    const deliver = (): void => this.listener?.onMessage(kind, channel, payload);
+    this.#undoLog.afterCommit(deliver, channel.length + payload.length);
+  }
 
   notify(eventClass: keyof typeof eventClassFlags, event: string, key: string): void {
     const { eventFlags } = this;
     if (eventFlags === 0 || (eventFlags & eventClassFlags[eventClass]) === 0) return;
     if ((eventFlags & channelFlags.keyspace) !== 0) {
-      this.listener?.onMessage(topicKinds.channel, `__keyspace@0__:${key}`, event);
+      this.publish(topicKinds.channel, `__keyspace@0__:${key}`, event);
     }
     if ((eventFlags & channelFlags.keyevent) !== 0) {
-      this.listener?.onMessage(topicKinds.channel, `__keyevent@0__:${event}`, key);
+      this.publish(topicKinds.channel, `__keyevent@0__:${event}`, key);
     }
   }
 

@@ -1,0 +1,94 @@
+/**
+ * Limits the work of scripts, which is counted in deterministic units called *steps*. The cost of a
+ * script cannot be predicted, so each script or transaction starts with an allowance, and is undone
+ * if it needs more. The allowance is `stepsMax`, unless recent scripts have done too much work.
+ * Scripts are then *throttled*: their allowance is only `cheapStepsMax`, and comes from a reserve.
+ */
+import { workLimits } from '../work.ts';
+
+/** A change to these numbers needs a new application version. */
+export const scriptWorkLimits = {
+  /**
+   * The limit for one script, or for one transaction with all its scripts and other commands. This
+   * work and its undo block the event loop, so they must take less than the election timeout.
+   */
+  stepsMax: 2_500_000,
+  /** The most steps that a script can take and still count as cheap. */
+  cheapStepsMax: 10_000,
+  /**
+   * Scripts are throttled above this level of the `burst` bucket. That bucket drains faster than
+   * scripts run, so it limits only the slots that are proposed together. Replicas execute such
+   * slots without a pause for heartbeats.
+   */
+  burstStepsMax: 500_000,
+  burstStepsPerMs: 50_000,
+  /** The size of the reserve. It refills as fast as the `burst` bucket drains. */
+  reserveStepsMax: 1_000_000,
+  /**
+   * Scripts are throttled above this level of the `costly` bucket, which counts the scripts that
+   * are not cheap. It drains slowly, so that those scripts get only a small share of the time.
+   */
+  costlyStepsMax: 20_000_000,
+  costlyStepsPerMs: 2_000,
+} as const;
+
+export class ScriptMeter {
+  /** The levels of three leaky buckets. Snapshots include them, and a rollback leaves them. */
+  readonly levels = { burst: 0, reserve: 0, costly: 0 };
+  /** Whether the current script or transaction is throttled. */
+  isThrottled = false;
+  /** The part of `stepsMax` that the current script or transaction has not used. */
+  #stepsLeft = 0;
+  #throttledStepsLeft = 0;
+  /** The current bundle's remaining share of the reserve. A *bundle* is one client's commands. */
+  #reserveShare = 0;
+
+  /** The steps that the next script may take. */
+  get stepsLeft(): number {
+    return Math.max(0, Math.min(this.#stepsLeft, this.#throttledStepsLeft));
+  }
+
+  get isOverStepsMax(): boolean {
+    return this.#stepsLeft < 0;
+  }
+
+  beginSlot(elapsedMs: number): void {
+    const { burstStepsPerMs, costlyStepsPerMs } = scriptWorkLimits;
+    const { levels } = this;
+    const burstSteps = workLimits.stepsPerSlot + elapsedMs * burstStepsPerMs;
+    levels.burst = Math.max(0, levels.burst - burstSteps);
+    levels.reserve = Math.max(0, levels.reserve - burstSteps);
+    levels.costly = Math.max(0, levels.costly - elapsedMs * costlyStepsPerMs);
+  }
+
+  /** Shares the reserve among the slot's remaining bundles, so that none can starve another. */
+  beginBundle(bundlesLeft: number): void {
+    this.#reserveShare = (scriptWorkLimits.reserveStepsMax - this.levels.reserve) / bundlesLeft;
+  }
+
+  /** Sets the allowance for a script or transaction. */
+  begin(): void {
+    const { burstStepsMax, cheapStepsMax, costlyStepsMax, stepsMax } = scriptWorkLimits;
+    this.isThrottled = this.levels.burst > burstStepsMax || this.levels.costly > costlyStepsMax;
+    this.#stepsLeft = stepsMax;
+    if (!this.isThrottled) this.#throttledStepsLeft = stepsMax;
+    else this.#throttledStepsLeft = this.#reserveShare > 0 ? cheapStepsMax : 0;
+  }
+
+  chargeScript(steps: number): void {
+    this.#stepsLeft -= steps;
+    if (steps > scriptWorkLimits.cheapStepsMax) this.levels.costly += steps;
+    if (!this.isThrottled) {
+      this.levels.burst += steps;
+      return;
+    }
+    this.#throttledStepsLeft -= steps;
+    this.#reserveShare -= steps;
+    this.levels.reserve += steps;
+  }
+
+  /** Counts other work of a transaction towards `stepsMax`. That work has its own rate limit. */
+  chargeOtherWork(steps: number): void {
+    this.#stepsLeft -= steps;
+  }
+}
