@@ -52,7 +52,7 @@ export const defaultClientLimits = {
   bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */
   outputPauseBytes: 1 * MiB,
-  /** The maximum size of one reply. A larger reply closes the connection. */
+  /** The maximum size of a reply that bypasses the log. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
   /** A subscriber is disconnected if a message arrives while its unsent output exceeds this. */
   subscriberBytesMax: 32 * MiB,

@@ -138,18 +138,14 @@ test('stops reading from a client that has too many pending commands', async () 
   expect((await client.replies(10_000)).at(-1)).toBe(10_000);
 });
 
-test('closes the connection if the reply to a command or transaction is too large', async () => {
+test('closes the connection if a read has too large a reply, but not after a write', async () => {
   const client = await startAndConnect({ outputBytesMax: 100_000 });
   for (let i = 0; i < 20; i++) await client.call('RPUSH', 'l', 'x'.repeat(10_000));
   client.send(encodeRequest('LRANGE', 'l', 0, -1));
   await client.waitForClose();
   const other = await server?.client();
   await other?.pipeline(['MULTI'], ['LRANGE', 'l', 0, -1], ['SET', 'after', 1]);
-  other?.send(encodeRequest('EXEC'));
-  await other?.waitForClose();
-  const third = await server?.client();
-  expect(await third?.call('GET', 'after')).toBe('1');
-  expect(await third?.call('LRANGE', 'l', 0, 2)).toHaveLength(3);
+  expect(await other?.call('EXEC')).toEqual([Array(20).fill('x'.repeat(10_000)), 'OK']);
 });
 
 test('closes the oldest stalled client if all connections together hold too much', async () => {

@@ -28,13 +28,11 @@ async function startServer(): Promise<ServerUnderTest> {
   return server;
 }
 
-test('an exception replaces the reply of its command, and the other commands execute', () => {
+test('an exception replaces the reply of its command, and undoes its transaction', () => {
   breakCommand('lpop');
   const { replica } = new Database();
   const bundle = bundleOf('INCR a', 'LPOP l', ['INCR a', 'LPOP l', 'INCR a'], 'INCR a');
-  expect(String(replica.executeNow(bundle))).toBe(
-    `:1\r\n${exceptionReply}*3\r\n:2\r\n${exceptionReply}:3\r\n:4\r\n`,
-  );
+  expect(String(replica.executeNow(bundle))).toBe(`:1\r\n${exceptionReply}${exceptionReply}:2\r\n`);
   expect(replica.recordedErrors.map((error) => error.exception)).toEqual([exception, exception]);
 });
 

@@ -6,6 +6,7 @@ import {
   ClosedError,
   defaultLimits,
   type ResultListener,
+  type SessionId,
   type SessionRelay,
   type ReadLevel,
   type Replica,
@@ -39,6 +40,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   wantsResults = true;
   /** If true, results are wanted for comparison, unless they are summarized. */
   comparesResults = false;
+  /** The session in which commands appear to be sent. */
+  session: SessionId | undefined;
   readonly summaries: number[] = [];
   /** The signal of each call of `propose`. */
   readonly signals: (AbortSignal | undefined)[] = [];
@@ -113,6 +116,11 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   /** Executes one command synchronously. */
   executeNow(command: Uint8Array): Uint8Array {
     return this.#execute([command])[0] as Uint8Array;
+  }
+
+  /** Executes several commands in one slot. */
+  executeSlot(commands: readonly Uint8Array[]): Uint8Array[] {
+    return this.#execute(commands);
   }
 
   setLeaderCookie(): void {}
@@ -308,7 +316,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         bytes: Buffer.concat(commands),
         start: (i) => ends[i - 1] ?? 0,
         end: (i) => ends[i] ?? 0,
-        session: () => undefined,
+        session: () => this.session,
       },
       {
         isWanted: (i) => this.wantsResults || (this.comparesResults && i !== summarized),

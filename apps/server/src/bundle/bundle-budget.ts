@@ -30,7 +30,12 @@ export class BundleBudget {
    *
    * For example, a 1,000-step command in a 100-byte bundle costs `meter` 900 steps.
    */
-  begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number, replyBytesMax: number = workLimits.replyBytesMax): void {
+  begin(
+    meter: WorkMeter,
+    bundleBytes: number,
+    cheapSteps: number,
+    replyBytesMax: number = workLimits.replyBytesMax,
+  ): void {
     this.steps = 0;
     this.replyBytes = 0;
     this.#replyBytesMax = replyBytesMax;

@@ -12,7 +12,12 @@ import { formatWrongArity, undoLogFull } from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
 import { scriptWorkLimits } from '../state/scripts/script-meter.ts';
 import { type Refusal, Work, workLimits, type WorkMeter } from '../state/work.ts';
-import { CommandError, LimitError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import {
+  CommandError,
+  LimitError,
+  matchesArity,
+  type StateCommand,
+} from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { BundleBudget, formatTooCostly } from './bundle-budget.ts';
 import {
@@ -75,7 +80,13 @@ export class BundleExecutor {
    * Executes a logged bundle, starting at `cursor`. `index` is the bundle's position in its slot.
    * The effects and the recorded errors are the same even if `reply` discards its output.
    */
-  executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number, replyBytesMax: number): void {
+  executeLogged(
+    cursor: Cursor,
+    reply: ReplySink,
+    results: BatchResults,
+    index: number,
+    replyBytesMax: number,
+  ): void {
     const { keyspace } = this;
     const bundleBytes = cursor.end - cursor.offset;
     this.#budget.begin(keyspace.workMeter, bundleBytes, this.#cheapStepsPerBundle, replyBytesMax);
@@ -133,7 +144,8 @@ export class BundleExecutor {
       // could make this replica diverge.
       if (error instanceof IncompatibleError) throw error;
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
-      if (error instanceof LimitError && error.refusal !== undefined) this.#onRefusal(error.refusal);
+      if (error instanceof LimitError && error.refusal !== undefined)
+        this.#onRefusal(error.refusal);
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }

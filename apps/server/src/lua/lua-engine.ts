@@ -6,7 +6,14 @@
 import { createHash } from 'node:crypto';
 import { IncompatibleError } from '@rsl/core';
 import { loadEngineBinary } from './engine-binary.ts';
-import { checkRange, decodeList, encodeArguments, type LuaReplyWriter, ScriptAbort, writeText } from './engine-codec.ts';
+import {
+  checkRange,
+  decodeList,
+  encodeArguments,
+  type LuaReplyWriter,
+  ScriptAbort,
+  writeText,
+} from './engine-codec.ts';
 import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
 import { prelude } from './prelude.ts';
 
@@ -53,7 +60,16 @@ const fuelPerStep = 256;
 /** Low enough that a script never overflows the native stack, whose size varies by replica. */
 const callDepthMax = 1_200;
 /** The cost, in steps, of each operation that runs outside WebAssembly. */
-const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256, number: 2, image: 3_000 };
+const costs = {
+  start: 350,
+  protectedCall: 4,
+  throw: 100,
+  hash: 30,
+  grow: 3_000,
+  page: 256,
+  number: 2,
+  image: 3_000,
+};
 /** The most scripts that are kept compiled at a time. */
 const compiledCountMax = 16;
 const copiedBytesPerStep = 32;

@@ -39,7 +39,14 @@ local function formatInteger(value, flags, width, precision, kind)
   return (' '):rep(gap) .. prefix .. digits
 end
 
+local function areSmall(count, value, ...)
+  if count == 0 then return true end
+  value = parse(value)
+  return (not value or value > -1 and value < 2^31) and areSmall(count - 1, ...)
+end
+
 function string.format(template, ...)
+  if areSmall(select('#', ...), ...) then return format(template, ...) end
   local values, index = {...}, 0
   local function widen(flags, width, precision, kind)
     if kind == '%' then return end

@@ -5,7 +5,13 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { HashValue, SetValue } from '../state/collections/item-table.ts';
 import { SortedSet } from '../state/collections/sorted-set.ts';
 import { List } from '../state/list.ts';
-import { stringTooLong, tooManyItems, tooManyKeys, notAnInteger, wrongType } from '../state/error-messages.ts';
+import {
+  stringTooLong,
+  tooManyItems,
+  tooManyKeys,
+  notAnInteger,
+  wrongType,
+} from '../state/error-messages.ts';
 import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import type { Work } from '../state/work.ts';

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { createKeyv } from '@keyv/redis';
 import { createAdapter } from '@socket.io/redis-adapter';
+import Queue from 'bull';
 import { RedisStore } from 'connect-redis';
 import { Redis } from 'ioredis';
 import { RateLimiterRedis } from 'rate-limiter-flexible';
@@ -110,6 +111,41 @@ test('@socket.io/redis-adapter collects answers from other replicas', async () =
   };
   const [first] = await Promise.all([start(1), start(2), start(3)]);
   expect(new Set(await first.serverSideEmitWithAck('who'))).toEqual(new Set([2, 3]));
+});
+
+async function bull(id: number): Promise<Queue.Queue> {
+  const queue = new Queue('jobs', urlOf(id));
+  onTestFinished(() => queue.close());
+  return await queue.isReady();
+}
+
+const addJobs = (queue: Queue.Queue, optionsOf: (i: number) => Queue.JobOptions = () => ({})) =>
+  queue.addBulk(Array.from({ length: 1_000 }, (_, i) => ({ data: { i }, opts: optionsOf(i) })));
+
+test('Bull adds jobs in bulks of 1,000, and cleans 5,000 at once', async () => {
+  const queue = await bull(1);
+  const ids = new Set<string>();
+  for (let i = 0; i < 5; i++) for (const { id } of await addJobs(queue)) ids.add(String(id));
+  expect(ids.size).toBe(5_000);
+  expect(new Set(await ioredis(2).lrange('bull:jobs:wait', 0, -1))).toEqual(ids);
+  // A negative grace period also covers the jobs of the current millisecond.
+  expect(new Set<unknown>(await queue.clean(-hourMs, 'wait'))).toEqual(ids);
+  expect(await ioredis(3).keys('bull:jobs:*')).toEqual(['bull:jobs:id']);
+});
+
+test('Bull runs all of 1,000 delayed jobs with priorities that come due together', async () => {
+  const timestamp = Date.now() - hourMs;
+  const priorityOf = (i: number): number => 1 + (i % 10);
+  await addJobs(await bull(1), (i) => ({ delay: 1, priority: priorityOf(i), timestamp }));
+  const worker = await bull(2);
+  expect(await worker.getDelayedCount()).toBe(1_000);
+  const done: number[] = [];
+  await new Promise<void>((resolve, reject) => {
+    worker.on('error', reject).on('completed', () => done.length === 1_000 && resolve());
+    worker.process(async ({ data }: Queue.Job<{ i: number }>) => done.push(data.i)).catch(reject);
+  });
+  expect(new Set(done).size).toBe(1_000);
+  expect(done.map(priorityOf)).toEqual(done.map(priorityOf).sort((a, b) => a - b));
 });
 
 const names = Array.from({ length: 200 }, (_, i) => `n${i}`);

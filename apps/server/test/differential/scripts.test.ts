@@ -49,9 +49,29 @@ return string.format('%d %5.2f %x', 1700000000000, 1/3, 2^40)
 return string.format('%%d %015d %-6d| %+i %.3d %d %X', -2^40, 5, 2^33, 7.9, '12', -1)
 return {tonumber('ffffffffff', 16), tonumber('0x1ffffffff'), tonumber('1700000000000')}
 return ('%#x %o %u %20d %s'):format(2^40, 2^40, -2, 2^53, '%d')`;
+/** Each expression is evaluated for numbers around the limits of all integer types. */
+const numberScripts = [
+  'cmsgpack.pack(x, {[x] = x})',
+  "('%.17g'):format(cmsgpack.unpack(cmsgpack.pack(x)))",
+  "cjson.encode(x) .. ('%.17g'):format(cjson.decode(('%.17g'):format(x)))",
+  'cjson.encode({[x] = 1})',
+  "x >= -2^63 and struct.pack('>bHi3i4I4fd', x, x, x, x, x, x, x)",
+  'bit.tohex(x) .. bit.band(x, 0xfff) .. bit.arshift(x, 1) .. bit.lshift(1, x)',
+  "x .. tostring(x) .. redis.call('echo', x)",
+  "('%.17g'):format(tonumber(('%.0f'):format(x), 16))",
+].map(
+  (expression) => `local out = {}
+    local function add(x) local ok, text = pcall(function() return ${expression} end)
+      out[#out + 1] = ok and text or 'error' end
+    for _, n in ipairs({0, 0.5, 2^7, 2^8, 2^16, 2^31, 2^32, 1e14, 2^53, 2^63, 1e19, 2^64, 1e300}) do
+      for _, x in ipairs({n, n - 1, n + 1, n * (1 + 2^-52)}) do add(x) add(-x) end
+    end
+    return out`,
+);
 const shebangs = ['lua', 'lua flags=no-writes', 'lua flags=x', 'lua x', 'js'];
 const scripts = [
   ...oneLineScripts.split('\n'),
+  ...numberScripts,
   ...shebangs.map((line) => `#!${line}\n\nreturn redis.call('set', 'k', 1)`),
 ];
 const sha = sha1Of(Buffer.from('return(1)'));

@@ -97,7 +97,8 @@ test('a transaction cannot pass the memory limit by copying a key that it create
   const database = new Database();
   database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
   const [replies] = database.runBundle(['SETRANGE a 900000 x', 'COPY a b', 'COPY a c']);
-  expect(replies).toEqual([900_001, 1, respError(outOfMemory)]);
+  expect(replies).toEqual(respError(`EXECABORT Transaction discarded because of: ${outOfMemory}`));
+  expect(database.run('DBSIZE')).toBe(0);
 });
 
 test.each([

@@ -42,10 +42,10 @@ test('a transaction that would do too much work is discarded before it has any e
   expect(summarize(replies)).toEqual([discarded, 1]);
 });
 
-test('reads that a transaction has made costly fail alone, and all its writes take effect', () => {
+test('a transaction that its own writes make too costly is undone', () => {
   const push = `RPUSH list${' '.repeat(items.length)}`;
-  const replies = new Database().runBundle([push, ...repeat(5, readAll), 'LPOP list 4000']);
-  expect(summarize(replies)).toEqual([[4_000, ...Array(4).fill(4_000), tooCostly, 4_000]]);
+  const replies = new Database().runBundle([push, ...repeat(5, readAll)], 'EXISTS list');
+  expect(summarize(replies)).toEqual([discarded, 0]);
 });
 
 test('a command that would do too much work fails, in the log and outside it', async () => {
@@ -81,12 +81,15 @@ test('transactions share a budget that replicated time restores, also after a lo
   }
 });
 
-test('the reads of a transaction cannot use the steps that its writes need', () => {
+test('a transaction that runs out of shared budget is undone, and succeeds on a retry', () => {
   const database = createDatabase();
-  database.run('RPUSH', 'queue', ...repeat(12_000, ''));
-  const push = `RPUSH new${' '.repeat(items.length)}`;
-  const replies = database.runBundle([push, ...repeat(2, 'LRANGE new 0 -1'), 'LPOP queue 12000']);
-  expect(summarize(replies)).toEqual([[4_000, 4_000, tooCostly, 12_000]]);
+  const transaction = ['RENAME list new', ...repeat(2, 'LRANGE new 0 -1')];
+  database.runBundle(...repeat(3, readAll));
+  expect(summarize(database.runBundle(transaction))).toEqual([busy]);
+  database.advanceTime(2_000);
+  expect(summarize(database.runBundle(transaction))).toEqual([
+    [expect.stringContaining('OK'), 4_000, 4_000],
+  ]);
 });
 
 test('cheap commands have their own budget that time restores, also after a load', async () => {

@@ -26,6 +26,12 @@ test.each([
   ['bytes of memory', `local s = ('x'):rep(4e5) pcall(function() s = s${'..s'.repeat(99)} end)`],
   ['script stopped', "pcall(function() local s = 'x' while true do s = s .. s end end)"],
   ['up to 4 bytes', "struct.pack('>I8', 2^40)"],
+  ['not a 64-bit integer', 'return 1e19'],
+  ['not a 64-bit integer', 'return {0/0}'],
+  ['does not fit the format %x', "return string.format('%x', 2^64)"],
+  ['does not fit the format %d', "return string.format('%d', 1/0)"],
+  ['does not fit the format %c', "return string.format('%c', 2^32 + 65)"],
+  ['interval is empty', 'return math.random(2^40, 1)'],
   ['stack overflow', 'local function f() return 1 + f() end f()'],
   ['too deeply', 'local function f() pcall(f) end f()'],
   ['too deeply', "local function f() ('a'):gsub('a', f) end f()"],
@@ -44,7 +50,7 @@ test('a used engine gives the same result for the same work as a fresh one', () 
   const engine = new LuaEngine();
   const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
   const run = (source: string): unknown[] => [
-    engine.run([source, '1'], 0, 50_000, host),
+    engine.run({ source, words: [], keyCount: 0, seed: 1 }, 50_000, host, new Map()),
     engine.stepsLeft,
   ];
   const probe = `local t, order = {}, ''
@@ -58,9 +64,9 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     [
       [
         "bulk",
-        "193562487 table: 0x21b00 1 46 0.33333333333333 -nan",
+        "621843975 table: 0x21e18 1 51 0.33333333333333 -nan",
       ],
-      48905,
+      48797,
     ]
   `);
   for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {
@@ -69,18 +75,70 @@ test('a used engine gives the same result for the same work as a fresh one', () 
   }
 });
 
-test('endless scripts are refused before they start, and leave room for other work', () => {
+test('endless scripts are throttled, and leave room for other work', () => {
   const database = new Database();
   const small = "EVAL return(redis.call('incr','n')) 0";
-  const repeated = database.runBundle(...Array<string>(50).fill(`EVAL ${loop} 0`), small);
+  const endless = `EVAL ${loop} 0`;
+  const repeated = database.runBundle(...Array<string>(50).fill(endless), small);
   expect(JSON.stringify(repeated).match(/RSL_OVERLOADED/g)).toHaveLength(49);
   expect(repeated.at(-1)).toBe(1);
-  const distinct = Array.from({ length: 50 }, (_, i) => `EVAL ${loop}--${i} 0`);
-  const replies = database.runBundle(...distinct, ['INCR n', `EVAL ${loop} 0`], small, 'INCR n');
-  expect(JSON.stringify(replies.at(-3))).toMatch(/EXECABORT.*RSL_OVERLOADED/);
-  expect(replies.slice(-2)).toEqual([2, 3]);
-  database.advanceTime(1_000);
+  const replies = database.runBundle(['INCR n', endless], small, 'INCR n');
+  expect(replies).toEqual([{ text: expect.stringMatching(/EXECABORT.*RSL_OVERLOADED/) }, 2, 3]);
+  database.advanceTime(100);
   expect(evaluate(database, loop)).toContain('steps of work');
+});
+
+test("one client's endless scripts cannot fail another's in the same slot", () => {
+  const flood = bundleOf(...Array<string>(500).fill(`EVAL ${loop} 0`));
+  const small = bundleOf("EVAL return(redis.call('incr','n')) 0", ['EVAL return(7) 0']);
+  const results = new Database().replica.executeSlot([flood, flood, small]);
+  expect(String(results[2])).toBe(':1\r\n*1\r\n:7\r\n');
+});
+
+test('costly scripts get only a share of the time, also after a load', async () => {
+  const original = new Database();
+  let runs = 0;
+  for (; evaluate(original, 'while true do end').includes('steps of work'); runs++)
+    original.advanceTime(100);
+  expect(runs).toBe(9);
+  for (const database of [await original.copy(), original]) {
+    expect(evaluate(database, 'for i = 1, 1e6 do end')).toContain('RSL_OVERLOADED');
+    expect(evaluate(database, 'return 7')).toBe('7');
+    database.advanceTime(1_000);
+    expect(evaluate(database, 'for i = 1, 1e6 do end')).toBe('null');
+  }
+});
+
+test.each([
+  "redis.call('set', 'key:' .. i, i, 'EX', 100)",
+  "redis.call('hset', 'key:' .. i, 'id', i, 'state', 'waiting')",
+  "redis.call('zadd', 'key', i, 'member:' .. i)",
+  "redis.pcall('rpush', 'key', string.format('item:%d', i))",
+])('20,000 calls fit in a script: %s', (call) => {
+  expect(evaluate(new Database(), `for i = 1, 20000 do ${call} end return 7`)).toBe('7');
+});
+
+test('the scripts of a transaction share compiled code, but nothing else', () => {
+  const source = (name: string): string =>
+    `local n = cjson.encode(1/3)..ARGV[1]..'${name}' cjson.encode_number_precision(2) return n`;
+  const names = Array.from({ length: 100 }, (_, i) => `${i % 20}`);
+  const lines = names.map((name, i) => `EVAL ${source(name).replaceAll(' ', '\t')} 0 ${i}`);
+  const broken = Array<string>(3).fill('EVAL ( 0');
+  expect(new Database().runBundle([...broken, ...lines])).toEqual([
+    [
+      ...broken.map(() => ({ text: expect.stringContaining('Error compiling') })),
+      ...names.map((name, i) => `0.33333333333333${i}${name}`),
+    ],
+  ]);
+});
+
+test('math.random covers large intervals, and large seeds differ', () => {
+  const source = `local function first(seed) math.randomseed(seed) return math.random(1e9) end
+    local high = 0
+    for i = 1, 50 do high = math.max(high, math.random(1e12)) end
+    local differ = first(2^40 + 1) ~= first(2^40 + 2)
+    return {high > 1e11 and high <= 1e12, math.random(2^40, 2^40), differ}`;
+  expect(new Database().run('EVAL', source, 0)).toEqual([1, 2 ** 40, 1]);
 });
 
 test('a snapshot keeps the cache and the meter, and EVAL evicts no loaded script', async () => {

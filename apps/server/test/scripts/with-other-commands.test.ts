@@ -1,5 +1,6 @@
 /** Checks that a script and the commands around it stay within their shared limits. */
 import { expect, test } from 'vitest';
+import { execCommandId } from '../../src/bundle/framing.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { bundleOf, Database } from '../database.ts';
 
@@ -11,17 +12,43 @@ test('the replies of scripts count towards the limit of their bundle only', () =
   database.runBundle(script);
   database.advanceTime(1_000);
   const result = database.replica.executeNow(bundleOf('GET long', 'GET long', script, script));
-  expect(result.length).toBeGreaterThan(42_000_000);
-  expect(Buffer.from(result.subarray(-100)).toString()).toContain('RSL_OVERLOADED');
+  expect(result.length).toBeGreaterThan(41_800_000);
+  expect(Buffer.from(result.subarray(-200)).toString()).toContain('no effect: its reply');
   expect(database.runBundle(script)[0]).toHaveLength(200_001);
 });
 
 test.each(['SET', 'RPUSH'])('%s in a transaction cannot use memory that a script took', (name) => {
   const database = new Database();
   database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
-  const fill = "EVAL for\ti=1,1e9\tdo\tredis.call('setrange',i,1e5,'x')end 0";
-  database.runBundle([fill, `${name} a ${'x'.repeat(900_000)}`]);
-  const { memoryLimits, usedBytes } = database.machine.keyspace;
-  expect(usedBytes).toBeGreaterThan(memoryLimits.bytesMax);
-  expect(usedBytes).toBeLessThanOrEqual(memoryLimits.hardLimitBytes);
+  const fill = "EVAL for\ti=1,15\tdo\tredis.call('setrange',i,1e5,'x')end 0";
+  const replies = database.runBundle([fill, `${name} a ${'x'.repeat(900_000)}`], 'DBSIZE');
+  expect(replies).toEqual([{ text: expect.stringMatching(/^EXECABORT .*OOM/) }, 0]);
+});
+
+test('a script may overshoot the memory limit that its own transaction has reached', () => {
+  const database = new Database();
+  database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
+  const script = "EVAL return(redis.call('incr','n')) 0";
+  expect(database.runBundle(['SETRANGE a 1100000 x', script])).toEqual([[1_100_001, 1]]);
+});
+
+test('the replies of a session are limited to what its client can receive', () => {
+  const database = new Database();
+  database.run('SETRANGE', 'long', 5_000_000, 'x');
+  database.replica.session = 'a';
+  const script = "EVAL return(redis.call('getdel','long')) 0";
+  expect(database.runBundle(script, 'GETDEL long', ['DEL a', script], 'STRLEN long')).toEqual([
+    { text: expect.stringContaining('had no effect: its reply') },
+    { text: expect.stringContaining('too much work') },
+    { text: expect.stringMatching(/^EXECABORT/) },
+    5_000_001,
+  ]);
+});
+
+test('a transaction cannot contain the commands that only servers propose', () => {
+  const limit = encodeMemoryLimit(1, 1, [1]).subarray(1);
+  const header = Buffer.of(2, 3 + limit.length, execCommandId, /* watched */ 0, /* commands */ 1);
+  const { machine, replica } = new Database();
+  expect(String(replica.executeNow(Buffer.concat([header, limit])))).toContain('not allowed');
+  expect(machine.keyspace.memoryLimits.bytesMax).toBe(Infinity);
 });

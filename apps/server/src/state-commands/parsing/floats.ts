@@ -161,4 +161,8 @@ function insertPoint(digits: string, decimals: number): string {
 
 const trimFraction = (text: string): string => text.replace(/\.?0*$/, '');
 const abs = (value: bigint): bigint => (value < 0n ? -value : value);
-const bitLength = (value: bigint): number => value.toString(2).length;
+
+function bitLength(value: bigint): number {
+  const hex = value.toString(16); // Much faster than printing in binary.
+  return 4 * (hex.length - 1) + Number.parseInt(hex.charAt(0), 16).toString(2).length;
+}

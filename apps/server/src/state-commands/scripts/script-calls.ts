@@ -5,16 +5,31 @@ import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
 import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Work } from '../../state/work.ts';
-import { CommandError, growthBytesMaxOf, LimitError, matchesArity, type StateCommand } from '../command.ts';
+import {
+  CommandError,
+  growthBytesMaxOf,
+  LimitError,
+  matchesArity,
+  type StateCommand,
+} from '../command.ts';
 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
- * The fixed cost of each call, argument and error, in steps (the unit of a script's work limit).
- * These costs are added to each command's own estimate.
+ * The fixed cost of each call, argument, new key and error, in steps (the unit of a script's work
+ * limit). These costs include the undo, and are added to each command's own estimate.
  */
-const costs = { call: 14, argument: 5, error: 60 } as const;
+const costs = { call: 14, argument: 5, newKey: 20, error: 60 } as const;
+/**
+ * The steps of a write beyond `bulkSteps` count `bulkFactor` times, because changing many items and
+ * undoing those changes is slower than the estimates assume. Items of lists are fast enough.
+ */
+const [bulkSteps, bulkFactor] = [100, 3];
+/** Commands whose work has a fixed bound, but a high one. Their estimates omit that work. */
+const extraStepsByName = new Map(Object.entries({ append: 20, hdel: 50, zrank: 40, zrevrank: 40 }));
+/** The commands for sorted sets parse and compare their arguments, which may be long. */
+const sortedSetBytesPerStep = 8;
 
 /** All scripts share these two objects. That is safe because scripts cannot be nested. */
 const args = new Args();
@@ -44,20 +59,23 @@ export class ScriptCalls implements ScriptHost {
   call(memory: Buffer, start: number, end: number): LuaReplyWriter {
     const reply = this.#reply;
     const name = decodeCommand(memory, start, end, args);
-    LuaEngine.shared.spend(costs.call + args.count * costs.argument);
     reply.truncate(0);
     try {
       const command = this.#requireCommand(name);
-      this.#checkWorkAndMemory(command);
+      this.#chargeWork(command, end - start);
+      this.#checkMemory();
       this.#hasWritten ||= command.flags.includes('write');
+      const keysBefore = this.#keyspace.size;
       command.execute(this.#keyspace, args, reply);
+      const newKeys = this.#keyspace.size - keysBefore;
+      if (newKeys > 0) LuaEngine.shared.spend(newKeys * costs.newKey);
     } catch (error) {
       if (error instanceof ScriptAbort) throw error;
       if (!(error instanceof CommandError) || error instanceof LimitError) {
         this.exception = error;
         throw new ScriptAbort('fault');
       }
-      LuaEngine.shared.spend(costs.error);
+      LuaEngine.shared.spend(costs.error + args.count);
       this.lastError = error.message;
       reply.truncate(0);
       reply.error(error.message);
@@ -92,17 +110,23 @@ export class ScriptCalls implements ScriptHost {
     return command;
   }
 
-  #checkWorkAndMemory(command: StateCommand): void {
+  /** Leaves the command's estimate in `work`. */
+  #chargeWork(command: StateCommand, requestBytes: number): void {
     const engine = LuaEngine.shared;
+    const { estimate, flags, group, kind, name } = command;
+    if (group === 'sorted-set') engine.spend(requestBytes / sortedSetBytesPerStep);
+    work.reset(estimate === 'argument-size-only' ? 0 : engine.stepsLeft);
+    if (flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
+    if (estimate !== 'argument-size-only') estimate(this.#keyspace, args, work);
+    const steps = args.count * costs.argument + work.steps;
+    const isBulk = steps > bulkSteps && kind === 'write' && group !== 'list';
+    const callSteps = costs.call + (extraStepsByName.get(name) ?? 0);
+    engine.spend(callSteps + (isBulk ? bulkSteps + bulkFactor * (steps - bulkSteps) : steps));
+  }
+
+  #checkMemory(): void {
     const keyspace = this.#keyspace;
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
-    const { estimate } = command;
-    work.reset(estimate === 'argument-size-only' ? 0 : engine.stepsLeft);
-    if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
-    if (estimate !== 'argument-size-only') {
-      estimate(keyspace, args, work);
-      engine.spend(work.steps);
-    }
     if (work.growthBytes === 0) return;
     const { memoryLimits, usedBytes } = keyspace;
     // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.

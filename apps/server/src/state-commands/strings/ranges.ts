@@ -7,7 +7,13 @@ import { withHeapOverhead } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
-import { checkRoomForKeys, checkStringLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
+import {
+  checkRoomForKeys,
+  checkStringLimit,
+  requireInteger,
+  stringOf,
+  stringOrEmpty,
+} from '../values.ts';
 
 /** A command's cost is measured in steps. Copying this many bytes of a value costs one step. */
 const copiedBytesPerStep = 256;
