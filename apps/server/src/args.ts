@@ -14,6 +14,15 @@ export class Args {
   /** The start and end offset of each argument, in pairs. */
   #spans = new Int32Array(2 * initialCapacity);
 
+  /** Encodes `words` as latin1. */
+  static of(words: readonly string[]): Args {
+    const args = new Args();
+    args.resetTo(Buffer.from(words.join(''), 'latin1'));
+    let start = 0;
+    for (const { length } of words) args.add(start, (start += length));
+    return args;
+  }
+
   /** Removes all arguments. Arguments added afterwards are ranges of `bytes`. */
   resetTo(bytes: Buffer): void {
     this.bytes = bytes;

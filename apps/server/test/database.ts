@@ -89,9 +89,5 @@ export function parseStateCommand(words: readonly (string | number)[]): [id: num
   if (command === undefined || !('id' in command)) {
     throw new Error(`${name} is not a state command`);
   }
-  const args = new Args();
-  args.resetTo(Buffer.from(rest.join(''), 'latin1'));
-  let start = 0;
-  for (const word of rest) args.add(start, (start += word.length));
-  return [command.id, args];
+  return [command.id, Args.of(rest)];
 }

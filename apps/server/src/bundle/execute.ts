@@ -8,7 +8,7 @@ import { type BatchResults, IncompatibleError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
-import { formatWrongArity, undoLogFull } from '../state/error-messages.ts';
+import { formatDiscarded, formatWrongArity, undoLogFull } from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
 import { scriptWorkLimits } from '../state/scripts/script-meter.ts';
 import { type Refusal, Work, workLimits, type WorkMeter } from '../state/work.ts';
@@ -232,8 +232,8 @@ export class BundleExecutor {
   }
 
   /**
-   * Like `#admit`, for a command inside a transaction. The whole transaction was estimated before it
-   * started, but its writes can make its later commands costlier.
+   * Like `#admit`, for a command inside a transaction. The whole transaction was estimated before
+   * it started, but its writes can make its later commands costlier.
    */
   #admitInTransaction(command: StateCommand): void {
     const { keyspace } = this;
@@ -265,7 +265,7 @@ export class BundleExecutor {
     if (!results.isWanted(this.#index)) this.#reply = nullReplySink;
   }
 
-  /** Executes all commands of a transaction, or none if it exceeds a limit or a watched key changed. */
+  /** Executes a whole transaction, or nothing if it exceeds a limit or a watched key changed. */
   #executeTransaction(cursor: Cursor): void {
     const { keyspace } = this;
     const watchedCount = cursor.readVarint();
@@ -288,8 +288,7 @@ export class BundleExecutor {
     } catch (error) {
       if (!(error instanceof LimitError)) throw error;
       this.#budget.refundReplies();
-      const message = `EXECABORT Transaction discarded because of: ${error.message}`;
-      throw new LimitError(message, error.refusal);
+      throw new LimitError(formatDiscarded(error.message), error.refusal);
     }
   }
 }

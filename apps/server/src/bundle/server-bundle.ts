@@ -8,17 +8,9 @@ export function encodeServerBundle(
   command: StateCommand,
   values: readonly (number | string)[],
 ): Buffer {
-  const words = values.map(String);
-  const args = new Args();
-  args.resetTo(Buffer.from(words.join(''), 'latin1'));
-  let start = 0;
-  for (const { length } of words) {
-    args.add(start, start + length);
-    start += length;
-  }
   const respVersion = 2;
   const initialCapacity = 0;
   const bundle = new BundleWriter(respVersion, initialCapacity);
-  bundle.add(command.id, args);
+  bundle.add(command.id, Args.of(values.map(String)));
   return bundle.bytes;
 }

@@ -47,7 +47,7 @@ export const numberOptions = {
     min: 64 * KiB,
     max: 256 * MiB,
     defaultValue: 64 * MiB,
-    description: 'maximum size of a reply; exceeding it closes the connection',
+    description: 'maximum size of a reply to a read; exceeding it closes the connection',
   },
   stallMs: {
     flags: '--stall-ms <ms>',

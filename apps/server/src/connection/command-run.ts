@@ -5,6 +5,8 @@ import type { BundleWriter } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
 
+const watchedKeyOverheadBytes = 16;
+
 /** The keys that a connection watches, each with the version that it had when first watched. */
 export class WatchedKeys {
   readonly versions = new Map<string, number>();
@@ -23,6 +25,11 @@ export class WatchedKeys {
 
   get isEmpty(): boolean {
     return this.bytes === 0;
+  }
+
+  /** The value that `bytes` would have with `keys` added. */
+  bytesWith(keys: readonly string[]): number {
+    return keys.reduce((sum, key) => sum + key.length + watchedKeyOverheadBytes, this.bytes);
   }
 }
 

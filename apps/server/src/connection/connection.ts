@@ -40,6 +40,7 @@ import { WatchedKeys } from './command-run.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
+import { SentScripts } from './sent-scripts.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const stalledChecksMax = 3;
@@ -50,7 +51,7 @@ const serverFullMessage = 'ERR max number of clients reached';
  */
 const lingerPeriodsMax = 10;
 /** Size limits count each of these items as its length plus this many bytes. */
-const overheadBytes = { queuedCommand: 8, watchedKey: 16, topic: 64, argument: 16 } as const;
+const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
 
 /**
  * Applies the server's connection limits to one connection. A *guest* is a connection that has not
@@ -110,6 +111,7 @@ export class Connection implements ClientContext {
   #transaction: BundleWriter | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
+  readonly #sentScripts = new SentScripts();
   #isCheckingPassword = false;
   /**
    * True while a subscribe or unsubscribe command runs. Parsing pauses meanwhile, because the
@@ -359,7 +361,8 @@ export class Connection implements ClientContext {
   #measureMemoryBytes(): number {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
-    return inputBytes + this.#output.memoryBytes + this.subscriber.memoryBytes;
+    const outputBytes = this.#output.memoryBytes + this.subscriber.memoryBytes;
+    return inputBytes + this.#sentScripts.memoryBytes + outputBytes;
   }
 
   /**
@@ -472,6 +475,7 @@ export class Connection implements ClientContext {
     switch (command.kind) {
       case 'write':
         if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
+        this.#sentScripts.note(command, args, this.server.machine.keyspace);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       // TTL and PTTL need the current time. At the linearizable level, they go through the log like
       // writes, which gives them a timestamp.
@@ -533,7 +537,8 @@ export class Connection implements ClientContext {
   }
 
   #addToTransaction(command: StateCommand, queued: BundleWriter): void {
-    const { args } = this.#parser;
+    const { keyspace } = this.server.machine;
+    const [id, args] = this.#sentScripts.resolve(command, this.#parser.args, keyspace, queued);
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
     const { commandBytesMax } = this.server.limits;
@@ -541,7 +546,7 @@ export class Connection implements ClientContext {
       this.#isTransactionAborted = true;
       return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
     }
-    queued.add(command.id, args);
+    queued.add(id, args);
     this.#reply((reply) => reply.simple('QUEUED'));
   }
 
@@ -566,10 +571,7 @@ export class Connection implements ClientContext {
 
   #watch(): void {
     const keys = this.#parser.args.texts(0);
-    const bytes = keys.reduce(
-      (sum, key) => sum + key.length + overheadBytes.watchedKey,
-      this.#watches.bytes,
-    );
+    const bytes = this.#watches.bytesWith(keys);
     const { commandBytesMax } = this.server.limits;
     if (bytes > commandBytesMax / 4) {
       return this.#replyError(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);

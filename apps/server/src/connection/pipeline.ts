@@ -20,6 +20,7 @@ import { isRslError } from '../is-rsl-error.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
+import { formatDiscarded, overloaded } from '../state/error-messages.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { type CommandRun, memoryBytesOf, replyCountOf, type WatchedKeys } from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
@@ -47,6 +48,12 @@ const queuedRunsMax = 8;
  * replicas for longer than an election timeout.
  */
 const bundleScriptsMax = 32;
+/** The replies to a script or transaction that had no effect because the server was busy. */
+const busyReplies = [overloaded, formatDiscarded(overloaded)].map((text) =>
+  Buffer.from(`-${text}\r\n`),
+);
+/** The delay before the first retry of such a script or transaction. It doubles each time. */
+const retryDelayMsMin = 20;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
@@ -67,6 +74,9 @@ export class Pipeline implements ResultListener {
    * but its replies then need not be computed.
    */
   #abortController: AbortController | undefined;
+  /** The current run's proposal, if it consists of one script or one transaction with scripts. */
+  #retryable: { bundle: BundleWriter; receivedAtMs: number; delayMs: number } | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
   #pendingCommands = 0;
@@ -255,6 +265,8 @@ export class Pipeline implements ResultListener {
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
     this.#updateBusy();
+    clearTimeout(this.#retryTimer);
+    this.#retryable = undefined;
     this.#abortController?.abort();
     this.#blockingCommand?.abandon();
   }
@@ -268,6 +280,7 @@ export class Pipeline implements ResultListener {
     if (this.#isClosed) return;
     // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
     if (start === end) return this.#callbacks.onReplyOverflow();
+    if (this.#tryScheduleRetry(bytes, start, end)) return;
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
   }
@@ -378,7 +391,23 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  #propose(bundle: BundleWriter, receivedAtMs: number): void {
+  /**
+   * Retries a throttled script, so that the scripts of other clients delay it but do not fail it.
+   * A bundle of several commands cannot be retried, because its other commands may have executed.
+   */
+  #tryScheduleRetry(bytes: Uint8Array, start: number, end: number): boolean {
+    if (this.#retryable === undefined) return false;
+    const { bundle, delayMs, receivedAtMs } = this.#retryable;
+    if (!busyReplies.some((reply) => reply.compare(bytes, start, end) === 0)) return false;
+    // Leave time for the last attempt. If it timed out, its outcome would be unknown.
+    if (this.#elapsedMs(receivedAtMs) + delayMs > this.#limits.timeoutMs / 2) return false;
+    this.#retryTimer = setTimeout(() => this.#propose(bundle, receivedAtMs, 2 * delayMs), delayMs);
+    return true;
+  }
+
+  #propose(bundle: BundleWriter, receivedAtMs: number, delayMs = retryDelayMsMin): void {
+    if (bundle.count === 1 && bundle.scriptCount > 0)
+      this.#retryable = { bundle, receivedAtMs, delayMs };
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
       if (bundle.hasTransaction) return this.#proposeAbortably(bundle, timeoutMs);
@@ -533,7 +562,7 @@ export class Pipeline implements ResultListener {
   #finishRun(timeoutError?: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
-    this.#currentRun = undefined;
+    this.#currentRun = this.#retryable = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
     this.#pendingCommands -= replyCountOf(run);

@@ -15,6 +15,13 @@ export const engineLayout = {
   /** The functions that convert a Lua number to a string: `luaV_tostring` and the interpreter. */
   numberToStringFunctions: [231, 236],
   sprintfFunction: 471,
+  /** For `malloc` and `realloc`, the index of the parameter that holds the size. */
+  sizeParameterByFunction: new Map([
+    [509, 0],
+    [511, 1],
+  ]),
+  /** `emscripten_resize_heap`. */
+  resizeHeapImport: 19,
   /** An import that no script can reach, with the same parameters as `sprintf`. */
   spareImport: { index: 12, name: '__syscall_fcntl64' },
   /** The functions of `cjson.encode`, `cmsgpack.pack` and `struct.pack` that convert numbers. */

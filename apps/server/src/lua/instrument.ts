@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import type * as WasmParser from 'wasmparser';
-import { engineLayout, memoryPages } from './engine-layout.ts';
+import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
 
 const op = {
   unreachable: 0x00,
@@ -17,6 +17,7 @@ const op = {
   callIndirect: 0x11,
   drop: 0x1a,
   select: 0x1b,
+  localGet: 0x20,
   globalGet: 0x23,
   globalSet: 0x24,
   store8: 0x3a,
@@ -24,6 +25,7 @@ const op = {
   f32Const: 0x43,
   f64Const: 0x44,
   lessThan: 0x48,
+  aboveUnsigned: 0x4b,
   equalF32: 0x5b,
   equalF64: 0x61,
   lessThanF64: 0x63,
@@ -169,6 +171,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
   // The parser returns negative type codes. The mask restores the byte: -1 becomes 0x7f (i32).
   for (const { count, type } of locals) output.push(...leb(count), type.code & 0x7f);
   output.push(...trapIfBelow(globals.fuel, 0), ...trapIfBelow(globals.depthLeft, 0));
+  output.push(...checkAllocationSize(index));
   let unchargedInstructions = 0;
   for (
     let start = reader.position;
@@ -187,6 +190,20 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
     output.push(...(correctConversion(index, operator, bytes) ?? bytes));
   }
   return Buffer.from(output);
+}
+
+/**
+ * Returns code for the start of function `index`. If the function allocates more than the maximum
+ * memory, the code asks for that much memory, which stops the script. `malloc` would refuse a size
+ * of 2 GiB by itself, and Lua would turn the refusal into an error that the script can catch.
+ */
+function checkAllocationSize(index: number): number[] {
+  const parameter = engineLayout.sizeParameterByFunction.get(index);
+  if (parameter === undefined) return [];
+  const size = [op.localGet, parameter];
+  const isTooLarge = [...size, ...constant(memoryPages.max * pageBytes), op.aboveUnsigned];
+  const resize = [...size, op.call, engineLayout.resizeHeapImport, op.drop];
+  return [...isTooLarge, op.if, types.none, ...resize, op.end];
 }
 
 /**

@@ -29,7 +29,7 @@ end
 protect(0)
 do ${wideIntegerWrappers} end
 
-local version, out, size = 2, {}, 0
+local version, out, size, isTooDeep = 2, {}, 0, false
 local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.0.15', 0x07000f
 redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE = 0, 1, 2
@@ -80,7 +80,8 @@ local function flatten(value, depth)
   if kind == 'boolean' and version == 3 then return emit('boolean', value and 1 or 0) end
   if value == true then return emit('integerString', 1) end
   if kind ~= 'table' then return emit('null', 0) end
-  if depth > 128 then return emit('error', 'ERR reached lua stack limit') end
+  isTooDeep = isTooDeep or depth > 128
+  if isTooDeep then return end
   if field(value, 'err', 'string') then return emit('error', value.err) end
   if field(value, 'ok', 'string') then return emit('simple', value.ok) end
   if field(value, 'double', 'number') then return emit('double', format('%.17g', value.double)) end
@@ -119,7 +120,7 @@ function meta.__call()
   hasStarted = true
   randomseed(seed)
   local ok, result = xpcall(script, locate)
-  if ok then flatten(result, 1) return out end
+  if ok then flatten(result, 1) return isTooDeep and {'tooDeep', 0} or out end
   if type(result) ~= 'table' then return {'thrownText', result, 'line', line or 1} end
   return {'thrownReply', field(result, 'err', 'string') or 'ERR unknown error', 'line', line or 1}
 end

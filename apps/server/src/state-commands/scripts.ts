@@ -80,7 +80,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
   },
 ];
 
-const sha1OfArg = (args: Args, i: number): string =>
+export const sha1OfArg = (args: Args, i: number): string =>
   sha1Of(args.bytes.subarray(args.start(i), args.end(i)));
 
 function createEval(

@@ -29,7 +29,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...createScriptCommands((name) => stateCommandByName.get(name)),
 ];
 
-const stateCommandByName = new Map(stateCommands.map((command) => [command.name, command]));
+export const stateCommandByName = new Map(stateCommands.map((command) => [command.name, command]));
 
 /** All commands, indexed by ID. Includes the internal commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(

@@ -14,6 +14,8 @@ export const overloaded =
 export const tooManyKeys = 'OOM too many keys: delete some, a server holds at most 100,000,000';
 export const tooManyItems = 'OOM too many items in one key, which holds at most 16,000,000';
 
+export const formatDiscarded = (reason: string): string =>
+  `EXECABORT Transaction discarded because of: ${reason}`;
 export const formatWrongArity = (command: string): string =>
   `ERR wrong number of arguments for '${command}' command`;
 export const formatInvalidExpiry = (command: string): string =>

@@ -86,6 +86,7 @@ export class Keyspace {
   #openViewGeneration = 0;
   /** The value of `changes` when the current script or transaction began. */
   #changesAtBegin = 0;
+  #bytesMaxWithUndoLog = Infinity;
   /** The keys to report to `keyObserver` when the current script or transaction commits. */
   readonly #uncommittedKeys = new Set<string>();
 
@@ -107,7 +108,7 @@ export class Keyspace {
    * moves its bytes from the keyspace to the undo log, so the limit applies to their sum.
    */
   get isUndoLogFull(): boolean {
-    return this.usedBytes + this.undoLog.retainedBytes > this.memoryLimits.bytesMaxWithUndoLog;
+    return this.usedBytes + this.undoLog.retainedBytes > this.#bytesMaxWithUndoLog;
   }
 
   /**
@@ -115,8 +116,11 @@ export class Keyspace {
    * meters. Subscribers and blocked clients learn of the changes only once `run` has returned.
    */
   atomically(run: () => void): void {
-    const { changes, scripts, undoLog, usedBytes } = this;
+    const { changes, memoryLimits, scripts, undoLog, usedBytes } = this;
     this.#changesAtBegin = changes;
+    // The keys can exceed the hard limit if that limit has been lowered.
+    this.#bytesMaxWithUndoLog =
+      Math.max(usedBytes, memoryLimits.hardLimitBytes) + memoryLimits.undoLogBytes;
     undoLog.begin();
     scripts.meter.begin();
     try {

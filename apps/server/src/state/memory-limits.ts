@@ -18,14 +18,14 @@ export class MemoryLimits {
   readonly bytesMax: number;
   /** The hard limit, which no write may exceed: `bytesMax` plus the allowed overshoot. */
   readonly hardLimitBytes: number;
-  /** The limit on the keys together with the old data that a script or transaction could restore. */
-  readonly bytesMaxWithUndoLog: number;
+  /** How far the keys and the undo log of a script or transaction may exceed the hard limit. */
+  readonly undoLogBytes: number;
 
   constructor(limits: Iterable<readonly [member: number, bytes: number]> = []) {
     this.byMember = new Map([...new Map(limits)].sort(([a], [b]) => a - b));
     this.bytesMax = Math.min(...this.byMember.values());
     this.hardLimitBytes = hardLimitBytesOf(this.bytesMax);
-    this.bytesMaxWithUndoLog = this.hardLimitBytes + Math.max(undoLogBytesMin, this.bytesMax / 2);
+    this.undoLogBytes = Math.max(undoLogBytesMin, this.bytesMax / 2);
   }
 
   /** The limit to report to clients. As in Redis, 0 means no limit. */

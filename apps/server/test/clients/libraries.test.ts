@@ -133,6 +133,17 @@ test('Bull adds jobs in bulks of 1,000, and cleans 5,000 at once', async () => {
   expect(await ioredis(3).keys('bull:jobs:*')).toEqual(['bull:jobs:id']);
 });
 
+test('Bull reports a bulk that is too large, and adds the next one', async () => {
+  await ioredis(1).script('FLUSH');
+  const queue = await bull(1);
+  await expect(addJobs(queue, (i) => ({ jobId: `${i}`.padEnd(999, 'x') }))).rejects.toThrow(
+    'EXECABORT',
+  );
+  expect(await queue.getWaitingCount()).toBe(0);
+  await addJobs(queue);
+  expect(await queue.getWaitingCount()).toBe(1_000);
+});
+
 test('Bull runs all of 1,000 delayed jobs with priorities that come due together', async () => {
   const timestamp = Date.now() - hourMs;
   const priorityOf = (i: number): number => 1 + (i % 10);

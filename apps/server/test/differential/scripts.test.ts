@@ -55,7 +55,7 @@ const numberScripts = [
   "('%.17g'):format(cmsgpack.unpack(cmsgpack.pack(x)))",
   "cjson.encode(x) .. ('%.17g'):format(cjson.decode(('%.17g'):format(x)))",
   'cjson.encode({[x] = 1})',
-  "x >= -2^63 and struct.pack('>bHi3i4I4fd', x, x, x, x, x, x, x)",
+  "x >= -2^63 and x < 2^64 and struct.pack('>bHi3i4I4fd', x, x, x, x, x, x, x)",
   'bit.tohex(x) .. bit.band(x, 0xfff) .. bit.arshift(x, 1) .. bit.lshift(1, x)',
   "x .. tostring(x) .. redis.call('echo', x)",
   "('%.17g'):format(tonumber(('%.0f'):format(x), 16))",

@@ -22,9 +22,10 @@ test.each([
   ['steps of work', 'while true do collectgarbage() end'],
   ['steps of work', "for i = 1, 1e9 do redis.pcall('zadd', 'z', i, i) end"],
   ['steps of work', "while true do redis.pcall('none') end"],
-  ['steps of work', 'local t = {} t[1] = t t[2] = t return t'],
+  ['too deeply', 'local t = {} t[1] = t t[2] = t return t'],
   ['bytes of memory', `local s = ('x'):rep(4e5) pcall(function() s = s${'..s'.repeat(99)} end)`],
   ['script stopped', "pcall(function() local s = 'x' while true do s = s .. s end end)"],
+  ['ERR RSL_OVERLOADED', "return redis.error_reply('RSL_OVERLOADED try again')"],
   ['up to 4 bytes', "struct.pack('>I8', 2^40)"],
   ['not a 64-bit integer', 'return 1e19'],
   ['not a 64-bit integer', 'return {0/0}'],
@@ -64,9 +65,9 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     [
       [
         "bulk",
-        "621843975 table: 0x21e18 1 51 0.33333333333333 -nan",
+        "628354179 table: 0x21e68 1 51 0.33333333333333 -nan",
       ],
-      48797,
+      48799,
     ]
   `);
   for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {
@@ -155,9 +156,17 @@ test('a snapshot keeps the cache and the meter, and EVAL evicts no loaded script
   expect(copy.run('SCRIPT', 'EXISTS', ...shas)).toEqual([1, 0, 1]);
 });
 
+test('a script cannot catch the failure to allocate more than 2 GiB', () => {
+  const database = new Database();
+  database.run('SETRANGE', 'long', 12_000_000, 'x');
+  const grow = `s = s${'..s'.repeat(180)}`;
+  const source = `local s = redis.call('get', 'long') pcall(function() ${grow} end)`;
+  expect(evaluate(database, source)).toContain('bytes of memory');
+});
+
 test('a script can delete but not add keys when memory is full', () => {
   const database = new Database();
-  database.run('SET', 'a', 1);
+  database.run('SETRANGE', 'a', 30_000_000, 'x');
   database.replica.executeNow(encodeMemoryLimit(1, 1, [1]));
   expect(evaluate(database, "redis.call('set', 'b', 1)")).toContain('OOM');
   expect(evaluate(database, "return redis.call('del', 'a', 'b')")).toBe('1');

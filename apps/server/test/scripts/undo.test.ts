@@ -161,6 +161,7 @@ const stop: fc.Arbitrary<Stop> = fc.oneof(
       })),
   },
   fc.constantFrom<Stop[]>(
+    { ending: 'local t = {} t[1] = t return t', error: 'nested too deeply' },
     { ending: "return ('x'):rep(6e5)", error: 'its reply needs' },
     { ending: '', last: ['SETRANGE', 'huge', 3e7, 'x'], error: 'OOM command' },
     { ending: '', last: ['SETRANGE', 'huge', 4e7, 'x'], error: 'maximum allowed size' },
@@ -301,7 +302,7 @@ test('an undo does not visit or copy the untouched items of a value', () => {
   expect(spies.reduce((sum, spy) => sum + spy.mock.calls.length, 0)).toBeLessThan(10);
 });
 
-test('the old data that an undo log keeps is limited, but deleting is always possible', () => {
+test('the old data that an undo log keeps is limited, apart from the keys that existed before', () => {
   const database = new Database();
   for (const key of ['a', 'b']) database.run('SETRANGE', key, 30_000_000, 'x');
   database.replica.executeNow(encodeMemoryLimit(1, 64_000_000, [1]));

@@ -60,7 +60,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   const [kind, text = '', , line] = result; // For example, ['thrownText', 'oops', 'line', '3'].
   if (kind === 'thrownText' || kind === 'thrownReply') {
     const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';
-    return reply.error(`${code}${toLine(text)} script: ${sha}, on @user_script:${line}.`);
+    return writeError(reply, `${code}${toLine(text)} script: ${sha}, on @user_script:${line}.`);
   }
   for (let i = 0; i < result.length; i += 2)
     writeValue(reply, result[i] ?? '', result[i + 1] ?? '');
@@ -82,6 +82,7 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
     if (result.reason === 'work' && meter.isThrottled) throw new LimitError(overloaded, 'busy');
     throw createStopError(abortReasons[result.reason]);
   }
+  if (result[0] === 'tooDeep') throw createStopError(abortReasons.stack);
   if (result[0] !== 'syntaxError') return result;
   throw new CommandError(`ERR Error compiling script (new function): ${result[1]}`);
 }
@@ -137,6 +138,11 @@ function toLine(text: string): string {
   return bytes.toString('latin1');
 }
 
+/** A script must not imitate an error of the server, because a retry could run it twice. */
+function writeError(reply: ReplySink, text: string): void {
+  reply.error(/^(EXECABORT|RSL_)/.test(text) ? `ERR ${text}` : text);
+}
+
 function writeValue(reply: ReplySink, kind: string, text: string): void {
   switch (kind) {
     case 'bulk':
@@ -145,9 +151,10 @@ function writeValue(reply: ReplySink, kind: string, text: string): void {
     case 'double':
       return reply[kind](text);
     case 'simple':
-    case 'error':
     case 'bigNumber':
       return reply[kind](toLine(text));
+    case 'error':
+      return writeError(reply, toLine(text));
     case 'array':
     case 'map':
     case 'set':

@@ -1,0 +1,64 @@
+/**
+ * Remembers the scripts that one client has sent with EVAL, until the script cache has them.
+ *
+ * Clients such as ioredis send a script once, and use EVALSHA from then on. But a script is not
+ * cached if the server refuses or undoes its EVAL. Outside a transaction, the client recovers from
+ * the resulting NOSCRIPT error. Inside one it cannot, and Bull even ignores the error and loses its
+ * jobs. The connection therefore queues such an EVALSHA as an EVAL.
+ */
+import { Args } from '../args.ts';
+import type { BundleWriter } from '../bundle/bundle-writer.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import type { StateCommand } from '../state-commands/command.ts';
+import { sha1OfArg } from '../state-commands/scripts.ts';
+import { stateCommandByName } from '../state-commands/state-commands.ts';
+
+/** Beyond either limit, the oldest scripts are forgotten. */
+const [countMax, bytesMax] = [64, 512 * 1024];
+
+interface SentScript {
+  readonly source: string;
+  /** The transactions that already contain the source. */
+  readonly transactions: WeakSet<BundleWriter>;
+}
+
+export class SentScripts {
+  memoryBytes = 0;
+  /** The scripts by SHA-1 hash, oldest first. */
+  readonly #scripts = new Map<string, SentScript>();
+
+  /** Call this for each write. `queued` is the transaction that the command is for, if any. */
+  note(command: StateCommand, args: Args, { scripts }: Keyspace, queued?: BundleWriter): void {
+    if (command.group !== 'scripting') return;
+    if (command.name === 'eval' || command.name === 'eval_ro') {
+      const sha = sha1OfArg(args, 0);
+      if (!this.#scripts.has(sha) && scripts.find(sha) === undefined) {
+        this.#scripts.set(sha, { source: args.text(0), transactions: new WeakSet() });
+        this.memoryBytes += args.length(0);
+      }
+      if (queued !== undefined) this.#scripts.get(sha)?.transactions.add(queued);
+    }
+    for (const [other, { source }] of this.#scripts) {
+      const isOverLimit = this.#scripts.size > countMax || this.memoryBytes > bytesMax;
+      if (!isOverLimit && scripts.find(other) === undefined) continue;
+      this.#scripts.delete(other);
+      this.memoryBytes -= source.length;
+    }
+  }
+
+  /** Returns what to add to the transaction `queued` for a command of the client. */
+  resolve(
+    command: StateCommand,
+    args: Args,
+    keyspace: Keyspace,
+    queued: BundleWriter,
+  ): [id: number, args: Args] {
+    this.note(command, args, keyspace, queued);
+    if (!command.name.startsWith('evalsha')) return [command.id, args];
+    const script = this.#scripts.get(args.text(0).toLowerCase());
+    if (script === undefined || script.transactions.has(queued)) return [command.id, args];
+    script.transactions.add(queued);
+    const { id } = stateCommandByName.get(command.name.replace('sha', '')) as StateCommand;
+    return [id, Args.of([script.source, ...args.texts(1)])];
+  }
+}
