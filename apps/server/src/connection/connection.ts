@@ -361,8 +361,8 @@ export class Connection implements ClientContext {
   #measureMemoryBytes(): number {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
-    const outputBytes = this.#output.memoryBytes + this.subscriber.memoryBytes;
-    return inputBytes + this.#sentScripts.memoryBytes + outputBytes;
+    const heldBytes = this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
+    return inputBytes + heldBytes + this.#output.memoryBytes;
   }
 
   /**
@@ -674,9 +674,8 @@ export class Connection implements ClientContext {
     if (isGuest(this.principal)) return this.#replyError(this.#access.refuseUnauthenticated());
     // If the server uses passwords, do not echo the arguments. The command may be a misspelled
     // AUTH.
-    this.#replyError(
-      formatUnknownCommand(name, this.server.users === undefined ? args : undefined),
-    );
+    const quotedArgs = this.server.users === undefined ? args : undefined;
+    this.#replyError(formatUnknownCommand(name, quotedArgs));
   }
 
   #replyError(text: string): void {

@@ -1,0 +1,112 @@
+/**
+ * Runs the longest scripts and transactions that the limits admit on three servers with default
+ * settings. Prints the time that each one takes, and how many of them cause an election.
+ */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import type { Redis } from 'ioredis';
+import pWaitFor from 'p-wait-for';
+import { waitOptions } from '../cluster/deadline.ts';
+import { localHosts } from '../cluster/hosts.ts';
+import { freePortRange } from '../cluster/ports.ts';
+import {
+  createServers,
+  fetchStatus,
+  median,
+  portsPerServer,
+  waitForLeader,
+} from '../cluster/servers.ts';
+import {
+  checkSpeedOption,
+  parseIntegerOption,
+  printCounts,
+  reportMissedSpeedTarget,
+} from './suite.ts';
+
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' }, ...checkSpeedOption },
+});
+const rounds = parseIntegerOption('rounds', values.rounds, 1);
+/** Keeps the scripts below the rate at which the server would throttle them. */
+const pauseMs = 1_200;
+
+/** About as long as the script with which a job queue adds a job, and with as many calls. */
+const addJob = `${'local function unused(a, b) return a .. b .. KEYS[1] end\n'.repeat(30)}
+  local id = redis.call('incr', KEYS[1])
+  redis.call('hset', 'job:' .. id, 'data', ARGV[1], 'time', 1700000000000, 'delay', 0)
+  if redis.call('exists', 'paused') == 0 then redis.call('lpush', KEYS[2], id) end
+  return redis.call('publish', 'waiting', id)`;
+
+async function addJobs(client: Redis, count: number): Promise<unknown> {
+  const sha = String(await client.script('LOAD', addJob));
+  const transaction = client.multi();
+  for (let i = 0; i < count; i++) transaction.evalsha(sha, 2, 'id', 'wait', `job ${i}`);
+  return await transaction.exec();
+}
+
+const loop = (count: number, body: string) => (client: Redis) =>
+  client.eval(`for i = 1, ${count} do ${body} end`, 0);
+const hset = "redis.call('hset', 'key:' .. i, 'id', i)";
+
+const workloads: readonly [name: string, isStopped: boolean, run: (client: Redis) => unknown][] = [
+  ['20,000 HSET', false, loop(20_000, hset)],
+  ['20,000 ZADD', false, loop(20_000, "redis.call('zadd', 'zset', i, 'member:' .. i)")],
+  ['1,000 scripts', false, (client) => addJobs(client, 1_000)],
+  ['4,000 scripts', true, (client) => addJobs(client, 4_000)],
+  ['endless loop', true, loop(1e12, 'type(i)')],
+  ['endless HSET', true, loop(1e12, hset)],
+  ['endless ZADD', true, loop(1e12, "redis.call('zadd', 'zset', i, i)")],
+  ['endless pattern', true, loop(1, "string.find(('a'):rep(99), ('a*'):rep(20) .. 'b')")],
+];
+
+const directory = mkdtempSync(join(tmpdir(), 'rsl-long-scripts-'));
+const firstPort = await freePortRange(3 * portsPerServer);
+const servers = createServers({ hosts: localHosts(3), directory, firstPort });
+for (const server of servers) {
+  mkdirSync(server.options.directory, { recursive: true });
+  server.start();
+}
+const clients = servers.map((server) => server.createClient());
+try {
+  for (const [name, isStopped, run] of workloads) {
+    const timesMs: number[] = [];
+    let elections = 0;
+    for (let round = 0; round < rounds; round++) {
+      const leader = await findEmptyLeader();
+      const ballotBefore = await fetchBallot(leader);
+      const startMs = performance.now();
+      const outcome = await Promise.resolve(run(leader)).then(() => 'done', String);
+      timesMs.push(Math.round(performance.now() - startMs));
+      const keyCount = await leader.dbsize();
+      const isRight = isStopped
+        ? outcome.includes('script stopped') && keyCount === 0
+        : outcome === 'done' && keyCount > 0;
+      if (!isRight) throw new Error(`${name} left ${keyCount} keys, with the outcome: ${outcome}`);
+      await sleep(pauseMs);
+      if ((await fetchBallot(leader)) !== ballotBefore) elections++;
+    }
+    const times = `median ${median(timesMs)} ms, longest ${Math.max(...timesMs)} ms`;
+    console.log(`${name}: ${times}, ${elections} of ${rounds} caused an election`);
+    if (values['check-speed'] && elections > 0)
+      reportMissedSpeedTarget(`${name} caused an election`);
+  }
+  printCounts({ passed: workloads.length });
+} finally {
+  for (const client of clients) client.disconnect();
+  await Promise.all(servers.map((server) => server.kill()));
+  rmSync(directory, { recursive: true, force: true });
+}
+
+async function findEmptyLeader(): Promise<Redis> {
+  const leader = clients[(await waitForLeader(clients)) - 1] as Redis;
+  const flush = (): Promise<boolean> => leader.flushall().then(Boolean, () => false);
+  await pWaitFor(flush, waitOptions('a write to succeed'));
+  return leader;
+}
+
+async function fetchBallot(client: Redis): Promise<string> {
+  return JSON.stringify((await fetchStatus(client)).ballot);
+}
