@@ -92,6 +92,22 @@ test('a leader without a quorum steps down and reports it', () => {
   expect(paxos.view.role).toBe('follower');
 });
 
+test.each([
+  { executedAtMs: 0, stepsDownAtMs: 450 },
+  { executedAtMs: 200, stepsDownAtMs: 800 },
+  { executedAtMs: 5_000, stepsDownAtMs: 5_900 },
+])('a leader waits for its followers to execute a slot of $executedAtMs ms (L2)', (times) => {
+  const { paxos, receive, step } = createLeader();
+  step({ kind: 'propose', value: batch('x'), isLast: true });
+  receive(1, phase2b(firstBallot, 1));
+  expect(executedOf(receive(2, phase2b(firstBallot, 1)))).toEqual(['x']);
+  step({ kind: 'executed', through: 1 }, times.executedAtMs);
+  step({ kind: 'tick' }, times.stepsDownAtMs - 1);
+  expect(paxos.view.role).toBe('phase2');
+  step({ kind: 'tick' }, times.stepsDownAtMs);
+  expect(paxos.view.role).toBe('follower');
+});
+
 test('ignores a decided message below the promised ballot', () => {
   const { receive } = createReplica(2);
   receive(1, phase2a(firstBallot, 1, 'x'));

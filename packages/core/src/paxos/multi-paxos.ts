@@ -12,6 +12,7 @@ import { capturePaxosState } from './contracts/invariants.ts';
 import { checkStep } from './contracts/replica-step.ts';
 import type { Effect } from './effect.ts';
 import type { Election } from './election/election.ts';
+import { ExecutionGrace } from './election/execution-grace.ts';
 import { LeadershipTransfer } from './election/leadership-transfer.ts';
 import type { ElectionPolicy } from './election/policy.ts';
 import { PreVote } from './election/pre-vote.ts';
@@ -62,6 +63,7 @@ export class MultiPaxos implements Protocol {
   readonly #electionHold: ElectionHold;
   /** Lets a follower ask the leader to announce decisions without delay. */
   readonly #decisionSubscription = new DecisionSubscription();
+  readonly #executionGrace = new ExecutionGrace();
   readonly #out = new Outbox();
   #isVoter: boolean;
   /** The highest round of any ballot seen so far. */
@@ -156,6 +158,7 @@ export class MultiPaxos implements Protocol {
       case 'cancel-read':
         return this.#readIndex.cancel(input.read);
       case 'executed':
+        this.#executionGrace.onExecuted(this.#settings.timings.electionTimeoutMsMin, nowMs);
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
@@ -215,6 +218,7 @@ export class MultiPaxos implements Protocol {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
     }
     if (this.executor.dispatchedThrough > dispatchedBefore) {
+      this.#executionGrace.onDispatched(nowMs);
       this.acceptor.forgetDispatchedVotes();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
@@ -290,7 +294,8 @@ export class MultiPaxos implements Protocol {
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     const contactTimeoutMs = 1.5 * electionTimeoutMsMin;
-    const hasContact = this.proposer.hasQuorum(contactTimeoutMs, nowMs);
+    const hasContact =
+      this.proposer.hasQuorum(contactTimeoutMs, nowMs) || this.#executionGrace.isActive(nowMs);
     if (!hasContact && !this.#electionHold.hasQuorumCountingCongested(nowMs)) {
       // Another replica may already be the leader.
       return this.#stepDown(nowMs);

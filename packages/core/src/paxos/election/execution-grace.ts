@@ -1,0 +1,30 @@
+/**
+ * Keeps a slow slot from looking like a lost quorum. The leader executes a slot first and sends no
+ * heartbeats meanwhile. The followers then execute the same slot, and send no replies meanwhile.
+ * Together, these pauses can exceed the leader's timeout although each is shorter than the election
+ * timeout. The leader therefore gives the followers time in proportion to its own execution time.
+ */
+
+/** Followers may take this many times as long as the leader. */
+const slowdownMax = 3;
+
+export class ExecutionGrace {
+  /** When the oldest slot whose execution has not been reported was dispatched. */
+  #dispatchedAtMs: number | undefined;
+  #endMs = -Infinity;
+
+  onDispatched(nowMs: number): void {
+    this.#dispatchedAtMs ??= nowMs;
+  }
+
+  /** Only new decisions extend the grace period, so it ends soon after a quorum is really lost. */
+  onExecuted(electionTimeoutMs: number, nowMs: number): void {
+    const tookMs = Math.min(electionTimeoutMs, nowMs - (this.#dispatchedAtMs ?? nowMs));
+    this.#dispatchedAtMs = undefined;
+    this.#endMs = Math.max(this.#endMs, nowMs + slowdownMax * tookMs);
+  }
+
+  isActive(nowMs: number): boolean {
+    return nowMs < this.#endMs;
+  }
+}
