@@ -95,10 +95,10 @@ test('a leader without a quorum steps down and reports it', () => {
 test.each([
   { executedAtMs: 0, stepsDownAtMs: 450 },
   { executedAtMs: 200, stepsDownAtMs: 800 },
-  { executedAtMs: 5_000, stepsDownAtMs: 5_900 },
+  { executedAtMs: 600, stepsDownAtMs: 1_500 },
 ])('a leader waits for its followers to execute a slot of $executedAtMs ms (L2)', (times) => {
   const { paxos, receive, step } = createLeader();
-  step({ kind: 'propose', value: batch('x'), isLast: true });
+  step({ kind: 'propose', value: batch('x'), isLast: false });
   receive(1, phase2b(firstBallot, 1));
   expect(executedOf(receive(2, phase2b(firstBallot, 1)))).toEqual(['x']);
   step({ kind: 'executed', through: 1 }, times.executedAtMs);

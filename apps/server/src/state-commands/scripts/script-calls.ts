@@ -26,6 +26,8 @@ const costs = { call: 14, argument: 5, newKey: 20, error: 60 } as const;
  * undoing those changes is slower than the estimates assume. Items of lists are fast enough.
  */
 const [bulkSteps, bulkFactor] = [100, 3];
+/** New keys beyond `manyKeys` cost more, because garbage collection then dominates the time. */
+const [manyKeys, manyKeysFactor] = [20_000, 20];
 /** Commands whose work has a fixed bound, but a high one. Their estimates omit that work. */
 const extraStepsByName = new Map(Object.entries({ append: 20, hdel: 50, zrank: 40, zrevrank: 40 }));
 /** The commands for sorted sets parse and compare their arguments, which may be long. */
@@ -45,6 +47,7 @@ export class ScriptCalls implements ScriptHost {
   readonly #findCommand: FindCommand;
   readonly #scriptFlags: readonly string[];
   #hasWritten = false;
+  #newKeyCount = 0;
 
   constructor(keyspace: Keyspace, findCommand: FindCommand, flags: readonly string[]) {
     this.#keyspace = keyspace;
@@ -68,7 +71,7 @@ export class ScriptCalls implements ScriptHost {
       const keysBefore = this.#keyspace.size;
       command.execute(this.#keyspace, args, reply);
       const newKeys = this.#keyspace.size - keysBefore;
-      if (newKeys > 0) LuaEngine.shared.spend(newKeys * costs.newKey);
+      if (newKeys > 0) this.#chargeNewKeys(newKeys);
     } catch (error) {
       if (error instanceof ScriptAbort) throw error;
       if (!(error instanceof CommandError) || error instanceof LimitError) {
@@ -122,6 +125,12 @@ export class ScriptCalls implements ScriptHost {
     const isBulk = steps > bulkSteps && kind === 'write' && group !== 'list';
     const callSteps = costs.call + (extraStepsByName.get(name) ?? 0);
     engine.spend(callSteps + (isBulk ? bulkSteps + bulkFactor * (steps - bulkSteps) : steps));
+  }
+
+  #chargeNewKeys(count: number): void {
+    this.#newKeyCount += count;
+    const factor = this.#newKeyCount > manyKeys ? manyKeysFactor : 1;
+    LuaEngine.shared.spend(count * costs.newKey * factor);
   }
 
   #checkMemory(): void {

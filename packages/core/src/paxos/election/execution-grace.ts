@@ -19,9 +19,11 @@ export class ExecutionGrace {
 
   /** Only new decisions extend the grace period, so it ends soon after a quorum is really lost. */
   onExecuted(electionTimeoutMs: number, nowMs: number): void {
-    const tookMs = Math.min(electionTimeoutMs, nowMs - (this.#dispatchedAtMs ?? nowMs));
+    const tookMs = nowMs - (this.#dispatchedAtMs ?? nowMs);
     this.#dispatchedAtMs = undefined;
-    this.#endMs = Math.max(this.#endMs, nowMs + slowdownMax * tookMs);
+    // After this long, every follower's election timer has expired, so waiting would be useless.
+    if (tookMs > 2 * electionTimeoutMs) return;
+    this.#endMs = Math.max(this.#endMs, nowMs + slowdownMax * Math.min(tookMs, electionTimeoutMs));
   }
 
   isActive(nowMs: number): boolean {
