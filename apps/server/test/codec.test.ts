@@ -106,8 +106,7 @@ test('an oversized reply fails a query, or a command with RSL_RESULT_GONE', asyn
   const reads = Array.from({ length: 65 }, () => ['GET', 'b']);
   await expect(propose({ multi: reads })).rejects.toMatchObject({ code: 'EXECABORT' });
   // The estimate of a reply does not cover the arguments that it repeats.
-  const multi = [...reads.slice(26), ['ECHO', 'x'.repeat(26 * 1024 * 1024)]];
-  await expect(propose({ multi })).rejects.toMatchObject(resultGone);
+  await expect(propose(['ECHO', 'x'.repeat(65 * 1024 * 1024)])).rejects.toMatchObject(resultGone);
   expect(() => query(['GET', 'a'])).toThrow('larger than --max-output-bytes');
   expect(query(['STRLEN', 'a'])).toBe(200);
 });

@@ -105,7 +105,16 @@ export class Entry implements ReadonlyEntry {
     recordingLogOf(this)?.record(list.set.bind(list, index, old), old.length);
   }
 
-  /** Removes and returns `count` items of the list, outermost first. The items must exist. */
+  /** Removes and returns the first or last item of the list, which must not be empty. */
+  popItem(end: ListEnd): string {
+    const list = this.value as List;
+    const item = list.popAt(end);
+    this.itemTextBytes -= item.length;
+    recordingLogOf(this)?.record(list.pushAt.bind(list, end, item), item.length);
+    return item;
+  }
+
+  /** Removes and returns `count` items of the list, outermost first, with one undo record. */
   popItems(end: ListEnd, count: number): readonly string[] {
     const list = this.value as List;
     const items = list.popMany(end, count);

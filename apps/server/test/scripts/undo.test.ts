@@ -302,7 +302,7 @@ test('an undo does not visit or copy the untouched items of a value', () => {
   expect(spies.reduce((sum, spy) => sum + spy.mock.calls.length, 0)).toBeLessThan(10);
 });
 
-test('the old data that an undo log keeps is limited, apart from the keys that existed before', () => {
+test('the data that an undo log keeps is limited, apart from existing keys', () => {
   const database = new Database();
   for (const key of ['a', 'b']) database.run('SETRANGE', key, 30_000_000, 'x');
   database.replica.executeNow(encodeMemoryLimit(1, 64_000_000, [1]));

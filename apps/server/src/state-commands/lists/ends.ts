@@ -98,7 +98,8 @@ function popItems(
   reply: ReplySink,
 ): void {
   const entry = keyspace.makeWritable(current);
-  for (const item of entry.popItems(end, count)) reply.bulk(item);
+  if (count === 1) reply.bulk(entry.popItem(end));
+  else for (const item of entry.popItems(end, count)) reply.bulk(item);
   finishChange(keyspace, entry, popEvents[end]);
 }
 
@@ -132,7 +133,7 @@ export function move(keyspace: Keyspace, request: MoveRequest, reply: ReplySink)
   const newItems = isRotation ? 0 : 1;
   const destination = openForPush(keyspace, request.destination, newItems);
   const source = isRotation ? destination : keyspace.makeWritable(current);
-  const [item = ''] = source.popItems(request.end, 1);
+  const item = source.popItem(request.end);
   destination.pushItem(request.destinationEnd, item);
   finishChange(keyspace, destination, pushEvents[request.destinationEnd]);
   finishChange(keyspace, source, popEvents[request.end]);

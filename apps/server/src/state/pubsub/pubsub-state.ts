@@ -39,7 +39,8 @@ export class PubSubState {
 
   /** Delivers a message to local subscribers, once any script or transaction has committed. */
   publish(kind: TopicKind, channel: string, payload: string): void {
-    const deliver = (): void => this.listener?.onMessage(kind, channel, payload);
+    if (!this.#undoLog.isRecording) return this.listener?.onMessage(kind, channel, payload);
+    const deliver = this.publish.bind(this, kind, channel, payload);
     this.#undoLog.afterCommit(deliver, channel.length + payload.length);
   }
 
