@@ -52,6 +52,13 @@ export class EntryTable {
     this.#put(entry, index);
   }
 
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = [this.#shards, this.#viewsOpenedAtCopy, this.#size] as const;
+    [this.#shards, this.#viewsOpenedAtCopy, this.#size] = [[], [], 0];
+    return () => void ([this.#shards, this.#viewsOpenedAtCopy, this.#size] = before);
+  }
+
   /** Opens a view that yields the current shards, and releases each shard after yielding it. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;

@@ -3,7 +3,7 @@ import type { Entry } from './entry.ts';
 
 /** Ties are broken by key, so the expiry order does not depend on the order of insertion. */
 export class ExpiryHeap {
-  readonly #entries: Entry[] = [];
+  #entries: Entry[] = [];
 
   get size(): number {
     return this.#entries.length;
@@ -38,6 +38,13 @@ export class ExpiryHeap {
   /** Puts `replacement` in the place of `entry`. Both must have the same key and expiry. */
   replace(entry: Entry, replacement: Entry): void {
     if (entry.heapIndex >= 0) this.#put(replacement, entry.heapIndex);
+  }
+
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = this.#entries;
+    this.#entries = [];
+    return () => void (this.#entries = before);
   }
 
   #sift(entry: Entry): void {

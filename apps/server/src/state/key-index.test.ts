@@ -8,7 +8,7 @@ const keys = Array.from({ length: 16 }, (_, n) => `key-${n}`);
 
 test('behaves like a Map, including for keys in the overflow map', () => {
   const step = fc.tuple(
-    fc.constantFrom('add', 'add', 'replace', 'delete'),
+    fc.constantFrom('add', 'add', 'replace', 'delete', 'clear'),
     fc.integer({ min: 0, max: 15 }),
   );
   fc.assert(
@@ -18,7 +18,10 @@ test('behaves like a Map, including for keys in the overflow map', () => {
       for (const [name, n] of steps) {
         const entry = new Entry(`key-${n}`, '', 0);
         const exists = map.has(entry.key);
-        if ((name === 'add' && !exists) || (name === 'replace' && exists)) {
+        if (name === 'clear' && n === 0) {
+          index.clear();
+          map.clear();
+        } else if ((name === 'add' && !exists) || (name === 'replace' && exists)) {
           index[name](entry);
           map.set(entry.key, entry);
         } else if (name === 'delete' && exists) {

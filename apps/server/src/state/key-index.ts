@@ -9,9 +9,11 @@ import type { Entry } from './entry.ts';
 const defaultPrimarySizeMax = 2 ** 21;
 
 export class KeyIndex {
-  readonly #entries: NameIndex<Entry>;
+  #entries: NameIndex<Entry>;
+  readonly #primarySizeMax: number;
 
   constructor(primarySizeMax = defaultPrimarySizeMax) {
+    this.#primarySizeMax = primarySizeMax;
     this.#entries = new NameIndex(primarySizeMax);
   }
 
@@ -32,5 +34,12 @@ export class KeyIndex {
   /** The key must be present. */
   delete(key: string): void {
     this.#entries.delete(indexKeyOf(key));
+  }
+
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = this.#entries;
+    this.#entries = new NameIndex(this.#primarySizeMax);
+    return () => void (this.#entries = before);
   }
 }

@@ -61,7 +61,7 @@ export class Keyspace {
   readonly scripts = new ScriptState(this.undoLog);
   readonly random = new ReplicatedRandom();
   readonly removedKeys = new RemovedKeys();
-  expiries = new ExpiryHeap();
+  readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
   /**
@@ -78,8 +78,8 @@ export class Keyspace {
   /** Measures the recent work of replicated commands, to rate-limit them. It drains over time. */
   readonly workMeter = new WorkMeter();
   keyObserver: KeyObserver | undefined;
-  #index = new KeyIndex();
-  #table = new EntryTable();
+  readonly #index = new KeyIndex();
+  readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
   #viewsOpened = 0;
   /** The generation of the newest open view, or 0 if no view is open. */
@@ -266,22 +266,22 @@ export class Keyspace {
   }
 
   clear(): void {
-    const { changes, expiries, removedKeys, undoLog } = this;
-    const [index, table] = [this.#index, this.#table];
+    const { changes, removedKeys, size, undoLog } = this;
     // Record the removals for WATCH. If there are more keys than `removedKeys` is sure to remember,
     // record only that any key may have been removed.
-    undoLog.afterCommit(() => {
-      if (table.size > rememberedKeysMin) return removedKeys.assumeAllRemovedUpTo(changes);
-      for (let i = 0; i < table.size; i++) removedKeys.add(table.at(i).key, table.at(i).version);
-    });
-    if (undoLog.isRecording) {
-      undoLog.record(() => {
-        [this.#index, this.#table, this.expiries] = [index, table, expiries];
-      }, this.usedBytes);
+    if (size > rememberedKeysMin)
+      undoLog.afterCommit(() => removedKeys.assumeAllRemovedUpTo(changes));
+    else {
+      for (let i = 0; i < size; i++) {
+        const { key, version } = this.#table.at(i);
+        undoLog.afterCommit(() => removedKeys.add(key, version));
+      }
     }
-    this.#index = new KeyIndex();
-    this.#table = new EntryTable();
-    this.expiries = new ExpiryHeap();
+    const undos = [this.#index.clear(), this.#table.clear(), this.expiries.clear()];
+    if (undoLog.isRecording) {
+      for (const undo of undos) undoLog.record(undo);
+      undoLog.retainedBytes += this.usedBytes;
+    }
     this.usedBytes = 0;
     this.changes++;
   }
