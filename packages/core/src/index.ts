@@ -65,6 +65,7 @@ export type {
   CommandCodec,
   BatchResults,
   SlotContext,
+  StoredPosition,
   StateMachine,
 } from './ports/state-machine.ts';
 export type { PeerAddress } from './ports/transport.ts';
@@ -102,7 +103,6 @@ export type {
   ResultOf,
   Schema,
   SchemaResult,
-  StoredPosition,
   Synchronous,
 } from './machine/definition.ts';
 export type { Invocation } from './machine/machine-codec.ts';

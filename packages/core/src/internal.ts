@@ -4,7 +4,7 @@
  * packages are released independently.
  */
 export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
-export { OfflineState } from './application/offline-state.ts';
+export { OfflineState, openEmpty } from './application/offline-state.ts';
 export { resolveUsers } from './client/access/users.ts';
 export {
   type BufferAccount,

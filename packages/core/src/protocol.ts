@@ -113,6 +113,7 @@ export type {
 } from './ports/snapshot-store.ts';
 export type {
   SlotContext,
+  StoredPosition,
   Batch,
   BatchResults,
   StateMachine,

@@ -176,8 +176,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     application.throwIfClosed();
     application.throwIfDiverged();
-    if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
-    // A snapshot is loading. A barrier at slot 0 waits only for that load to finish.
+    if (level === 'local' && application.isReadable) return application.progress.executedThrough;
+    // A barrier at slot 0 waits only until the state is readable, as after a snapshot load.
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);

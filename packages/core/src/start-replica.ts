@@ -11,6 +11,7 @@ import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
 import {
+  checksumAt,
   createEngine,
   type EngineResources,
   openEngineResources,
@@ -19,7 +20,6 @@ import {
 import { restoreStateMachine } from './application/restore.ts';
 import type { GroupId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
-import type { Clock } from './ports/clock.ts';
 import type { StateMachine } from './ports/state-machine.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
@@ -141,9 +141,9 @@ async function startInline<C, R>(
       fail: (error) => engine.fail(asRslError(error)),
     });
     application.attachLayers(applicationLayers);
-    const slot = await restoreState(application, applicationLayers, resources, stateMachine, clock);
-    engine.onStateRestored(slot);
-    startEngine(engine, context, resources, runId);
+    engine.onStateRestored(await restoreState(application, applicationLayers, resources, stateMachine, context));
+    const { isAwaitingSnapshot } = application.progress;
+    startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
     return { application, engine, store: recovered.info.store, close };
   } catch (error) {
     await close();
@@ -155,10 +155,20 @@ async function startInline<C, R>(
 function restoreState(
   { metrics, progress }: LocalApplication,
   layers: ApplicationLayers,
-  { log, recovered: { restored }, skipPlan }: EngineResources,
+  resources: EngineResources,
   stateMachine: StateMachine,
-  clock: Clock,
+  { clock, group, logger }: OpenContext,
 ): Promise<Slot> {
+  const { log, recovered, skipPlan } = resources;
+  const { info, membership } = recovered;
+  const restored = {
+    ...recovered.restored,
+    group,
+    store: info.store,
+    membership,
+    logger,
+    checksumAt: (slot: Slot) => checksumAt(resources, slot),
+  };
   const snapshots = layers.isEmpty ? undefined : layers;
   const reader = metrics.measureReads(log);
   return restoreStateMachine(reader, restored, stateMachine, progress, snapshots, skipPlan, clock);

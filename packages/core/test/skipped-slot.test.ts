@@ -172,12 +172,6 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     expect(await restartWith([2])).toEqual([2]);
   });
 
-  test('ignores a new slot that is truncated', async () => {
-    cluster.disks.get(1)?.truncate(4);
-    appliedThrough = 3;
-    expect(await restartWith([3, 4])).toEqual([4]);
-  });
-
   test('holds at most 1,024 slots', async () => {
     await restartWith([2]);
     const slots = Array.from({ length: 1_024 }, (_, i) => i + 3);

@@ -21,6 +21,7 @@ const unreportedCodes = new Set([
   'RSL_RETIRED',
   'RSL_STORAGE_LOCKED',
   'RSL_STORAGE_UNUSABLE',
+  'RSL_WRONG_STATE',
   'RSL_WRONG_STORE',
 ]);
 

@@ -25,6 +25,8 @@ import { resolveStorage } from './storage.ts';
  * - RSL_INVALID_OPTION, before anything is created.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, or if `log` was changed without
  *   `migrateLog`.
+ * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
+ *   replace it.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */

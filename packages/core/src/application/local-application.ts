@@ -140,6 +140,11 @@ export class LocalApplication implements Application, ProposalSink {
     return this.state.isLoading;
   }
 
+  /** False while the state machine's state is incomplete, or may come from another log. */
+  get isReadable(): boolean {
+    return !this.isLoading && this.#runner.stored.status !== 'provisional';
+  }
+
   /** The error that stopped the replica, if any. */
   get failure(): RslError | undefined {
     return this.#closed?.failure;
@@ -208,8 +213,10 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
     // A partly loaded snapshot must not be read. `executedThrough` cannot advance until the load
-    // has finished, so waiting for a later slot also waits for the load.
-    const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
+    // has finished, so waiting for a later slot also waits for the load. A provisional stored state
+    // must not be read either, until its last slot has executed.
+    const readableAt = Math.max(executedThrough + 1, this.#runner.stored.appliedThrough);
+    const target = this.isReadable ? slot : Math.max(slot, readableAt);
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
@@ -305,7 +312,7 @@ export class LocalApplication implements Application, ProposalSink {
   execute(slot: Slot, value: Value, live = true): void {
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
-    this.#barriers.onExecuted(slot);
+    if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
   }
 
@@ -342,9 +349,9 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    // If a snapshot load began while this read was waiting in the engine, defer the read until the
-    // state is valid again.
-    if (this.isLoading) this.#barriers.deferRead(read);
+    // Defer the read until the state is valid. For example, a snapshot load may have begun while the
+    // read was waiting in the engine.
+    if (!this.isReadable) this.#barriers.deferRead(read);
     else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
 

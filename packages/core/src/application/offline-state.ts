@@ -1,4 +1,5 @@
 /** Replays decided slots outside a replica, for offline tools. */
+import { StorageError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -7,6 +8,19 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
+import { type OpenedPosition, openPosition, StoredState } from './stored-state.ts';
+
+/**
+ * Opens a state machine for an offline tool. Throws RSL_WRONG_STATE unless its storage is empty.
+ * The tool must not build on a stored state, nor overwrite what may be the last copy of it.
+ */
+export async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefined> {
+  const position = await openPosition(machine);
+  if (position === undefined || position.slot === 0) return position;
+  const problem = `the state machine has a stored state of slot ${position.slot}`;
+  const advice = 'give this tool a state machine whose storage is empty, such as a temporary file';
+  throw new StorageError('RSL_WRONG_STATE', `${problem}; ${advice}`);
+}
 
 /**
  * Executes decided slots against a state machine without a running replica. It updates the rest of
@@ -21,16 +35,19 @@ export class OfflineState {
     this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Creates a state with no slots executed. `skip` must match the replicas' `skip` option. */
+  /**
+   * Creates a state with no slots executed. `group` is the group's name, and `skip` must match the
+   * replicas' `skip` option. Throws RSL_WRONG_STATE if the machine has a stored state.
+   */
   static async open(
     machine: StateMachine,
+    group: string,
     skip: ReadonlySet<Slot> = new Set(),
   ): Promise<OfflineState> {
     const self = 1; // Any ID will do, because nothing is proposed.
     const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
     const runner = new StateMachineRunner(machine, self, noProposals, skip);
-    const appliedThrough = (await machine.open?.()) ?? 0;
-    runner.begin(/* executedThrough */ 0, appliedThrough);
+    runner.stored = new StoredState(group, await openEmpty(machine));
     return new OfflineState(machine, runner);
   }
 

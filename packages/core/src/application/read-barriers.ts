@@ -32,7 +32,7 @@ export class ReadBarriers {
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
-  /** Reads that are ready, but must wait for a snapshot to finish loading. */
+  /** Reads that are ready, but must wait for the state to be valid, as after a snapshot load. */
   readonly #deferredReads: ReadId[] = [];
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
@@ -80,7 +80,7 @@ export class ReadBarriers {
     for (const waiter of waiters) this.#resolve(waiter, slot);
   }
 
-  /** Holds a ready read while a snapshot loads. `resolveThrough` or `onExecuted` releases it. */
+  /** Holds a ready read until `resolveThrough` or `onExecuted` releases it. */
   deferRead(read: ReadId): void {
     this.#deferredReads.push(read);
   }

@@ -57,6 +57,11 @@ export class LocalReplicatedState implements ReplicatedState {
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
 
+  get storedState(): ReplicatedState['storedState'] {
+    const { status } = this.#runner.stored;
+    return status === 'empty' || status === 'untrusted' ? status : undefined;
+  }
+
   get isSnapshotRequested(): boolean {
     return this.#runner.isSnapshotRequested;
   }
@@ -96,8 +101,9 @@ export class LocalReplicatedState implements ReplicatedState {
       const header = await image.readHeader();
       this.#checkHeader(slot, header);
       // A state machine that persists its own state may already be at or past `slot`.
-      if (!this.#runner.hasApplied(slot)) await this.#loadMachine(header, image);
-      this.#runner.install(slot, header);
+      if (slot === 0 || !this.#runner.hasApplied(slot)) await this.#loadMachine(header, image);
+      // Slot 0 is loaded only at startup, when the rest of the state is still at that slot.
+      if (slot > 0) this.#runner.install(slot, header);
     } finally {
       this.#isLoading = false;
       await image.close();
@@ -109,7 +115,7 @@ export class LocalReplicatedState implements ReplicatedState {
     const { slot: actual, highestBatchBallot, sessions, settings } = header;
     const runner = this.#runner;
     if (actual !== slot) throw new FrameError(`expected an image of slot ${slot}, got ${actual}`);
-    if (slot <= runner.executedThrough) {
+    if (slot <= runner.executedThrough && this.storedState === undefined) {
       throw new FrameError(`cannot load an image of slot ${slot}, which has already executed`);
     }
     // Neither the ballot nor leader time (the clock for session timeouts) may go backward.
@@ -130,5 +136,6 @@ export class LocalReplicatedState implements ReplicatedState {
     } catch (error) {
       throw new LoadFailedError(slot, error);
     }
+    this.#runner.stored.onReplaced();
   }
 }

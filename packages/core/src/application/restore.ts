@@ -2,13 +2,16 @@
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
+import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
+import type { Logger } from '../ports/logger.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
+import { openPosition, StoredState } from './stored-state.ts';
 
 const replayReadBytesMax = 1024 * 1024;
 /** The replay yields at this interval, so that it does not block the event loop. */
@@ -18,40 +21,84 @@ const replaySliceMs = 10;
 export interface SnapshotSource {
   /**
    * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`
-   * (the start of the log), resolves to `awaiting-snapshot` and fetches a snapshot from a peer.
+   * (the start of the log), or the state machine's stored state remains untrusted, resolves to
+   * `awaiting-snapshot` and fetches a snapshot from a peer.
    */
   startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
 }
 
+/** Describes the replica's log as it was found at startup. */
+export interface StartupLog extends Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
+  /** The group's name. */
+  readonly group: string;
+  readonly store: StoreId;
+  /** The newest configuration in the log, or undefined if the replica never joined a group. */
+  readonly membership: Membership | undefined;
+  readonly logger: Logger;
+  /** Resolves with the checksum of the slot's newest value, or undefined if the log has none. */
+  checksumAt(slot: Slot): Promise<number | undefined>;
+}
+
 /**
  * Opens the state machine and positions `runner` after the latest snapshot, or else at the start of
- * the log. If slots are missing between the snapshot and the log, execution waits for a snapshot
- * from a peer. Throws RSL_LOG_TRUNCATED if slots are missing and no layer will fetch a snapshot.
+ * the log. Execution waits for a snapshot from a peer if slots are missing between the snapshot and
+ * the log, or if the state machine's stored state is untrusted and no local snapshot replaces it.
+ * If no snapshot can be fetched, throws RSL_LOG_TRUNCATED or RSL_WRONG_STATE.
  */
 export async function openStateMachine(
-  { firstSlot, decidedThrough }: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
+  log: StartupLog,
   stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
 ): Promise<void> {
-  const appliedThrough = (await stateMachine.open?.()) ?? 0;
-  if (snapshots !== undefined) {
-    runner.begin(0, appliedThrough);
-    const result = await snapshots.startAndLoadSnapshot(firstSlot);
-    // The snapshot must include every truncated slot, even if the state machine persists its own
-    // state. The snapshot also restores the library's state, such as the client sessions.
-    const { executedThrough } = runner;
-    if (executedThrough >= firstSlot - 1) return;
-    if (result !== 'awaiting-snapshot')
-      throw missingSnapshotLayerError(executedThrough + 1, firstSlot);
+  const { firstSlot, decidedThrough, logger, membership } = log;
+  const stored = new StoredState(log.group, await openPosition(stateMachine));
+  const { position } = stored;
+  runner.stored = stored;
+  const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
+  if (checksum !== undefined && stored.matches(checksum)) stored.status = 'trusted';
+  const wasUntrusted = stored.status === 'untrusted';
+  const willFetch = (await snapshots?.startAndLoadSnapshot(firstSlot)) === 'awaiting-snapshot';
+  // A snapshot must include every truncated slot, even if the state machine persists its own state,
+  // because only the snapshot has the library's state, such as the client sessions.
+  if (runner.executedThrough < firstSlot - 1) {
+    if (!willFetch) throw missingSnapshotLayerError(runner.executedThrough + 1, firstSlot);
     runner.awaitSnapshot(decidedThrough);
-    return;
+  } else if (stored.status === 'untrusted') {
+    if (!willFetch) return acceptWithoutSnapshots(stored, log, checksum);
+    if (membership !== undefined && !mayPeersReplaceState(membership, log.store))
+      throw stored.error('cannot be matched with the log, and there is no snapshot to replace it');
+    runner.awaitSnapshot(decidedThrough);
   }
-  // Without snapshots, the state machine itself must have applied every truncated slot.
-  if (appliedThrough < firstSlot - 1)
-    throw missingSnapshotLayerError(appliedThrough + 1, firstSlot);
-  runner.begin(firstSlot - 1, appliedThrough);
+  if (!wasUntrusted) return;
+  const reason = position.history === undefined ? 'has no history' : 'does not match the log';
+  logger.warn({ ...position }, `the stored state ${reason}; rebuilding it from a snapshot`);
+}
+
+/**
+ * Handles an untrusted stored state on a replica without snapshots, which cannot replace the state.
+ * Accepts the state if a crash, or a state machine that stores no history, can explain it.
+ * `checksum` is that of the log's value in the state's slot.
+ */
+function acceptWithoutSnapshots(
+  stored: StoredState,
+  { decidedThrough, logger, membership }: StartupLog,
+  checksum: number | undefined,
+): void {
+  const { history, slot } = stored.position;
+  if (membership === undefined)
+    throw stored.error('is older than the log, which belongs to no group yet');
+  // A replica may execute a slot that the other members decided, and crash before its own log has
+  // the value. A sole member cannot.
+  const mayBeAhead = slot > decidedThrough && membership.members.length > 1;
+  const agreesWithLog = history === undefined && checksum !== undefined;
+  if (!agreesWithLog && !mayBeAhead)
+    throw stored.error('does not match the log, and there is no snapshots layer to replace it');
+  stored.status = agreesWithLog ? 'trusted' : 'provisional';
+  if (history !== undefined) return;
+  const problem = "the stored state has no history, so another group's state could go unnoticed";
+  logger.warn({ slot }, `${problem}; return the history from open, or add the snapshots layer`);
 }
 
 /**
@@ -75,7 +122,7 @@ export function checkSkippedSlotsNotExecuted(
  */
 export async function restoreStateMachine(
   log: Pick<LogStore, 'read'>,
-  restored: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
+  restored: StartupLog,
   stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,

@@ -171,14 +171,16 @@ export class ResultDispatcher implements BatchResults {
   }
 
   /**
-   * Fills `#sequences`. A segment holds consecutive commands from one replica. `runId` changes at
-   * every restart, so commands that were proposed before a restart do not count as local.
+   * A segment holds consecutive commands from one replica. `runId` changes at every restart, so
+   * commands that were proposed before a restart do not count as local.
    */
+  readonly isLocalSegment = (header: { origin: number; runId: number }): boolean =>
+    header.origin === this.#self && header.runId === this.#proposals.runId;
+
+  /** Fills `#sequences`. */
   #findLocalCommands(): void {
     const { count, segments } = this.#reader;
-    const { runId } = this.#proposals;
-    const isLocalSegment = (header: { origin: number; runId: number }): boolean =>
-      header.origin === this.#self && header.runId === runId;
+    const { isLocalSegment } = this;
     this.#hasLocalCommands = segments.some(isLocalSegment);
     if (!this.#hasLocalCommands) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);

@@ -9,6 +9,7 @@ import { type SessionControl, encodeControl } from '../sessions/control.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
+import { trustedThrough } from '../../test/stored-state-fixture.ts';
 
 const { sessionResultBytesMax } = sessionLimits;
 const ballot = (round: number) => ({ configuration: 1, round, proposer: 1 });
@@ -47,7 +48,7 @@ function setUp(appliedThrough = 0): { runner: StateMachineRunner; machine: Machi
   const machine = new Machine();
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
   const runner = new StateMachineRunner(machine, 1, proposals);
-  runner.begin(0, appliedThrough);
+  runner.stored = trustedThrough(appliedThrough);
   return { runner, machine };
 }
 

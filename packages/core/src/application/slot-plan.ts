@@ -72,6 +72,8 @@ export class SlotPlan implements Batch {
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;
   live = false; // False while the log is replayed at startup.
+  /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
+  history: string | undefined;
   /** The last slot in which the state machine called `requestSnapshot`. */
   snapshotRequestedAt: Slot | undefined;
   readonly requestSnapshot = (): void => {

@@ -5,6 +5,7 @@ import type { Batch, BatchResults } from '../ports/state-machine.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { type StandaloneLog, StandaloneMachine } from '../testing/standalone-machine.ts';
 import type { SnapshotSource } from './restore.ts';
+import type { OpenedPosition } from './stored-state.ts';
 
 async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
@@ -23,24 +24,26 @@ async function history(slots: number, imageSlot: Slot) {
   return { machine, log: standalone.log, image };
 }
 
-/** Records the slots that it executes. `appliedThrough` simulates its own durable state. */
+/** Records the slots that it executes. `position` simulates its own durable state. */
 class RecordingMachine extends DigestMachine {
   readonly slots: Slot[] = [];
   readonly live: boolean[] = [];
   loads = 0;
-  readonly #appliedThrough: Slot;
+  readonly positions: OpenedPosition[] = [];
+  readonly #position: OpenedPosition | Slot;
 
-  constructor(appliedThrough = 0) {
+  constructor(position: OpenedPosition | Slot = 0) {
     super(({ slot }) => this.slots.push(slot));
-    this.#appliedThrough = appliedThrough;
+    this.#position = position;
   }
 
-  async open(): Promise<Slot> {
-    return this.#appliedThrough;
+  async open(): Promise<OpenedPosition | Slot> {
+    return this.#position;
   }
 
   override execute(batch: Batch, results: BatchResults): void {
     this.live.push(batch.live);
+    this.positions[batch.slot] = { slot: batch.slot, history: batch.history };
     super.execute(batch, results);
   }
 
@@ -151,10 +154,11 @@ test('replays the whole log if there is no snapshot', async () => {
 
 test('uses the newer of the snapshot and the state machine’s own durable state', async () => {
   const { log, image } = await history(9, 6);
-  log.truncate(5);
-  const older = await startOn(log, { slot: 6, image }, new RecordingMachine(3));
+  const { positions } = (await startOn(log, undefined)).machine;
+  log.truncate(3);
+  const older = await startOn(log, { slot: 6, image }, new RecordingMachine(positions[3]));
   expect([older.machine.loads, older.machine.slots]).toEqual([1, [7, 8, 9]]);
-  const newer = await startOn(log, { slot: 6, image }, new RecordingMachine(8));
+  const newer = await startOn(log, { slot: 6, image }, new RecordingMachine(positions[8]));
   expect([newer.machine.loads, newer.machine.slots]).toEqual([0, [9]]);
   // Sessions, replicated time and ballots still come from the snapshot.
   expect(newer.standalone.state.executedThrough).toBe(9);
@@ -162,14 +166,27 @@ test('uses the newer of the snapshot and the state machine’s own durable state
 });
 
 test('cannot save while the state machine is ahead of the executed slots', async () => {
-  const { log } = await history(4, 1);
-  const { standalone } = await startOn(log, undefined, new RecordingMachine(6));
-  expect(standalone.state.canSave).toBe(false);
-  standalone.execute('5');
-  expect(standalone.state.canSave).toBe(false);
-  standalone.execute('6');
-  expect(standalone.state.canSave).toBe(true);
+  const { log } = await history(6, 1);
+  const { positions } = (await startOn(log, undefined)).machine;
+  const standalone = new StandaloneMachine(new RecordingMachine(positions[6]), log);
+  const canSave: boolean[] = [];
+  await standalone.start({
+    startAndLoadSnapshot: async () => {},
+    onExecuted: () => canSave.push(standalone.state.canSave),
+  });
+  expect(canSave).toEqual([false, false, false, false, false, true]);
 });
+
+test.each([Number.NaN, -1, 1.5, '3', undefined, { slot: 1, history: 7 }])(
+  'rejects the position %j',
+  async (position) => {
+    const machine = Object.assign(new RecordingMachine(), { open: async () => position });
+    const { log } = await history(3, 1);
+    await expect(startOn(log, undefined, machine)).rejects.toMatchObject({
+      code: 'RSL_INVALID_OPTION',
+    });
+  },
+);
 
 test('the machine’s own durable state does not make up for a truncated log', async () => {
   const { log } = await history(9, 4);

@@ -26,6 +26,7 @@ import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
+import { StoredState } from './stored-state.ts';
 
 /** The part of a snapshot that is outside the state machine. */
 export interface SnapshotExecutionState {
@@ -55,11 +56,8 @@ export class StateMachineRunner {
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
   readonly #slotsToSkip: ReadonlySet<Slot>;
-  /**
-   * The last slot that the state machine's own storage held at startup. If this is 100 and log
-   * replay starts at slot 81, slots 81 to 100 are not passed to the state machine again.
-   */
-  #appliedThrough: Slot = 0;
+  /** What is known about the state that the state machine keeps on disk, if any. */
+  stored = new StoredState();
   #isAwaitingSnapshot = false;
   /**
    * Slots up to this one were decided before the restart, so executing them counts as log replay.
@@ -93,14 +91,11 @@ export class StateMachineRunner {
   }
 
   /**
-   * Starts execution after `executedThrough`. The state machine has already applied the slots up to
-   * `appliedThrough`, so those slots update only the replicated time, the ballot and the sessions.
+   * The state machine has already applied the slots up to this one, so they update only the rest of
+   * the replicated state.
    */
-  begin(executedThrough: Slot, appliedThrough: Slot): void {
-    this.executedThrough = executedThrough;
-    this.#appliedThrough = appliedThrough;
-    this.executedSlots.reset(executedThrough);
-    this.checksums.restart(executedThrough, undefined);
+  get #appliedThrough(): Slot {
+    return this.stored.appliedThrough;
   }
 
   get settings(): GroupSettings {
@@ -192,8 +187,9 @@ export class StateMachineRunner {
    * This rule makes resending safe: once a newer leader's batch has executed, the commands still
    * pending with the old leader can never execute.
    *
-   * Throws StateMachineFailedError if the state machine throws, and IncompatibleError if the slot
-   * moves the group to a version that is too new. Both errors are fatal.
+   * Throws StateMachineFailedError if the state machine throws, IncompatibleError if the slot moves
+   * the group to a version that is too new, and RSL_WRONG_STATE if the slot contradicts the state
+   * machine's stored state. All of these errors are fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
     requires(() => slot === this.executedThrough + 1, 'executed-1: slots execute in order (P7)');
@@ -214,13 +210,12 @@ export class StateMachineRunner {
       const isKnownError = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
       throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
+    if (slot <= this.#appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // Restart the checksums if this replica lacks an input of `outcomesHash`:
-    // - the results, if the state machine applied the slot before the replica started;
-    // - `previousTimeMs`, if execution began in the middle of the log and no batch has set it.
-    const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
-    if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
+    // Restart the checksums if the state machine applied the slot before the replica started,
+    // because `outcomesHash` then lacks the results.
+    if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
@@ -234,6 +229,13 @@ export class StateMachineRunner {
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
+  }
+
+  /** Throws RSL_WRONG_STATE if the state machine cannot have applied this value in `slot`. */
+  #checkApplied(slot: Slot, value: Value, isLiveBatch: boolean): void {
+    if (isLiveBatch && this.#reader.segments.some(this.#dispatcher.isLocalSegment))
+      throw this.stored.error(`cannot include slot ${slot}, whose commands are from this run`);
+    if (slot === this.#appliedThrough) this.stored.confirm(value.checksum, this.#plan.version);
   }
 
   /** Records the slot for `Replica.executed` streams, which omit commands that did not execute. */
@@ -263,6 +265,8 @@ export class StateMachineRunner {
     const isSkipped = this.#slotsToSkip.has(slot);
     const previousSettings = this.settings;
     this.#plan.begin(slot, this.timeMs, live);
+    if (this.stored.status !== 'in-memory')
+      this.#plan.history = this.stored.historyOf(slot, value.checksum);
     if (this.settings !== previousSettings) this.checkSettings(this.settings);
     const isApplied = slot <= this.#appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
@@ -284,8 +288,8 @@ export class StateMachineRunner {
 
   /** A copy of the current slot's context, which the state machine may keep. */
   get #context(): SlotContext {
-    const { live, requestSnapshot, slot, timeMs, version } = this.#plan;
-    return { slot, timeMs, version, live, requestSnapshot };
+    const { history, live, requestSnapshot, slot, timeMs, version } = this.#plan;
+    return { slot, timeMs, version, history, live, requestSnapshot };
   }
 
   #executeBatch(slot: Slot): void {

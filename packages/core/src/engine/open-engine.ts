@@ -1,11 +1,14 @@
 /** Opens the log, transport and layers (protocol plug-ins), then starts the engine (event loop). */
 import type { LeaseOptions } from '../api.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
+import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
 import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import type { ProtocolFactory } from '../paxos/protocol.ts';
+import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
+import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer, LayerContext, LogUsage } from '../ports/layer.ts';
@@ -168,7 +171,10 @@ export function createEngine(
     ...deps,
     log,
     recovered,
-    makeProtocol,
+    makeProtocol: (membership, restored) => {
+      checkSnapshotCanArrive(membership, restored, storeId);
+      return makeProtocol(membership, restored);
+    },
     detectSuspends: lease !== undefined,
     support,
     userData,
@@ -177,12 +183,38 @@ export function createEngine(
   return engine;
 }
 
-/** Connects the engine to its peers. The state machine must already have been restored. */
+/**
+ * A replica that awaits a snapshot although its log is complete has an untrusted stored state.
+ * Throws RSL_WRONG_STATE if the replica has joined a group that cannot replace that state.
+ */
+function checkSnapshotCanArrive(
+  membership: Membership,
+  { firstSlot, isAwaitingSnapshot }: RestoredState,
+  store: StoreId,
+): void {
+  if (isAwaitingSnapshot && firstSlot === 1 && !mayPeersReplaceState(membership, store))
+    throw wrongStateError(`is older than group ${membership.group}, which was just created`);
+}
+
+/** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */
+export async function checksumAt(
+  { log, recovered }: EngineResources,
+  slot: Slot,
+): Promise<number | undefined> {
+  if (slot > recovered.info.lastSlot || recovered.info.damaged.has(slot)) return undefined;
+  const [stored] = await log.read(slot, slot, /* bytesMax */ 1);
+  return stored?.value.checksum;
+}
+
+/**
+ * Connects the engine to its peers. The state machine must already have been restored, unless
+ * `isAwaitingSnapshot` is true.
+ */
 export function startEngine(
   engine: LocalEngine,
   { group, self }: OpenContext,
   { log, recovered, transport }: EngineResources,
-  runId: number,
+  { runId, isAwaitingSnapshot }: { readonly runId: number; readonly isAwaitingSnapshot: boolean },
 ): void {
   const { info, restored } = recovered;
   const { executedThrough } = engine;
@@ -191,6 +223,8 @@ export function startEngine(
   // values as decided.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
   const identity = { group, id: self, store: info.store, instance: runId };
-  const state = advanceToSnapshot(restored, executedThrough);
+  const state = isAwaitingSnapshot
+    ? { ...restored, isAwaitingSnapshot }
+    : advanceToSnapshot(restored, executedThrough);
   engine.start((events) => transport.open(identity, events), state);
 }

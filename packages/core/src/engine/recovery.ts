@@ -200,11 +200,9 @@ class RecoveryScan {
 
 /**
  * Returns the state that the protocol starts from once the state machine has loaded a snapshot of
- * `slot`. Everything up to `slot` counts as decided, even if the log ends earlier or has gaps. Sets
- * `isAwaitingSnapshot` if there is a gap between the snapshot and the start of the log.
+ * `slot`. Everything up to `slot` counts as decided, even if the log ends earlier or has gaps.
  */
 export function advanceToSnapshot(restored: RestoredState, slot: Slot): RestoredState {
-  if (slot < restored.firstSlot - 1) return { ...restored, isAwaitingSnapshot: true };
   if (slot <= restored.decidedThrough) return restored;
   const afterSnapshot = <T>(bySlot: ReadonlyMap<Slot, T>): ReadonlyMap<Slot, T> =>
     new Map([...bySlot].filter(([key]) => key > slot));

@@ -1,4 +1,4 @@
-/** Tests which recorded slots a replica keeps skipping after its log has lost its tail. */
+/** Tests which slots a replica skips after its log was truncated or has lost its tail. */
 import { expect, test } from 'vitest';
 import { defaultLimits } from '../limits.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
@@ -15,4 +15,15 @@ test('keeps skipping a slot in the lost tail, and forgets one far beyond it (P7)
   const options = { skip: new Set<number>(), unskip: new Set<number>() };
   const context = { limits: defaultLimits, logger: silentLogger };
   expect(planSkips({ append: () => {} }, recovered, options, context).slots).toEqual([40_000]);
+});
+
+test('ignores a new slot that is truncated', () => {
+  const recovered = {
+    info: { lastSlot: 8 },
+    restored: { firstSlot: 4, decidedThrough: 8 },
+    skippedSlots: [],
+  } as unknown as RecoveredState;
+  const options = { skip: new Set([3, 4]), unskip: new Set<number>() };
+  const context = { limits: defaultLimits, logger: silentLogger };
+  expect(planSkips({ append: () => {} }, recovered, options, context).slots).toEqual([4]);
 });

@@ -165,7 +165,9 @@ export const errorCodes = {
     class: 'LogTruncatedError',
     outcome: 'none',
     meaning: 'The requested slot has been removed from the log by compaction.',
-    action: 'Restore the state machine from a snapshot or other state that covers that slot.',
+    action:
+      'Use a snapshot that covers that slot. A replica with a truncated log needs the snapshots ' +
+      'layer, even if its state machine keeps its state on disk.',
   },
   RSL_LOG_CORRUPT: {
     class: 'CorruptionError',
@@ -260,6 +262,17 @@ export const errorCodes = {
     outcome: 'none',
     meaning: 'The directory cannot be created, read or written.',
     action: 'Check its path, owner and permissions, and that the file system is not read-only.',
+  },
+  RSL_WRONG_STATE: {
+    class: 'StorageError',
+    outcome: 'none',
+    meaning:
+      'The state that the state machine keeps on disk (see its `open` function) does not match ' +
+      'the log, and no snapshot can replace it. It may be left over from another group, or from ' +
+      'an earlier group of the same name. Offline tools report this error for any stored state.',
+    action:
+      "Check that the data directory is the right one. If it is, move away the state machine's " +
+      'files. The replica then rebuilds the state from its log or from another member.',
   },
   RSL_WRONG_STORE: {
     class: 'StorageError',

@@ -177,6 +177,7 @@ export class StorageError extends RslError {
       | 'RSL_STORAGE_FULL'
       | 'RSL_STORAGE_LOCKED'
       | 'RSL_STORAGE_UNUSABLE'
+      | 'RSL_WRONG_STATE'
       | 'RSL_WRONG_STORE',
     message: string,
     options?: ErrorOptions,

@@ -1,6 +1,6 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
 import type { Slot } from '../paxos/slot.ts';
-import type { SlotContext } from '../ports/state-machine.ts';
+import type { SlotContext, StoredPosition } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { CommandContext, MachineContext } from './definition.ts';
 
@@ -40,12 +40,12 @@ export type HookName = keyof typeof hookStreams;
 
 /** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
-  { live, requestSnapshot, slot, timeMs, version }: SlotContext,
+  { history, live, requestSnapshot, slot, timeMs, version }: SlotContext,
   hook: HookName,
   index: number,
-): MachineContext {
+): MachineContext & StoredPosition {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
-  return { now: new Date(timeMs), timeMs, random, slot, version, live, requestSnapshot };
+  return { now: new Date(timeMs), timeMs, random, slot, version, history, live, requestSnapshot };
 }
 
 /**

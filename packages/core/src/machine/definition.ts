@@ -2,6 +2,7 @@
 import type { CallOptions, ProposeOptions, ReadLevel } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
+import type { StoredPosition } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Classes } from '../values/class-table.ts';
 
@@ -102,15 +103,6 @@ export interface MachineWarning {
 }
 
 /**
- * The position of a state that is kept on disk: its last slot and its application version. A new
- * state has slot 0 and version 1.
- */
-export interface StoredPosition {
-  readonly slot: Slot;
-  readonly version: number;
-}
-
-/**
  * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
  * on its arguments. Every function except `open` must also be synchronous.
  *
@@ -174,8 +166,11 @@ export interface MachineDefinition<S, C, Q, V> {
   readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
   /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
   readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
-  /** Runs last in each slot, after `sessionEnded`. An exception stops the replica. */
-  readonly endSlot?: (state: S, context: MachineContext) => NotPromise;
+  /**
+   * Runs last in each slot, after `sessionEnded`. An exception stops the replica. A machine with
+   * `open` stores the context's `slot`, `version` and `history` here.
+   */
+  readonly endSlot?: (state: S, context: MachineContext & StoredPosition) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
    * slot at that time, so that `beginSlot` runs even if nobody sends a command.
@@ -186,9 +181,10 @@ export interface MachineDefinition<S, C, Q, V> {
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
   readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
-   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the last slot whose
-   * changes are all durable, and the application version in effect at that slot. Execution resumes
-   * after that slot.
+   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the position that
+   * `endSlot` or `load` stored last. If its history matches the log, execution resumes after its
+   * slot. Otherwise the replica replaces the state with a snapshot, or fails with RSL_WRONG_STATE
+   * if it can get none.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
   /**

@@ -8,7 +8,7 @@ import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../er
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
-import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
+import type { Batch, BatchResults, SlotContext, StateMachine, StoredPosition } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from '../values/state-codec.ts';
@@ -50,7 +50,7 @@ export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
-  declare readonly open?: () => Promise<Slot>;
+  declare readonly open?: () => Promise<StoredPosition>;
   /**
    * These two methods return the role that a client needs for a call. They exist only if the
    * definition has `roles`, because they decode each call an extra time.
@@ -109,16 +109,15 @@ export class RunningMachine implements StateMachine {
     return this.#state;
   }
 
-  async #open(): Promise<Slot> {
-    const { slot = Number.NaN, version = Number.NaN } = {
-      ...(await this.#definition.open?.(this.#state)),
-    };
+  async #open(): Promise<StoredPosition> {
+    const position = { ...(await this.#definition.open?.(this.#state)) };
+    const { slot = Number.NaN, version = Number.NaN, history } = position;
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
     this.#lastBatchSlot = 0;
-    return slot;
+    return { slot, version, history };
   }
 
   // ---- commands

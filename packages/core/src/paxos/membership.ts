@@ -99,3 +99,11 @@ export function memberOf(
 ): Member | undefined {
   return membership.members.find((m) => m.id === id && m.store === store);
 }
+
+/**
+ * True if a replica with this store may wait for another member's snapshot to replace a state that
+ * its state machine left on disk. An initial member may not: all initial members may have such a
+ * state, and would then wait for each other forever.
+ */
+export const mayPeersReplaceState = ({ members, number }: Membership, store: StoreId): boolean =>
+  !members.some((member) => member.store === store) || (number > 1 && members.length > 1);

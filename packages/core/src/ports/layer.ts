@@ -162,9 +162,10 @@ export interface ApplicationLayerContext {
 export interface ApplicationLayer {
   /**
    * Called at startup, before any slot is executed. `firstSlot` is the first slot in the log, so
-   * this method must restore the state through at least `firstSlot - 1`. If no local snapshot is
-   * recent enough, resolves to `awaiting-snapshot`. The engine side must then fetch a snapshot from
-   * other replicas, and let no slot execute until that snapshot is loaded.
+   * this method must restore the state through at least `firstSlot - 1`. It must also replace an
+   * `untrusted` stored state. If no local snapshot will do, resolves to `awaiting-snapshot`. The
+   * engine side must then fetch a snapshot from other replicas, and let no slot execute until that
+   * snapshot is loaded.
    */
   start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** Handles a request from the engine side. Requests arrive in the order they were sent. */
@@ -190,6 +191,13 @@ export interface ReplicatedState {
    * while a state machine that persists its own state has already applied later slots.
    */
   readonly canSave: boolean;
+  /**
+   * Describes, during `ApplicationLayer.start`, the state that the state machine keeps on disk:
+   * - `empty`: it reflects no slot. A layer can save it, to reset the state machine with it later.
+   * - `untrusted`: it may come from another log, and `load` must replace it.
+   * - Undefined: there is no such state, or it can be used.
+   */
+  readonly storedState: 'empty' | 'untrusted' | undefined;
   /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
   readonly isSnapshotRequested: boolean;
   /**
@@ -208,8 +216,8 @@ export interface ReplicatedState {
     purpose?: 'snapshot' | 'comparison',
   ): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
-   * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`.
-   * Reads `chunks` on demand; no slot executes meanwhile.
+   * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`, or
+   * may be 0 if `storedState` is defined. Reads `chunks` on demand; no slot executes meanwhile.
    *
    * A failure in the saved state's header leaves the state unchanged. The error is then a read
    * error, a FrameError (invalid header) or RSL_INCOMPATIBLE (too new). A later failure rejects

@@ -18,6 +18,22 @@ export interface SlotContext {
    * saves the snapshot in the background. Needs @rsl/snapshot, whose README has the details.
    */
   readonly requestSnapshot: () => void;
+  /** Only for a machine with `open`: the `StoredPosition.history` of the state after this slot. */
+  readonly history?: string | undefined;
+}
+
+/** The position of a state that is kept on disk. A new state has slot 0 and version 1. */
+export interface StoredPosition {
+  /** The last slot whose changes are all durable. */
+  readonly slot: Slot;
+  /** The application version in effect at that slot. */
+  readonly version: number;
+  /**
+   * An opaque text that identifies the log that the state was built from. Store the value that the
+   * slot's context has. Without it, the replica cannot tell the state from one that another group
+   * left behind, and rebuilds the state from a snapshot at every start.
+   */
+  readonly history?: string | undefined;
 }
 
 /** The commands of one slot. */
@@ -134,9 +150,14 @@ export interface StateMachine {
   load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void>;
   /**
    * Only for a state machine that persists its own state. Resolves to the last slot that the stored
-   * state reflects, or 0 if none. The replica resumes execution after that slot.
+   * state reflects (0 if none), together with that slot's `history` and, optionally, its `version`.
+   * A bare slot number is a position without a history.
+   *
+   * If the history matches the log, execution resumes after that slot. Otherwise the replica calls
+   * `load` and executes the later slots again, or fails with RSL_WRONG_STATE if it can get no
+   * snapshot. See docs/guide/large-state.md.
    */
-  open?(): Promise<Slot>;
+  open?(): Promise<Slot | (Partial<StoredPosition> & { readonly slot: Slot })>;
   /**
    * Returns the replicated time of the next scheduled event (such as an expiry), if any. At that
    * time the leader proposes an empty batch, so that replicated time advances without commands.

@@ -197,7 +197,7 @@ export class SimProcess {
     };
     const onState: OnState = (event, state) =>
       this.startCount === startCount && this.onState(event, state);
-    this.recorder = new RecordingStateMachine(this.stateMachine, executed, onState);
+    this.recorder = new RecordingStateMachine(this.stateMachine, executed, onState, this.recorder);
     const log = memoryLog({
       disk: this.disk,
       scheduleWrite: this.#options.scheduleWrite,

@@ -45,13 +45,28 @@ export class RecordingStateMachine implements StateMachine {
   groupVersion = 1;
   readonly version: number;
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
+  declare readonly open?: NonNullable<StateMachine['open']>;
   #timeResetSlot = 0;
 
-  constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}) {
+  /**
+   * `previous` is the recorder of the process's previous run. If `machine` persists its own state,
+   * and opens at the slot that `previous` reached, the digest continues from there.
+   */
+  constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}, previous?: RecordingStateMachine) {
     this.#machine = machine;
     this.#onExecuted = onExecuted;
     this.#onState = onState;
     this.version = machine.version ?? 1;
+    const open = machine.open?.bind(machine);
+    if (open !== undefined) {
+      const { digest = 0, slot = 0 } = previous ?? {};
+      this.open = async () => {
+        const position = await open();
+        const openedSlot = typeof position === 'number' ? position : position.slot;
+        if (openedSlot === slot) Object.assign(this, { digest, slot });
+        return position;
+      };
+    }
     if (machine.commandVersion === undefined) return;
     this.commandVersion = (bytes, start, end) =>
       machine.commandVersion?.(bytes, Math.min(start + commandIdBytes, end), end);
@@ -202,6 +217,10 @@ class UnprefixedBatch implements Batch {
 
   get version(): number {
     return this.#current().version;
+  }
+
+  get history(): string | undefined {
+    return this.#current().history;
   }
 
   get live(): boolean {

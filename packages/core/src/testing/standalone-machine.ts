@@ -6,9 +6,11 @@ import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { type SnapshotSource, restoreStateMachine } from '../application/restore.ts';
 import { LocalReplicatedState } from '../application/replicated-state.ts';
 import { defaultLimits } from '../limits.ts';
+import { emptyMembership, type Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { ReplicatedState } from '../ports/layer.ts';
+import { silentLogger } from '../ports/logger.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { encodeControl } from '../sessions/control.ts';
 import type { SessionKey } from '../sessions/session-key.ts';
@@ -16,6 +18,12 @@ import type { SessionKey } from '../sessions/session-key.ts';
 const selfId = 1;
 /** The made-up replica that proposes every command. */
 const otherReplicaId = 9;
+const store = '0000000000000001';
+const membership: Membership = {
+  ...emptyMembership,
+  number: 1,
+  members: [{ id: selfId, store, role: 'voter', addresses: {} }],
+};
 
 /** A log of decided values. To simulate a restart, pass the log to a new `StandaloneMachine`. */
 export class StandaloneLog {
@@ -85,7 +93,15 @@ export class StandaloneMachine {
   async start(snapshots?: SnapshotSource): Promise<void> {
     this.#snapshots = snapshots;
     const { firstSlot, lastSlot: decidedThrough } = this.log;
-    const restored = { firstSlot, decidedThrough };
+    const restored = {
+      firstSlot,
+      decidedThrough,
+      group: 'standalone',
+      store,
+      membership,
+      logger: silentLogger,
+      checksumAt: async (slot: Slot) => (await this.log.read(slot, slot))[0]?.value.checksum,
+    };
     await restoreStateMachine(this.log, restored, this.#machine, this.#runner, snapshots);
   }
 

@@ -210,6 +210,7 @@ export class EngineProxy implements Engine {
       case 'running':
         return this.#sharedStatus.setInitialStatus(message.update);
       // `WorkerHandle` handles these kinds.
+      case 'checksum':
       case 'find-snapshot-slot':
       case 'opened':
       case 'closed':

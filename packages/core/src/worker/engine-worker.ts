@@ -6,6 +6,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
 import {
+  checksumAt,
   createEngine,
   type EngineFactories,
   type EngineResources,
@@ -63,6 +64,8 @@ export class EngineWorker {
   /** Resolves the pending `findSnapshotSlot` call with the main thread's answer. */
   #onSnapshotSlot: ((slot: Slot) => void) | undefined;
   #isReplayStarted = false;
+  /** True if nothing can be replayed, because the replica must first fetch a snapshot. */
+  #isAwaitingSnapshot = false;
   /** The replay ends when the state machine has executed through this slot. */
   #replayThrough: Slot = 0;
   #isRunning = false;
@@ -170,7 +173,10 @@ export class EngineWorker {
         return this.#engine?.handleLayerResponse(request.channel, request.response);
       case 'layer-divergence':
         return this.#engine?.onLayerDivergence(request.channel, request.finding);
+      case 'read-checksum':
+        return this.#sendChecksum(request.slot);
       case 'state-restored':
+        this.#isAwaitingSnapshot = request.isAwaitingSnapshot;
         return this.#engine?.onStateRestored(request.through);
       case 'events-ack':
         return this.#events.onAck();
@@ -190,6 +196,13 @@ export class EngineWorker {
     }
   }
 
+  #sendChecksum(slot: Slot): void {
+    checksumAt(this.#resources as EngineResources, slot).then(
+      (checksum) => this.#options.send({ kind: 'checksum', checksum }),
+      (error: unknown) => this.#fail(error),
+    );
+  }
+
   /** Durably records which slots the operator chose to skip, and then starts the replay. */
   async #recordSkipsAndReplay(executedThrough: Slot): Promise<void> {
     const { recovered, skipPlan } = this.#resources as EngineResources;
@@ -199,13 +212,10 @@ export class EngineWorker {
     this.#pollMainThread();
   }
 
-  #startReplay(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
+  #startReplay(executedThrough: Slot, { decidedThrough }: RestoredState): void {
     this.#isReplayStarted = true;
     this.#application.progress.executedThrough = executedThrough;
-    // If the log starts after the next slot to execute, nothing can be replayed. The replica must
-    // first fetch a snapshot.
-    const isAwaitingSnapshot = executedThrough < firstSlot - 1;
-    this.#replayThrough = isAwaitingSnapshot ? executedThrough : decidedThrough;
+    this.#replayThrough = this.#isAwaitingSnapshot ? executedThrough : decidedThrough;
     this.#slotFeed?.start(executedThrough, this.#replayThrough);
   }
 
@@ -223,7 +233,8 @@ export class EngineWorker {
 
   #startEngine(engine: LocalEngine, resources: EngineResources): void {
     this.#isRunning = true;
-    startEngine(engine, this.#context, resources, this.#options.data.runId);
+    const start = { runId: this.#options.data.runId, isAwaitingSnapshot: this.#isAwaitingSnapshot };
+    startEngine(engine, this.#context, resources, start);
     this.#options.send({ kind: 'running', update: this.#publishStatus() });
   }
 

@@ -109,6 +109,8 @@ export type MessageFromEngine =
       /** An unresolved mismatch with another member, which means that the state may be wrong. */
       readonly recordedDivergence: RecordedDivergence | undefined;
     }
+  /** Answers `read-checksum`. The checksum is undefined if the log has no value in that slot. */
+  | { readonly kind: 'checksum'; readonly checksum: number | undefined }
   /** Replay has finished and the engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
@@ -130,8 +132,10 @@ export type MessageToEngine =
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The application is ready, so the engine may send the slots after `executedThrough`. */
   | { readonly kind: 'start'; readonly executedThrough: Slot }
+  /** Sent before `start` to compare the state machine's stored state with the log. */
+  | { readonly kind: 'read-checksum'; readonly slot: Slot }
   /** Sent before `start` with the last slot in the restored state, before any log replay. */
-  | { readonly kind: 'state-restored'; readonly through: Slot }
+  | { readonly kind: 'state-restored'; readonly through: Slot; readonly isAwaitingSnapshot: boolean }
   /** Sent before `start` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
   /** Sent before `start` with the configuration of the restored snapshot. */

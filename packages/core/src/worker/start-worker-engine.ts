@@ -70,9 +70,12 @@ export async function startWorkerEngine<C, R>(
     application.attachLayers(applicationLayers);
     const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await openStateMachine(logBounds, options.stateMachine, progress, snapshotSource);
+    const checksumAt = handle.checksumAt.bind(handle);
+    const log = { ...context, ...logBounds, store, membership, checksumAt };
+    await openStateMachine(log, options.stateMachine, progress, snapshotSource);
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, progress);
-    send({ kind: 'state-restored', through: progress.stateThrough });
+    const { stateThrough: through, isAwaitingSnapshot } = progress;
+    send({ kind: 'state-restored', through, isAwaitingSnapshot });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));
     handle.attachEngine(engine);

@@ -3,6 +3,7 @@ import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { logStopReason } from '../events.ts';
 import type { GroupId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
@@ -30,6 +31,8 @@ export class WorkerHandle {
   #onRunning!: () => void;
   #onFailed!: (error: RslError) => void;
   #onExited!: () => void;
+  #onChecksum: ((checksum: number | undefined) => void) | undefined;
+  readonly #failed: Promise<never>;
   #engine: EngineProxy | undefined;
   #failure: RslError | undefined;
   #isClosing = false;
@@ -44,6 +47,7 @@ export class WorkerHandle {
     const opened = new Promise<OpenedResponse>((resolve) => (this.#onOpened = resolve));
     const running = new Promise<void>((resolve) => (this.#onRunning = resolve));
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
+    this.#failed = failed;
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
     // Prevent unhandled rejections: a failure can reject a promise that startup is not awaiting.
@@ -60,6 +64,13 @@ export class WorkerHandle {
     if (!this.#hasExited) this.#connection.post(request);
   }
 
+  /** Resolves with the checksum of the slot's value in the log, if any. Calls must not overlap. */
+  checksumAt(slot: Slot): Promise<number | undefined> {
+    const answered = new Promise<number | undefined>((resolve) => (this.#onChecksum = resolve));
+    this.send({ kind: 'read-checksum', slot });
+    return Promise.race([answered, this.#failed]);
+  }
+
   /** Resolves once the log and transport are closed and the thread has exited. */
   async close(): Promise<void> {
     this.#isClosing = true;
@@ -72,6 +83,7 @@ export class WorkerHandle {
   onMessage(response: MessageFromEngine): void {
     if (response.kind === 'opened') return this.#onOpened(response);
     if (response.kind === 'find-snapshot-slot') return void this.#sendSnapshotSlot(response.group);
+    if (response.kind === 'checksum') return this.#onChecksum?.(response.checksum);
     if (response.kind === 'running') {
       this.#engine?.onMessage(response);
       return this.#onRunning();

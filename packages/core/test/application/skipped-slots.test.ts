@@ -8,6 +8,7 @@ import { defaultLimits as limits } from '../../src/limits.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
+import { trustedThrough } from '../stored-state-fixture.ts';
 
 const command = (text: string): Uint8Array => Buffer.from(text);
 
@@ -77,7 +78,7 @@ test('reports an unknown outcome for a resent session command from a skipped slo
 
 test('does not count a slot as skipped if the state machine has already applied it', () => {
   const { runner } = createFixture([1]);
-  runner.begin(0, 1);
+  runner.stored = trustedThrough(1);
   runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSegment('a')]), false);
   expect(runner.skippedBatches).toBe(0);
 });

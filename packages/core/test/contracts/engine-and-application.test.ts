@@ -21,6 +21,7 @@ import { SessionTable } from '../../src/sessions/session-table.ts';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot, group, member } from '../paxos/fixture.ts';
 import { testViolation } from './test-violation.ts';
+import { trustedThrough } from '../stored-state-fixture.ts';
 
 type AppendCallback = Parameters<LogStore['append']>[1];
 
@@ -102,7 +103,7 @@ testViolation('executed-5: a snapshot never lowers the session clock or the ball
 
 testViolation('image-1: all parts of an image reflect the same slot (P9)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
-  runner.begin(0, 7);
+  runner.stored = trustedThrough(7);
   new LocalReplicatedState(runner, new DigestMachine()).save();
 });
 

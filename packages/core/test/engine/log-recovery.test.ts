@@ -1,13 +1,8 @@
 /** Tests how the state of a replica is rebuilt from its log records at startup. */
 import { describe, expect, test } from 'vitest';
-import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
-import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
-import { restoreStateMachine } from '../../src/application/restore.ts';
 import { recoverLog } from '../../src/engine/recovery.ts';
-import { defaultLimits } from '../../src/limits.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { LogInfo, LogStore } from '../../src/ports/log-store.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot, batch, group, textOf } from '../paxos/fixture.ts';
 
 const logInfo = (overrides: Partial<LogInfo>): LogInfo =>
@@ -95,16 +90,5 @@ describe('recoverLog', () => {
     );
     const { membership } = await recoverLog(logOf(records));
     expect(membership?.number).toBe(2);
-  });
-});
-
-test('restoring fails if the state machine has not applied the truncated slots (P7)', async () => {
-  const { restored } = await recoverLog(logOf([], { firstSlot: 9 }));
-  const machine = Object.assign(new DigestMachine(), { open: async () => 7 });
-  const proposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
-  const runner = new StateMachineRunner(machine, 1, proposals);
-  const log = {} as LogStore;
-  await expect(restoreStateMachine(log, restored, machine, runner)).rejects.toMatchObject({
-    code: 'RSL_LOG_TRUNCATED',
   });
 });

@@ -29,6 +29,7 @@ import {
   type ModelSlot,
   type ModelControlCommand,
 } from './slot-model.ts';
+import { trustedThrough } from '../stored-state-fixture.ts';
 
 // Limits that a short run reaches.
 vi.mock('../../src/sessions/session-limits.ts', () => ({
@@ -309,7 +310,7 @@ const sessionsHexOf = ({ runner }: TestReplica): string =>
 /** Replays the log on a new replica whose state already reflects the first `reflected` slots. */
 function replay(values: readonly Value[], reflected = 0): TestReplica {
   const replica = createReplica(3);
-  replica.runner.begin(0, reflected);
+  replica.runner.stored = trustedThrough(reflected);
   for (const [i, value] of values.entries()) replica.runner.execute(i + 1, value, false);
   return replica;
 }

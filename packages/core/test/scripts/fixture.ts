@@ -2,7 +2,7 @@
  * The simulated group that a script controls. It runs the production engine, protocol and codec
  * under all of the simulator's checkers, with no faults except those that the script injects.
  */
-import type { Batch, Limits, Replica, BatchResults, Timings } from '@rsl/core';
+import type { Batch, Limits, Replica, BatchResults, StoredPosition, Timings } from '@rsl/core';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { MemoryDisk } from '../../src/testing/memory-disk.ts';
 import { MemoryNetwork } from '../../src/testing/memory-transport.ts';
@@ -15,7 +15,7 @@ import { FrameRules, kindOf } from './frame-rules.ts';
 
 /** Records the text of each command and returns the command as its result. */
 export class TextMachine extends DigestMachine {
-  readonly texts: string[] = [];
+  texts: string[] = [];
 
   override execute(batch: Batch, results: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) {
@@ -26,6 +26,32 @@ export class TextMachine extends DigestMachine {
   }
 }
 
+/** What a `StoredTextMachine` keeps on disk. */
+export interface StoredTexts {
+  position: StoredPosition;
+  readonly texts: string[];
+}
+
+/** A `TextMachine` that persists its own state. */
+class StoredTextMachine extends TextMachine {
+  readonly #stored: StoredTexts;
+
+  constructor(stored: StoredTexts) {
+    super();
+    this.#stored = stored;
+    this.texts = stored.texts;
+  }
+
+  async open(): Promise<StoredPosition> {
+    return this.#stored.position;
+  }
+
+  override execute(batch: Batch, results: BatchResults): void {
+    super.execute(batch, results);
+    this.#stored.position = { slot: batch.slot, version: batch.version, history: batch.history };
+  }
+}
+
 const timeoutMs = 20_000;
 
 export class ScriptFixture {
@@ -33,6 +59,8 @@ export class ScriptFixture {
   readonly rules = new FrameRules();
   readonly processes: readonly SimProcess[];
   readonly diskCopies = new Map<number, MemoryDisk>();
+  /** The states of the replicas whose state machines persist their own state. */
+  readonly storedStates = new Map<number, StoredTexts>();
   /** For each proposed text, the outcome that its caller received. */
   readonly outcomes = new Map<string, string>();
   readonly stalled = new Set<number>();
@@ -194,7 +222,10 @@ export class ScriptFixture {
       clockRate: 1,
       peers: ids.filter((other) => other !== id).map(addressOf),
       ...options,
-      stateMachine: () => new TextMachine(),
+      stateMachine: () => {
+        const stored = this.storedStates.get(id);
+        return stored === undefined ? new TextMachine() : new StoredTextMachine(stored);
+      },
       scheduleWrite: (run) => this.#scheduleWrite(process, run),
       on: {
         executed: (executed, commands) => this.#checkers.onExecuted(id, executed, commands),

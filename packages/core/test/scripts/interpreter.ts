@@ -74,6 +74,24 @@ const start: Action = async (fixture, [arg]) => {
   await fixture.until('the replica is running', () => process.replica);
 };
 
+/**
+ * `store-state ID [SLOT TEXT…]`: from its next start on, the replica's state machine keeps its state
+ * on disk. The state is empty, or else it is another group's state of that slot.
+ */
+const storeState: Action = (fixture, [id, slot = '0', ...texts]) => {
+  const position = { slot: parseInteger(slot), version: 1, history: 'of another group' };
+  fixture.storedStates.set(parseInteger(id), { position, texts });
+};
+
+/** `start-fails ID CODE`: the replica must refuse to start, with this error code. */
+const startFails: Action = async (fixture, [id, code = '']) => {
+  const process = fixture.process(parseInteger(id));
+  process.expectedErrorCodes.add(code as RslErrorCode);
+  process.start();
+  await fixture.until('the start ends', () => !process.isUp || process.replica);
+  assert.equal(process.isUp, false, 'expected the start to fail');
+};
+
 const outcome: Action = (fixture, [text = '', expected = 'done']) =>
   fixture.until(
     `the outcome of ${text} is ${expected}`,
@@ -197,6 +215,9 @@ const actions: Readonly<Record<string, Action>> = {
   crash: (fixture, [id, writesKept = '0']) =>
     fixture.crash(parseInteger(id), parseInteger(writesKept)),
   start,
+  'start-fails': startFails,
+  'store-state': storeState,
+  truncate: (fixture, [id, before]) => fixture.process(parseInteger(id)).disk.truncate(parseInteger(before)),
   pause: (fixture, [id, ms]) => fixture.process(parseInteger(id)).pause(parseInteger(ms)),
   clock: (fixture, [id, rate]) => {
     fixture.process(parseInteger(id)).hostClock.rate = Number(rate);

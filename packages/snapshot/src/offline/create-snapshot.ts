@@ -1,6 +1,6 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
-import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, createEmptyImage, openEmpty, type OptionNames } from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
   checkIntegerOption,
@@ -63,9 +63,9 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
  *
  * `edit` receives the machine's initial state, after any migrations up to `version` have run.
  *
- * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, or with RSL_UNSUPPORTED_VALUE
- * if the state cannot be saved. Errors from `edit`, `data` and the disk are passed on. A failed
- * call leaves no snapshot behind.
+ * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, with RSL_WRONG_STATE if the
+ * machine already has a state on disk, or with RSL_UNSUPPORTED_VALUE if the state cannot be saved.
+ * Errors from `edit`, `data` and the disk are passed on. A failed call leaves no snapshot behind.
  */
 export async function createSnapshot<S>(
   options: CreateSnapshotOptions<S>,
@@ -83,7 +83,7 @@ export async function createSnapshot<S>(
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
-    await instance.open?.();
+    await openEmpty(instance);
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
     await editOptions.edit(instance.state);
     yield* instance.save(version);
@@ -94,7 +94,8 @@ export async function createSnapshot<S>(
 /**
  * Like `restoreBackup`, but applies `transform` or `edit` to the state before writing it. The
  * backup is not modified. The result can only start a new group: a replica of an existing group
- * refuses it. `edit` receives the state in the application version of the backup.
+ * refuses it. `edit` receives the state in the application version of the backup. Rejects with
+ * RSL_WRONG_STATE if `machine` already has a state on disk.
  */
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
@@ -120,7 +121,7 @@ export async function rewriteSnapshot<S>(
       const problem = `has version ${instance.version}, but the backup has version ${version}`;
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
-    await instance.open?.();
+    await openEmpty(instance);
     await instance.load(chunks, version);
     await editOptions.edit(instance.state);
     yield* instance.save(version);

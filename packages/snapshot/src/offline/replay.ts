@@ -15,6 +15,7 @@ import {
   type SnapshotMeta,
   type StateMachine,
 } from '@rsl/core/protocol';
+import { isEmptyState } from '../empty-state.ts';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
@@ -82,7 +83,8 @@ const optionNames: OptionNames<ReplayOptions> = {
  *
  * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if
  * slots are missing between the snapshot and the log, RSL_WRONG_STORE if the snapshots belong to
- * another group, or RSL_INCOMPATIBLE if the library or the state machine is too old for the state.
+ * another group, RSL_WRONG_STATE if the state machine has a state on disk, or RSL_INCOMPATIBLE if
+ * the library or the state machine is too old for the state.
  * Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
@@ -91,7 +93,7 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
   validateLastSlot(through, log, files);
-  const offline = await OfflineState.open(stateMachine, new Set([...log.skippedSlots, ...skip]));
+  const offline = await OfflineState.open(stateMachine, log.name, new Set([...log.skippedSlots, ...skip]));
   const baseSnapshot = await loadNewestSnapshot(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
   const advice = `pass a snapshot of a slot from ${log.firstSlot - 1} to ${through}`;
@@ -131,7 +133,7 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   if (snapshots === undefined) return [];
   const report = await inspectSnapshots(snapshots);
   const files = report.snapshots.flatMap(({ file, group, meta }) =>
-    meta === undefined ? [] : [{ file, group, meta }],
+    meta === undefined || isEmptyState(meta) ? [] : [{ file, group, meta }],
   );
   for (const { file, group, meta } of files) {
     if (group === log.name && belongsToGroup(log, meta)) continue;

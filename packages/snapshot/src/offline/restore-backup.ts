@@ -2,6 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/internal';
+import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
@@ -69,7 +70,7 @@ async function findBackupFile(backup: string): Promise<string> {
   });
   if (stats.isFile()) return backup;
   const { snapshots } = await inspectSnapshots(backup);
-  const newest = snapshots.find(({ meta }) => meta !== undefined);
+  const newest = snapshots.find(({ meta }) => meta !== undefined && !isEmptyState(meta));
   if (newest !== undefined) return newest.file;
   throw new InvalidOptionError('backup', `${backup} contains no complete snapshot`);
 }
@@ -79,6 +80,8 @@ async function verifyBackup(
   options: RestoreBackupOptions,
 ): Promise<void> {
   const { layout, slot } = reader.meta;
+  if (isEmptyState(reader.meta))
+    throw new InvalidOptionError('backup', `${options.backup} is of slot 0, and holds no data`);
   if (layout !== imageLayout) {
     const problem = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
     throw new InvalidOptionError('backup', `${problem}; restore it with the version that wrote it`);

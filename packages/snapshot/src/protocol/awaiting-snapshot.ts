@@ -1,7 +1,8 @@
 /**
  * Wraps the protocol of a replica that has lost its state: it has no valid snapshot, and its log
- * has been truncated. The log still holds the replica's promise and votes, so the protocol runs and
- * votes, but it executes nothing and does not lead until a peer's snapshot is installed.
+ * has been truncated or its state machine holds a state that does not match the log. The log still
+ * holds the replica's promise and votes, so the protocol runs and votes, but it executes nothing
+ * and does not lead until a peer's snapshot is installed.
  *
  * For example, suppose that the log starts at slot 101 and is decided through slot 150. The inner
  * protocol starts as if it had executed slots 1 to 100. It gets slots 101 to 150 as its `backlog`:
@@ -92,10 +93,10 @@ export class AwaitingSnapshotProtocol implements Protocol {
     }
   }
 
-  /** Requests a snapshot that includes all slots before the log's first slot. */
+  /** Requests a snapshot that includes all slots before the log's first slot, and at least one. */
   get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
-    return { kind: 'snapshot-needed', neededSlot: restored.firstSlot - 1, peer: self };
+    return { kind: 'snapshot-needed', neededSlot: Math.max(1, restored.firstSlot - 1), peer: self };
   }
 
   #onInstalled(input: InstalledInput, nowMs: number): readonly Effect[] {

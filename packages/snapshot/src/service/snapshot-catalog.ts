@@ -6,6 +6,7 @@ import {
   type SnapshotMeta,
   type SnapshotStore,
 } from '@rsl/core/protocol';
+import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { ProgressReporter } from './progress.ts';
 
@@ -15,8 +16,10 @@ export class SnapshotCatalog {
   readonly #logger: Logger;
   readonly #reporter: ProgressReporter;
   readonly #onChanged: (metas: readonly SnapshotMeta[]) => void;
-  /** The stored snapshots as of the last `refresh`, newest first. */
+  /** The stored snapshots as of the last `refresh`, newest first, except for `emptyState`. */
   snapshots: readonly SnapshotMeta[] = [];
+  /** The snapshot of slot 0, if any; see `empty-state.ts`. */
+  emptyState: SnapshotMeta | undefined;
 
   constructor(
     store: SnapshotStore,
@@ -52,7 +55,9 @@ export class SnapshotCatalog {
   }
 
   async refresh(): Promise<readonly SnapshotMeta[]> {
-    this.snapshots = await this.store.list();
+    const stored = await this.store.list();
+    this.snapshots = stored.filter((meta) => !isEmptyState(meta));
+    this.emptyState = stored.find(isEmptyState);
     return this.snapshots;
   }
 

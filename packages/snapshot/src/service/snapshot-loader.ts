@@ -10,10 +10,12 @@ import {
   type Slot,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
+import { emptyStateDescriptor, isEmptyState } from '../empty-state.ts';
 import { toError, errorCodeOf } from '../errors.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
 import { paceChunks } from './pace-chunks.ts';
+import { saveImage } from './save-image.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { ProgressReporter } from './progress.ts';
 
@@ -32,8 +34,8 @@ export type LoadResult =
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }
   /** There is no usable snapshot, but the log starts at slot 1, so replaying it is enough. */
   | { readonly kind: 'none' }
-  /** The state must come from a peer. The error is RSL_SNAPSHOT_CORRUPT or RSL_LOG_TRUNCATED. */
-  | { readonly kind: 'awaiting-snapshot'; readonly error: Error };
+  /** The state must come from a peer. */
+  | { readonly kind: 'awaiting-snapshot' };
 
 export class SnapshotLoader {
   readonly #context: SnapshotLoaderContext;
@@ -47,42 +49,61 @@ export class SnapshotLoader {
    * Rejects:
    * - With RSL_WRONG_STORE if a snapshot and the log belong to different groups.
    * - With RSL_INCOMPATIBLE if the snapshot needs newer software.
-   * - With the last attempt's I/O error if no snapshot loads and the log has been truncated.
+   * - With the last attempt's I/O error if no snapshot loads, and the log alone is not enough.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
-    const { catalog, logger } = this.#context;
+    const { catalog, logger, state } = this.#context;
     let lastError: Error | undefined;
-    for (const meta of checkSameGroup(await catalog.refresh(), log)) {
+    const candidates = [...checkSameGroup(await catalog.refresh(), log)];
+    // Once the replica has a group, also reset a state machine that reports slot 0. A crash may have
+    // interrupted its first slot, or an earlier reset.
+    const needsReset = state.storedState === 'untrusted' || (state.storedState === 'empty' && log.group !== undefined);
+    if (needsReset && catalog.emptyState !== undefined) candidates.push(catalog.emptyState);
+    for (const meta of candidates) {
       if (meta.slot < firstSlot - 1) break;
       try {
         await this.install(meta, 'verify');
-        return { kind: 'loaded', meta };
+        return isEmptyState(meta) ? { kind: 'none' } : { kind: 'loaded', meta };
       } catch (error) {
         if (isFatal(error)) throw error;
         lastError = toError(error);
         // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it, or
         // the next start would silently begin with an empty state.
-        if (log.group === undefined) throw lastError;
+        if (log.group === undefined && !isEmptyState(meta)) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
-    if (firstSlot > 1) return this.#handleLostState(firstSlot, lastError);
+    if (firstSlot > 1 || state.storedState === 'untrusted') return this.#handleLostState(firstSlot, log, lastError);
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
+    if (state.storedState === 'empty') await this.#saveEmptyState();
     return { kind: 'none' };
   }
 
-  #handleLostState(firstSlot: Slot, lastError: Error | undefined): LoadResult {
+  async #saveEmptyState(): Promise<void> {
+    const { catalog, clock, state } = this.#context;
+    await saveImage(catalog.store, emptyStateDescriptor, state.save(), {
+      isAborted: () => false,
+      onWritten: () => {},
+      throttle: () => new Promise((resolve) => clock.defer(resolve)),
+    });
+  }
+
+  #handleLostState(firstSlot: Slot, log: LogIdentity, lastError: Error | undefined): LoadResult {
     const { catalog, logger, reporter } = this.#context;
     const isPermanent = isCorrupt(lastError) || lastError instanceof FrameError;
     if (lastError !== undefined && !isPermanent) throw lastError;
+    // If the log is complete, only the state machine's stored state has to be replaced.
+    if (firstSlot === 1) return { kind: 'awaiting-snapshot' };
     const error = stateLostError(firstSlot, catalog.snapshots[0]?.slot ?? 0, lastError);
+    // A replica that has not joined a group has no peers to fetch the truncated slots from.
+    if (log.group === undefined) throw error;
     const neededSlot = firstSlot - 1;
     const message = 'local state is lost; waiting for a snapshot from a peer';
     logger.warn({ err: error, code: errorCodeOf(error), neededSlot }, message);
     reporter.report({ kind: 'awaiting-snapshot', neededSlot, error });
-    return { kind: 'awaiting-snapshot', error };
+    return { kind: 'awaiting-snapshot' };
   }
 
   /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */

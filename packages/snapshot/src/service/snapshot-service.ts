@@ -86,7 +86,7 @@ export class SnapshotService implements ApplicationLayer {
   #components: Components | undefined;
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
-  /** True while the log's first slots are gone, and no snapshot has been loaded in their place. */
+  /** True while the replica has no usable state, and waits for a snapshot from a peer. */
   #isAwaitingSnapshot = false;
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
@@ -109,8 +109,6 @@ export class SnapshotService implements ApplicationLayer {
     this.#components = this.#createComponents(replica);
     const { alarms, catalog, loader, space } = this.#components;
     const result = await loader.loadNewest(firstSlot, replica);
-    // A replica that has not joined a group has no peers to fetch a snapshot from.
-    if (result.kind === 'awaiting-snapshot' && replica.group === undefined) throw result.error;
     if (result.kind === 'loaded') {
       this.#onLoaded(result.meta, replica);
       const { membership } = result.meta;

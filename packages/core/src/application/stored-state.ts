@@ -1,0 +1,101 @@
+/**
+ * Decides whether a replica may use the state that its state machine keeps on disk.
+ *
+ * A slot number does not identify a state, because a restore, a new group and a rolled-back log all
+ * reuse slot numbers. The machine therefore also stores a *history*: a text that identifies the
+ * batch that it executed last. A batch holds its leader's timestamp and ballot, and the random IDs
+ * of the processes that sent its commands, so only one log has that batch in that slot. This
+ * resembles the way in which Raft matches two logs by the term of one entry.
+ */
+import { InvalidOptionError, type RslError } from '../errors/errors.ts';
+import { wrongStateError } from '../errors/wrong-state.ts';
+import { checkInteger } from '../options.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { StateMachine, StoredPosition } from '../ports/state-machine.ts';
+
+/** A position as a byte-level `StateMachine` may report it. */
+export type OpenedPosition = Partial<StoredPosition> & { readonly slot: Slot };
+
+/**
+ * - `in-memory`: the machine has no `open`.
+ * - `empty`: the machine reported slot 0.
+ * - `trusted`: the state matches the log, or a snapshot has replaced it.
+ * - `provisional`: the log lacks the state's slot. Nothing may read the state until execution has
+ *   reached that slot and found it to match.
+ * - `untrusted`: a snapshot must replace the state before anything is executed or read.
+ */
+export type StoredStateStatus = 'in-memory' | 'empty' | 'trusted' | 'provisional' | 'untrusted';
+
+/** Calls the machine's `open`, if it has one. Throws RSL_INVALID_OPTION for an invalid result. */
+export async function openPosition(
+  machine: Pick<StateMachine, 'open'>,
+): Promise<OpenedPosition | undefined> {
+  if (machine.open === undefined) return undefined;
+  const opened = await machine.open();
+  const fields = typeof opened === 'number' ? { slot: opened } : { ...opened };
+  const { slot = Number.NaN, version, history }: Partial<StoredPosition> = fields;
+  checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
+  if (typeof (history ?? '') !== 'string')
+    throw new InvalidOptionError('open().history', `expected a string, got ${typeof history}`);
+  // A database may return a missing history as null or as an empty string.
+  return { slot, ...(version === undefined ? {} : { version }), ...(history ? { history } : {}) };
+}
+
+export class StoredState {
+  readonly #group: string;
+  /** The position that the machine reported at startup. Slot 0 once that state is replaced. */
+  position: OpenedPosition;
+  status: StoredStateStatus;
+
+  /** `group` is the group's name. `position` is undefined for a machine without `open`. */
+  constructor(group = '', position?: OpenedPosition) {
+    this.#group = group;
+    this.position = position ?? { slot: 0 };
+    if (position === undefined) this.status = 'in-memory';
+    else this.status = position.slot === 0 ? 'empty' : 'untrusted';
+  }
+
+  /**
+   * The last slot that the machine need not execute. If this is 100 and log replay starts at slot
+   * 81, slots 81 to 100 are not passed to the machine again.
+   */
+  get appliedThrough(): Slot {
+    return this.status === 'trusted' || this.status === 'provisional' ? this.position.slot : 0;
+  }
+
+  /** Records that the machine has loaded a snapshot in place of the state that it reported. */
+  onReplaced(): void {
+    if (this.status === 'in-memory') return;
+    this.position = { slot: 0 };
+    this.status = 'trusted';
+  }
+
+  /** Returns the history of the state after `slot`, given the checksum of that slot's value. */
+  historyOf(slot: Slot, checksum: number): string {
+    return `${this.#group}/${slot}/${(checksum >>> 0).toString(16).padStart(8, '0')}`;
+  }
+
+  /** True if the stored history is that of the value with this checksum in the stored slot. */
+  matches(checksum: number): boolean {
+    return this.position.history === this.historyOf(this.position.slot, checksum);
+  }
+
+  /**
+   * Throws RSL_WRONG_STATE unless the position agrees with what the group decided in its slot: the
+   * value with this checksum, after which the group ran this application version.
+   */
+  confirm(checksum: number, groupVersion: number): void {
+    const { history, slot, version = groupVersion } = this.position;
+    if (history !== undefined && !this.matches(checksum))
+      throw this.error(`differs from the group's history, ${this.historyOf(slot, checksum)}`);
+    if (version !== groupVersion)
+      throw this.error(`has version ${version}, but the group ran version ${groupVersion} then`);
+    this.status = 'trusted';
+  }
+
+  /** `problem` completes the sentence "the stored state …". */
+  error(problem: string): RslError {
+    const { history = 'not stored', slot } = this.position;
+    return wrongStateError(`(slot ${slot}, history ${history}) ${problem}`);
+  }
+}

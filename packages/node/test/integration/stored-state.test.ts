@@ -1,0 +1,126 @@
+/** Restores, recovers and migrates a node whose machine keeps its state in a file of its own. */
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineMachine, type StoredPosition } from '@rsl/core';
+import { fileLog } from '@rsl/log-file';
+import { openSurvivorLog } from '@rsl/log-file/inspect';
+import { replay } from '@rsl/snapshot/offline';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createSnapshot, migrateLog, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+const wrongState = { code: 'RSL_WRONG_STATE' };
+
+function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}) {
+  const write = ({ total }: { total: number }, { history, slot, version }: StoredPosition): void =>
+    writeFileSync(file, JSON.stringify({ total, slot, version, ...(storesHistory && { history }) }));
+  return defineMachine({
+    state: () => ({ total: 0 }),
+    commands: { add: (state, amount: number) => (state.total += amount) },
+    queries: { total: (state) => state.total },
+    open(state) {
+      if (!existsSync(file)) return { slot: 0, version: 1 };
+      const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredPosition & typeof state;
+      state.total = stored.total;
+      return stored;
+    },
+    endSlot: write,
+    save: (state) => state.total,
+    load(state, total: number, position) {
+      onLoad();
+      state.total = total;
+      write(state, position);
+    },
+  });
+}
+
+describe.each([
+  { isolation: 'inline', storesHistory: true },
+  { isolation: 'inline', storesHistory: false },
+  { isolation: 'thread', storesHistory: true },
+  { isolation: 'thread', storesHistory: false },
+] as const)('isolation $isolation, stores the history: $storesHistory', (variant) => {
+  async function setUp() {
+    const group = await TestGroup.create(1);
+    const pathOf = (name: string): string => join(group.folder, name);
+    const counts = { loads: 0 };
+    const machine = counterIn(pathOf('state'), variant.storesHistory, () => (counts.loads += 1));
+    const { isolation } = variant;
+    async function start(name: string, log = group.options(1, [1]).log ?? {}) {
+      const own = { machine, isolation, log, dataDir: pathOf(name), bootstrap: true };
+      const node = await startNode({ ...group.options(1, [1]), ...own });
+      onTestFinished(() => node.close());
+      return node;
+    }
+    /** Checks the total before and after one more command. */
+    async function expectTotal(name: string, total: number): Promise<void> {
+      const node = await start(name);
+      expect(await node.queries.total(undefined, patiently)).toBe(total);
+      expect(await node.commands.add(1, patiently)).toBe(total + 1);
+      await node.close();
+    }
+    // The backup holds a total of 20. The file is kept at the totals 10, 20 and 30.
+    const node = await start('old');
+    let backup = '';
+    for (const total of [10, 20, 30]) {
+      await node.commands.add(10, patiently);
+      copyFileSync(pathOf('state'), pathOf(`state-${total}`));
+      if (total === 20) backup = (await node.snapshots.saveNow()).location;
+    }
+    await node.close();
+    const swapIn = (total: number): void => copyFileSync(pathOf(`state-${total}`), pathOf('state'));
+    return { backup, counts, expectTotal, machine, pathOf, start, swapIn };
+  }
+
+  test.each([10, 20, 30])('a restore replaces the stored total %i, also later', async (total) => {
+    const { backup, expectTotal, pathOf, swapIn } = await setUp();
+    await restoreBackup({ backup, dataDir: pathOf('new') });
+    swapIn(total);
+    await expectTotal('new', 20);
+    await expectTotal('new', 21);
+    swapIn(total);
+    await expectTotal('new', 22);
+  });
+
+  test('a rewritten backup replaces the state that it was made from', async () => {
+    const { backup, expectTotal, machine, pathOf, swapIn } = await setUp();
+    const options = { backup, dataDir: pathOf('new'), edit: (s: { total: number }) => (s.total = 7) };
+    await expect(rewriteSnapshot({ ...options, machine })).rejects.toMatchObject(wrongState);
+    const { backup: _, ...creation } = options;
+    await expect(createSnapshot({ ...creation, machine })).rejects.toMatchObject(wrongState);
+    await rewriteSnapshot({ ...options, machine: counterIn(pathOf('scratch'), false) });
+    swapIn(20);
+    await expectTotal('new', 7);
+  });
+
+  test('recovery leaves the stored state alone, and the new group replaces it', async () => {
+    const { expectTotal, machine, pathOf } = await setUp();
+    const log = await openSurvivorLog(pathOf('old/log'), {});
+    const through = JSON.parse(readFileSync(pathOf('state-10'), 'utf8')).slot as number;
+    const options = { log, snapshots: pathOf('old/snapshots'), through };
+    const refused = replay({ ...options, stateMachine: machine.create() });
+    await expect(refused).rejects.toMatchObject(wrongState);
+    expect(readFileSync(pathOf('state'))).toEqual(readFileSync(pathOf('state-30')));
+    const stateMachine = counterIn(pathOf('scratch'), variant.storesHistory).create();
+    const { writeInitialState } = await replay({ ...options, stateMachine });
+    await writeInitialState({ group: log.name, to: pathOf('new/snapshots') });
+    await expectTotal('new', 10);
+  });
+
+  test('a migrated log still matches the stored state', async () => {
+    const { counts, pathOf, start } = await setUp();
+    const small = { segmentBytes: 256 * 1024 };
+    const log = fileLog(pathOf('moved'), small);
+    await migrateLog({ id: 1, dataDir: pathOf('old'), from: small, to: log });
+    const node = await start('old', log);
+    expect(await node.commands.add(1, patiently)).toBe(31);
+    expect(counts.loads).toBe(variant.storesHistory ? 0 : 1);
+  });
+
+  test('the snapshot of the empty state is not a backup', async () => {
+    const { backup, pathOf } = await setUp();
+    rmSync(backup);
+    const restoring = restoreBackup({ backup: pathOf('old/snapshots'), dataDir: pathOf('new') });
+    await expect(restoring).rejects.toThrow('contains no complete snapshot');
+  });
+});

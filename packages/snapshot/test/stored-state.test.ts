@@ -1,0 +1,301 @@
+/** Tests that a state which a state machine keeps on disk is used only with the log it came from. */
+import { MemoryDisk, MemorySnapshotDisk, SeededRandom } from '@rsl/core/testing';
+import { afterEach, describe, expect, test } from 'vitest';
+import { clock, Group } from './group.ts';
+import { StateFile, type StoredMachineKind, storedMachineKinds } from './stored-machines.ts';
+
+const wrongState = { code: 'RSL_WRONG_STATE' };
+const textsOf = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, i) => `${prefix}${i}`);
+
+let groups: Group[] = [];
+afterEach(async () => {
+  for (const group of groups) await group.close();
+  groups = [];
+});
+
+class StoredGroup extends Group {
+  readonly #kind: StoredMachineKind;
+  readonly files: Map<number, StateFile>;
+  /** The commands that the group has acknowledged. */
+  acknowledged: string[] = [];
+
+  constructor(kind: StoredMachineKind, { hasLayer = true, size = 3 } = {}) {
+    const files = new Map([1, 2, 3].map((id) => [id, new StateFile()]));
+    super({ machine: (id) => kind.create(files.get(id) as StateFile) });
+    this.#kind = kind;
+    this.files = files;
+    this.ids.length = size;
+    if (!hasLayer) for (const id of this.ids) this.overrides.set(id, { layers: [] });
+    groups.push(this);
+  }
+
+  file(id: number): StateFile {
+    return this.files.get(id) as StateFile;
+  }
+
+  async append(prefix: string, count: number): Promise<void> {
+    for (const text of textsOf(prefix, count)) {
+      await (await this.leader()).propose(this.#kind.command(text));
+      this.acknowledged.push(text);
+    }
+    for (const id of this.replicas.keys()) await this.expectCurrent(id);
+  }
+
+  /** Checks what a local and a linearizable read would return. */
+  async expectCurrent(id: number): Promise<void> {
+    await this.replica(id).barrier('local');
+    const { commands } = this.file(id);
+    expect(commands).toEqual(this.acknowledged.slice(0, commands.length));
+    await this.replica(id).barrier('linearizable');
+    expect(this.file(id).commands).toEqual(this.acknowledged);
+  }
+
+  /** Restarts a replica with `file` as its machine's storage. */
+  async restart(id: number, file = this.file(id)): Promise<void> {
+    if (this.replicas.has(id)) await this.stop(id);
+    this.files.set(id, file);
+    await this.start(id);
+  }
+
+  async wipe(id: number): Promise<void> {
+    await this.stop(id);
+    this.disks.set(id, new MemoryDisk());
+    this.snapshotDisks.set(id, new MemorySnapshotDisk());
+  }
+
+  async stopReasonOf(id: number): Promise<unknown> {
+    await this.until('the replica stops', () => this.replica(id).status().state === 'stopped');
+    return this.replica(id).status().reason;
+  }
+}
+
+/** Returns the storage of a member of another group with the same name. */
+async function foreignFile(kind: StoredMachineKind, commands: number): Promise<StateFile> {
+  const other = await new StoredGroup(kind, { size: 1 }).bootstrap();
+  await other.append('foreign', commands);
+  await other.stop(1);
+  return other.file(1);
+}
+
+describe.each(storedMachineKinds)('$name', (kind) => {
+  describe.each([1, 3])('in a group of %i', (size) => {
+    test.each([false, true])('survives restarts; has a snapshot: %s', async (hasSnapshot) => {
+      const group = await new StoredGroup(kind, { size }).bootstrap();
+      for (let round = 0; round < 3; round += 1) {
+        if (hasSnapshot && round > 0) await group.layer(1).saveNow();
+        await group.append(`round ${round}.`, 3);
+        await group.restart(1);
+        await group.expectCurrent(1);
+      }
+      expect(group.file(1).loads).toBe(kind.storesHistory ? 0 : 3);
+    });
+
+    test('survives restarts without the snapshots layer', async () => {
+      const group = await new StoredGroup(kind, { size, hasLayer: false }).bootstrap();
+      await group.append('a', 3);
+      await group.restart(1);
+      await group.append('b', 3);
+      expect(group.file(1).loads).toBe(0);
+    });
+
+    // The snapshot holds 3 commands, and the log 6.
+    describe.each([1, 3, 5, 6, 20])("replaces another group's state of %i commands", (count) => {
+      test.each([false, true])('has a snapshot: %s', async (hasSnapshot) => {
+        const foreign = await foreignFile(kind, count);
+        const group = await new StoredGroup(kind, { size }).bootstrap();
+        await group.append('a', 3);
+        if (hasSnapshot) await group.layer(1).saveNow();
+        await group.append('b', 3);
+        await group.restart(1, foreign);
+        await group.expectCurrent(1);
+        await group.append('c', 2);
+      });
+    });
+
+    test('stops if the group is created anew, and runs once the state is removed', async () => {
+      const group = new StoredGroup(kind, { size });
+      const foreign = await foreignFile(kind, 4);
+      for (const id of group.ids) await group.restart(id, foreign.copy());
+      const read = group.replica(1).barrier('local');
+      const members = group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
+      await Promise.allSettled([read, group.replica(1).bootstrap(members)]);
+      await expect(read).rejects.toMatchObject({ cause: wrongState });
+      expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
+      await expect(group.restart(1)).rejects.toMatchObject(wrongState);
+      expect(group.file(1).commands).toEqual(foreign.commands);
+      for (const id of group.ids) await group.restart(id, new StateFile());
+      await group.append('a', 2);
+    });
+  });
+
+  test('catches up from an older copy of its own state', async () => {
+    const group = await new StoredGroup(kind).bootstrap();
+    await group.append('a', 2);
+    const older = group.file(1).copy();
+    await group.append('b', 2);
+    await group.restart(1, older);
+    await group.expectCurrent(1);
+  });
+
+  test.each(['own', 'foreign'])('rejoins with an empty log and its %s state', async (whose) => {
+    const foreign = await foreignFile(kind, 2);
+    const group = await new StoredGroup(kind).bootstrap();
+    await group.append('a', 4);
+    await group.wipe(3);
+    await group.append('b', 1);
+    await group.restart(3, whose === 'own' ? group.file(3) : foreign);
+    await group.expectCurrent(3);
+    await group.restart(3);
+    await group.expectCurrent(3);
+  });
+
+  test('loads the snapshot again after a crash in the middle of a load', async () => {
+    const foreign = Object.assign(await foreignFile(kind, 5), { interruptsLoad: true });
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 3);
+    await group.layer(1).saveNow();
+    await group.append('b', 3);
+    await expect(group.restart(1, foreign)).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
+    await group.restart(1);
+    await group.expectCurrent(1);
+  });
+
+  test.each([0, 6])('follows a log that was rolled back and grew by %i slots', async (count) => {
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 2);
+    await group.stop(1);
+    const olderLog = group.disks.get(1)?.copy() as MemoryDisk;
+    await group.start(1);
+    await group.append('undone', 3);
+    await group.stop(1);
+    const abandoned = group.file(1).copy();
+    group.disks.set(1, olderLog);
+    group.acknowledged.length = 2;
+    await group.start(1);
+    await group.append('b', count);
+    await group.restart(1, abandoned);
+    await group.append('c', 2);
+  });
+
+  test.each([true, false])('recovers from a lost log tail; has the layer: %s', async (hasLayer) => {
+    const group = await new StoredGroup(kind, { hasLayer }).bootstrap();
+    await group.append('a', 6);
+    await group.stop(3);
+    group.disks.get(3)?.loseTail(5);
+    await group.start(3);
+    await group.append('b', 2);
+  });
+
+  test.each(['missing', 'corrupt'])('is refused if all snapshots are %s', async (fault) => {
+    const foreign = await foreignFile(kind, 2);
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 3);
+    await group.layer(1).saveNow();
+    await group.stop(1);
+    const disk = group.snapshotDisk(1);
+    if (fault === 'missing') group.snapshotDisks.set(1, new MemorySnapshotDisk());
+    else for (const slot of disk.intactSlots) disk.damage(slot, 3);
+    await expect(group.restart(1, foreign)).rejects.toMatchObject(wrongState);
+    await group.restart(1, new StateFile());
+    await group.expectCurrent(1);
+  });
+
+  test("refuses another group's snapshots", async () => {
+    const other = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await other.append('foreign', 2);
+    await other.layer(1).saveNow();
+    await other.stop(1);
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 3);
+    await group.stop(1);
+    group.snapshotDisks.set(1, other.snapshotDisk(1));
+    await expect(group.start(1)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+    group.disks.set(1, new MemoryDisk());
+    await expect(group.start(1)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  });
+
+  test('needs a snapshot for the sessions of a truncated log', async () => {
+    const group = new StoredGroup(kind);
+    group.snapshotOverrides = { retainSlots: 0, spareSnapshots: 0 };
+    await group.bootstrap();
+    const session = await group.replica(1).openSession();
+    await group.append('a', 2);
+    await group.layer(3).saveNow();
+    await group.until('the log is truncated', () => group.replica(3).status().firstSlot > 1);
+    await group.append('b', 2);
+    group.overrides.set(3, { layers: [] });
+    await expect(group.restart(3)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
+    group.overrides.clear();
+    group.snapshotDisks.set(3, new MemorySnapshotDisk());
+    await group.start(3);
+    await session.propose(kind.command('in the session'));
+    group.acknowledged.push('in the session');
+    await group.expectCurrent(3);
+  });
+
+  describe('without the snapshots layer', () => {
+    test('is refused with an empty log', async () => {
+      const group = new StoredGroup(kind, { hasLayer: false });
+      await expect(group.restart(1, await foreignFile(kind, 1))).rejects.toMatchObject(wrongState);
+    });
+
+    test("is refused if it is ahead of a sole member's log", async () => {
+      const group = await new StoredGroup(kind, { size: 1, hasLayer: false }).bootstrap();
+      await group.append('a', 2);
+      await expect(group.restart(1, await foreignFile(kind, 3))).rejects.toMatchObject(wrongState);
+    });
+
+    test('serves no read while it is ahead of the group, and stops at its own command', async () => {
+      const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+      await group.append('a', 2);
+      await group.restart(3, await foreignFile(kind, 20));
+      const replica = group.replica(3);
+      const levels = ['local', 'linearizable', { atLeast: 1 }] as const;
+      const reads = Promise.allSettled(levels.map((level) => replica.barrier(level)));
+      await (await group.leader()).propose(kind.command('b'));
+      const startMs = clock.nowMs();
+      await group.until('the reads have reached the leader', () => clock.nowMs() > startMs + 1_000);
+      await expect(replica.propose(kind.command('c'))).rejects.toThrow();
+      expect(await group.stopReasonOf(3)).toMatchObject(wrongState);
+      expect((await reads).map(({ status }) => status)).toEqual(levels.map(() => 'rejected'));
+    });
+
+    test.runIf(kind.storesHistory)("stops when the log reaches a foreign state's slot", async () => {
+      const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+      await group.append('a', 2);
+      await group.restart(3, await foreignFile(kind, 5));
+      for (const text of textsOf('b', 4)) await group.replica(1).propose(kind.command(text));
+      expect(await group.stopReasonOf(3)).toMatchObject(wrongState);
+    });
+  });
+
+  test.each([1, 2, 3])('stays correct under random faults, with seed %i', async (seed) => {
+    const random = new SeededRandom(seed);
+    const files = [await foreignFile(kind, 2), await foreignFile(kind, 15), new StateFile()];
+    const group = new StoredGroup(kind);
+    group.snapshotOverrides = { retainSlots: random.pick([0, 100]), spareSnapshots: 0 };
+    await group.bootstrap();
+    for (let round = 0; round < 15; round += 1) {
+      await group.append(`round ${round}.`, 1 + random.nextInt(3));
+      const id = random.pick(group.ids);
+      if (random.chance(30)) await group.layer(id).saveNow();
+      files.push(group.file(id).copy());
+      await group.stop(id);
+      await group.append(`while down ${round}.`, random.nextInt(3));
+      await group.restart(id, random.pick(files).copy());
+      await group.expectCurrent(id);
+    }
+  });
+});
+
+test("refuses a stored version that differs from the group's version at that slot", async () => {
+  const [kind] = storedMachineKinds as [StoredMachineKind];
+  const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+  await group.append('a', 2);
+  await group.stop(1);
+  const file = group.file(1);
+  file.position = { ...file.position, version: 2 };
+  group.disks.get(1)?.persist([{ kind: 'decided-through', slot: file.position.slot }]);
+  await expect(group.start(1)).rejects.toThrow('has version 2, but the group ran version 1');
+});
