@@ -141,7 +141,9 @@ async function startInline<C, R>(
       fail: (error) => engine.fail(asRslError(error)),
     });
     application.attachLayers(applicationLayers);
-    engine.onStateRestored(await restoreState(application, applicationLayers, resources, stateMachine, context));
+    engine.onStateRestored(
+      await restoreState(application, applicationLayers, resources, stateMachine, context),
+    );
     const { isAwaitingSnapshot } = application.progress;
     startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
     return { application, engine, store: recovered.info.store, close };

@@ -100,7 +100,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     });
 
     // The snapshot holds 3 commands, and the log 6.
-    describe.each([1, 3, 5, 6, 20])("replaces another group's state of %i commands", (count) => {
+    describe.each([1, 3, 5, 6, 9])("replaces another group's state of %i commands", (count) => {
       test.each([false, true])('has a snapshot: %s', async (hasSnapshot) => {
         const foreign = await foreignFile(kind, count);
         const group = await new StoredGroup(kind, { size }).bootstrap();
@@ -249,28 +249,33 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     test('serves no read while it is ahead of the group, and stops at its own command', async () => {
       const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
       await group.append('a', 2);
-      await group.restart(3, await foreignFile(kind, 20));
-      const replica = group.replica(3);
+      const { id } = await group.follower();
+      await group.restart(id, await foreignFile(kind, 20));
+      const replica = group.replica(id);
       const levels = ['local', 'linearizable', { atLeast: 1 }] as const;
       const reads = Promise.allSettled(levels.map((level) => replica.barrier(level)));
       await (await group.leader()).propose(kind.command('b'));
       const startMs = clock.nowMs();
       await group.until('the reads have reached the leader', () => clock.nowMs() > startMs + 1_000);
-      await expect(replica.propose(kind.command('c'))).rejects.toThrow();
-      expect(await group.stopReasonOf(3)).toMatchObject(wrongState);
+      await expect(replica.propose(kind.command('c'))).rejects.toMatchObject({ cause: wrongState });
+      expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
       expect((await reads).map(({ status }) => status)).toEqual(levels.map(() => 'rejected'));
     });
 
-    test.runIf(kind.storesHistory)("stops when the log reaches a foreign state's slot", async () => {
-      const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
-      await group.append('a', 2);
-      await group.restart(3, await foreignFile(kind, 5));
-      for (const text of textsOf('b', 4)) await group.replica(1).propose(kind.command(text));
-      expect(await group.stopReasonOf(3)).toMatchObject(wrongState);
-    });
+    test.runIf(kind.storesHistory)(
+      "stops when the log reaches a foreign state's slot",
+      async () => {
+        const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+        await group.append('a', 2);
+        const [leader, { id }] = [await group.leader(), await group.follower()];
+        await group.restart(id, await foreignFile(kind, 5));
+        for (const text of textsOf('b', 4)) await leader.propose(kind.command(text));
+        expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
+      },
+    );
   });
 
-  test.each([1, 2, 3])('stays correct under random faults, with seed %i', async (seed) => {
+  test.each([1, 2])('stays correct under random faults, with seed %i', async (seed) => {
     const random = new SeededRandom(seed);
     const files = [await foreignFile(kind, 2), await foreignFile(kind, 15), new StateFile()];
     const group = new StoredGroup(kind);

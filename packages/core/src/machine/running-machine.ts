@@ -8,7 +8,13 @@ import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../er
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
-import type { Batch, BatchResults, SlotContext, StateMachine, StoredPosition } from '../ports/state-machine.ts';
+import type {
+  Batch,
+  BatchResults,
+  SlotContext,
+  StateMachine,
+  StoredPosition,
+} from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from '../values/state-codec.ts';

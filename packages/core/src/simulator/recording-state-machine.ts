@@ -52,7 +52,12 @@ export class RecordingStateMachine implements StateMachine {
    * `previous` is the recorder of the process's previous run. If `machine` persists its own state,
    * and opens at the slot that `previous` reached, the digest continues from there.
    */
-  constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}, previous?: RecordingStateMachine) {
+  constructor(
+    machine: StateMachine,
+    onExecuted: OnExecuted,
+    onState: OnState = () => {},
+    previous?: RecordingStateMachine,
+  ) {
     this.#machine = machine;
     this.#onExecuted = onExecuted;
     this.#onState = onState;

@@ -135,7 +135,11 @@ export type MessageToEngine =
   /** Sent before `start` to compare the state machine's stored state with the log. */
   | { readonly kind: 'read-checksum'; readonly slot: Slot }
   /** Sent before `start` with the last slot in the restored state, before any log replay. */
-  | { readonly kind: 'state-restored'; readonly through: Slot; readonly isAwaitingSnapshot: boolean }
+  | {
+      readonly kind: 'state-restored';
+      readonly through: Slot;
+      readonly isAwaitingSnapshot: boolean;
+    }
   /** Sent before `start` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
   /** Sent before `start` with the configuration of the restored snapshot. */

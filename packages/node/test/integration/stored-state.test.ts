@@ -6,14 +6,23 @@ import { fileLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createSnapshot, migrateLog, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
+import {
+  createSnapshot,
+  migrateLog,
+  restoreBackup,
+  rewriteSnapshot,
+  startNode,
+} from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 const wrongState = { code: 'RSL_WRONG_STATE' };
 
 function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}) {
   const write = ({ total }: { total: number }, { history, slot, version }: StoredPosition): void =>
-    writeFileSync(file, JSON.stringify({ total, slot, version, ...(storesHistory && { history }) }));
+    writeFileSync(
+      file,
+      JSON.stringify({ total, slot, version, ...(storesHistory && { history }) }),
+    );
   return defineMachine({
     state: () => ({ total: 0 }),
     commands: { add: (state, amount: number) => (state.total += amount) },
@@ -84,7 +93,11 @@ describe.each([
 
   test('a rewritten backup replaces the state that it was made from', async () => {
     const { backup, expectTotal, machine, pathOf, swapIn } = await setUp();
-    const options = { backup, dataDir: pathOf('new'), edit: (s: { total: number }) => (s.total = 7) };
+    const options = {
+      backup,
+      dataDir: pathOf('new'),
+      edit: (s: { total: number }) => (s.total = 7),
+    };
     await expect(rewriteSnapshot({ ...options, machine })).rejects.toMatchObject(wrongState);
     const { backup: _, ...creation } = options;
     await expect(createSnapshot({ ...creation, machine })).rejects.toMatchObject(wrongState);
@@ -115,6 +128,34 @@ describe.each([
     const node = await start('old', log);
     expect(await node.commands.add(1, patiently)).toBe(31);
     expect(counts.loads).toBe(variant.storesHistory ? 0 : 1);
+  });
+
+  test('a member that lost its log but not its stored state votes again', async () => {
+    const group = await TestGroup.create(3);
+    const ids = [1, 2, 3];
+    async function start(id: number) {
+      const machine = counterIn(join(group.folder, `state-${id}`), variant.storesHistory);
+      const node = await startNode({
+        ...group.options(id, ids),
+        machine,
+        isolation: variant.isolation,
+      });
+      onTestFinished(() => node.close());
+      return node;
+    }
+    const [first, second, third] = await Promise.all([start(1), start(2), start(3)]);
+    await third.commands.add(5, patiently);
+    await third.close();
+    rmSync(group.dataDir(3), { recursive: true });
+    await first.commands.add(1, patiently);
+    const rejoined = await start(3);
+    expect(await rejoined.queries.total(undefined, { ...patiently, consistency: 'local' })).toBe(6);
+    const { store } = rejoined.replica.status();
+    const isRenewed = () =>
+      rejoined.replica.status().members.some((m) => m.store === store && m.role === 'voter');
+    await expect.poll(isRenewed, { timeout: patiently.timeoutMs }).toBe(true);
+    await second.close();
+    expect(await rejoined.commands.add(1, patiently)).toBe(7);
   });
 
   test('the snapshot of the empty state is not a backup', async () => {

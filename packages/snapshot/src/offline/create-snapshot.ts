@@ -1,6 +1,11 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
-import { checkOptionNames, createEmptyImage, openEmpty, type OptionNames } from '@rsl/core/internal';
+import {
+  checkOptionNames,
+  createEmptyImage,
+  openEmpty,
+  type OptionNames,
+} from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
   checkIntegerOption,

@@ -93,7 +93,11 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
   validateLastSlot(through, log, files);
-  const offline = await OfflineState.open(stateMachine, log.name, new Set([...log.skippedSlots, ...skip]));
+  const offline = await OfflineState.open(
+    stateMachine,
+    log.name,
+    new Set([...log.skippedSlots, ...skip]),
+  );
   const baseSnapshot = await loadNewestSnapshot(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
   const advice = `pass a snapshot of a slot from ${log.firstSlot - 1} to ${through}`;

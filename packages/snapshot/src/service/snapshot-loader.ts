@@ -57,7 +57,9 @@ export class SnapshotLoader {
     const candidates = [...checkSameGroup(await catalog.refresh(), log)];
     // Once the replica has a group, also reset a state machine that reports slot 0. A crash may have
     // interrupted its first slot, or an earlier reset.
-    const needsReset = state.storedState === 'untrusted' || (state.storedState === 'empty' && log.group !== undefined);
+    const needsReset =
+      state.storedState === 'untrusted' ||
+      (state.storedState === 'empty' && log.group !== undefined);
     if (needsReset && catalog.emptyState !== undefined) candidates.push(catalog.emptyState);
     for (const meta of candidates) {
       if (meta.slot < firstSlot - 1) break;
@@ -75,7 +77,8 @@ export class SnapshotLoader {
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
-    if (firstSlot > 1 || state.storedState === 'untrusted') return this.#handleLostState(firstSlot, log, lastError);
+    if (firstSlot > 1 || state.storedState === 'untrusted')
+      return this.#handleLostState(firstSlot, log, lastError);
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     if (state.storedState === 'empty') await this.#saveEmptyState();
     return { kind: 'none' };
