@@ -1,4 +1,4 @@
-/** Tests that a state which a state machine keeps on disk is used only with the log it came from. */
+/** Tests that a state machine's state on disk is used only with the log that it came from. */
 import { MemoryDisk, MemorySnapshotDisk, SeededRandom } from '@rsl/core/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { clock, Group } from './group.ts';
@@ -246,7 +246,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       await expect(group.restart(1, await foreignFile(kind, 3))).rejects.toMatchObject(wrongState);
     });
 
-    test('serves no read while it is ahead of the group, and stops at its own command', async () => {
+    test('serves no read while ahead of the group, and stops at its own command', async () => {
       const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
       await group.append('a', 2);
       const { id } = await group.follower();
@@ -261,18 +261,6 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
       expect((await reads).map(({ status }) => status)).toEqual(levels.map(() => 'rejected'));
     });
-
-    test.runIf(kind.storesHistory)(
-      "stops when the log reaches a foreign state's slot",
-      async () => {
-        const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
-        await group.append('a', 2);
-        const [leader, { id }] = [await group.leader(), await group.follower()];
-        await group.restart(id, await foreignFile(kind, 5));
-        for (const text of textsOf('b', 4)) await leader.propose(kind.command(text));
-        expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
-      },
-    );
   });
 
   test.each([1, 2])('stays correct under random faults, with seed %i', async (seed) => {
@@ -304,3 +292,15 @@ test("refuses a stored version that differs from the group's version at that slo
   group.disks.get(1)?.persist([{ kind: 'decided-through', slot: file.position.slot }]);
   await expect(group.start(1)).rejects.toThrow('has version 2, but the group ran version 1');
 });
+
+test.each(storedMachineKinds.filter(({ storesHistory }) => storesHistory))(
+  "without the snapshots layer, $name stops when the log reaches a foreign state's slot",
+  async (kind) => {
+    const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+    await group.append('a', 2);
+    const [leader, { id }] = [await group.leader(), await group.follower()];
+    await group.restart(id, await foreignFile(kind, 5));
+    for (const text of textsOf('b', 4)) await leader.propose(kind.command(text));
+    expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
+  },
+);

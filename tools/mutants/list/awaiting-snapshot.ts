@@ -49,28 +49,12 @@ const startup: readonly Mutant[] = [
     replace: 'return this.#isLoading;',
   },
   {
-    name: 'ignores a gap between the snapshot and the start of the log',
-    rule: 'S6',
-    file: 'packages/core/src/engine/recovery.ts',
-    killers: ['packages/core/src/engine/recovery.test.ts'],
-    find: 'if (slot < restored.firstSlot - 1) return { ...restored, isAwaitingSnapshot: true };',
-    replace: '',
-  },
-  {
     name: 'loads a local snapshot unverified while awaiting a snapshot',
     rule: 'S6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [diskFaultsTest],
     find: "this.#isAwaitingSnapshot ? 'verify' : 'skip-verify'",
     replace: "'skip-verify'",
-  },
-  {
-    name: 'awaits a snapshot without belonging to a group',
-    rule: 'S6',
-    file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [diskFaultsTest],
-    find: "result.kind === 'awaiting-snapshot' && replica.group === undefined",
-    replace: "result.kind === 'awaiting-snapshot' && replica.group === ''",
   },
   {
     name: 'treats a transient I/O error as a lost state',

@@ -140,8 +140,8 @@ const runner = inFile(
     {
       name: 'sums slots that a persistent state machine did not execute again',
       rule: 'P7',
-      find: 'slot <= this.#appliedThrough || isTimeUnknown',
-      replace: 'isTimeUnknown',
+      find: 'if (slot <= this.#appliedThrough) this.checksums',
+      replace: 'if (slot < 0) this.checksums',
     },
   ],
 );
@@ -236,7 +236,7 @@ const application = inFile(
     {
       name: 'serves a held read from a partly loaded snapshot',
       rule: 'R8',
-      find: 'if (this.isLoading) this.#barriers.deferRead(read);',
+      find: 'if (!this.isReadable) this.#barriers.deferRead(read);',
       replace: 'if (read < 0) this.#barriers.deferRead(read);',
     },
     {

@@ -126,15 +126,15 @@ const stateMachineRunner = inFile(
       name: 'delivers results of commands from an earlier start',
       rule: 'P9',
       file: resultDispatcherSource,
-      find: 'header.origin === this.#self && header.runId === runId;',
+      find: 'header.origin === this.#self && header.runId === this.#proposals.runId;',
       replace: 'header.origin === this.#self;',
     },
     {
       name: 'delivers results of commands from another replica',
       rule: 'P9',
       file: resultDispatcherSource,
-      find: 'header.origin === this.#self && header.runId === runId;',
-      replace: 'header.runId === runId;',
+      find: 'header.origin === this.#self && header.runId === this.#proposals.runId;',
+      replace: 'header.runId === this.#proposals.runId;',
     },
     {
       name: 'accepts too few results from the state machine',

@@ -45,13 +45,6 @@ export const recoveryMutants: readonly Mutant[] = inFile(
       replace: '',
     },
     {
-      name: 'starts with a state that is older than the truncated log',
-      rule: 'P7',
-      file: 'packages/core/src/application/restore.ts',
-      find: 'if (appliedThrough < firstSlot - 1)',
-      replace: 'if (appliedThrough < 0)',
-    },
-    {
       name: 'skips a lost decided value during recovery',
       rule: 'S3',
       find: 'for (const slot of lostVotes.keys()) firstMissing = Math.min(firstMissing, slot);',

@@ -80,13 +80,13 @@ const replicatedState = inFile(
     {
       name: 'loads an image of a slot that has already executed',
       rule: 'P7',
-      find: 'if (slot <= runner.executedThrough) {',
-      replace: 'if (slot < 0) {',
+      find: 'if (slot <= runner.executedThrough &&',
+      replace: 'if (slot < 0 &&',
     },
     {
       name: 'overwrites the state machine’s newer durable state with a snapshot',
       rule: 'P7',
-      find: 'if (!this.#runner.hasApplied(slot)) await',
+      find: 'if (slot === 0 || !this.#runner.hasApplied(slot)) await',
       replace: 'await',
       killers: [snapshotSourceTest],
     },
@@ -135,14 +135,14 @@ const restore = inFile(
     {
       name: 'starts empty when the log is truncated and no snapshot loads',
       rule: 'S6',
-      find: 'if (executedThrough >= firstSlot - 1) return;',
-      replace: 'if (executedThrough >= 0) return;',
+      find: 'const hasGap = runner.executedThrough < firstSlot - 1;',
+      replace: 'const hasGap = runner.executedThrough < 0;',
     },
     {
       name: 'inverts the choice between awaiting a snapshot and failing to start',
       rule: 'S6',
-      find: "if (result !== 'awaiting-snapshot')",
-      replace: "if (result === 'awaiting-snapshot')",
+      find: 'if (!willFetch) throw',
+      replace: 'if (willFetch) throw',
     },
     {
       name: 'treats replayed slots as live after an awaited snapshot',
@@ -172,8 +172,8 @@ const snapshotLoader = inFile(
     {
       name: 'does not await a snapshot when all local ones are corrupt',
       rule: 'S6',
-      find: 'if (firstSlot > 1) return',
-      replace: 'if (firstSlot < 0) return',
+      find: 'if (firstSlot > 1 ||',
+      replace: 'if (firstSlot < 0 ||',
     },
   ],
 );

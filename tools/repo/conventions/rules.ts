@@ -193,6 +193,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     store: ['errors.ts', 'integer-options.ts'],
     protocol: ['image-layout.ts', 'integer-options.ts', 'messages.ts'],
     service: [
+      'empty-state.ts',
       'errors.ts',
       'image-layout.ts',
       'integer-options.ts',
@@ -200,6 +201,14 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'stream-content.ts',
     ],
     inspect: ['store'],
-    offline: ['errors.ts', 'image-layout.ts', 'inspect', 'service', 'store', 'stream-content.ts'],
+    offline: [
+      'empty-state.ts',
+      'errors.ts',
+      'image-layout.ts',
+      'inspect',
+      'service',
+      'store',
+      'stream-content.ts',
+    ],
   },
 };

@@ -349,8 +349,8 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    // Defer the read until the state is valid. For example, a snapshot load may have begun while the
-    // read was waiting in the engine.
+    // Defer the read until the state is valid. For example, a snapshot load may have begun while
+    // the read was waiting in the engine.
     if (!this.isReadable) this.#barriers.deferRead(read);
     else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }

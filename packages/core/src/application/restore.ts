@@ -62,15 +62,15 @@ export async function openStateMachine(
   const willFetch = (await snapshots?.startAndLoadSnapshot(firstSlot)) === 'awaiting-snapshot';
   // A snapshot must include every truncated slot, even if the state machine persists its own state,
   // because only the snapshot has the library's state, such as the client sessions.
-  if (runner.executedThrough < firstSlot - 1) {
+  const hasGap = runner.executedThrough < firstSlot - 1;
+  if (hasGap) {
     if (!willFetch) throw missingSnapshotLayerError(runner.executedThrough + 1, firstSlot);
-    runner.awaitSnapshot(decidedThrough);
   } else if (stored.status === 'untrusted') {
     if (!willFetch) return acceptWithoutSnapshots(stored, log, checksum);
     if (membership !== undefined && !mayPeersReplaceState(membership, log.store))
       throw stored.error('cannot be matched with the log, and there is no snapshot to replace it');
-    runner.awaitSnapshot(decidedThrough);
   }
+  if (hasGap || stored.status === 'untrusted') runner.awaitSnapshot(decidedThrough);
   if (!wasUntrusted) return;
   const reason = position.history === undefined ? 'has no history' : 'does not match the log';
   logger.warn({ ...position }, `the stored state ${reason}; rebuilding it from a snapshot`);

@@ -82,8 +82,8 @@ export interface RestoredState {
   readonly isAwaitingRollbackCheck?: boolean;
   /**
    * Set if there is a gap between the restored state and the log: for example, the log starts at
-   * slot 100 and there is no snapshot. Also set if the state machine holds a state from another log.
-   * In both cases, a layer must load a snapshot before any slot executes.
+   * slot 100 and there is no snapshot. Also set if the state machine holds a state from another
+   * log. In both cases, a layer must load a snapshot before any slot executes.
    */
   readonly isAwaitingSnapshot?: true;
 }

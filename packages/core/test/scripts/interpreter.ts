@@ -75,8 +75,8 @@ const start: Action = async (fixture, [arg]) => {
 };
 
 /**
- * `store-state ID [SLOT TEXT…]`: from its next start on, the replica's state machine keeps its state
- * on disk. The state is empty, or else it is another group's state of that slot.
+ * `store-state ID [SLOT TEXT…]`: from its next start on, the replica's state machine keeps its
+ * state on disk. The state is empty, or else it is another group's state of that slot.
  */
 const storeState: Action = (fixture, [id, slot = '0', ...texts]) => {
   const position = { slot: parseInteger(slot), version: 1, history: 'of another group' };
@@ -95,7 +95,7 @@ const startFails: Action = async (fixture, [id, code = '']) => {
 /** `truncate ID SLOT`: removes the slots below this one, as a run with snapshots would have. */
 const truncate: Action = (fixture, [id, before]) => {
   const { disk } = fixture.process(parseInteger(id));
-  disk.onTruncate = undefined; // The checker would report that no snapshot covers these slots.
+  disk.onTruncate = () => {}; // The checker would report that no snapshot covers these slots.
   disk.truncate(parseInteger(before));
 };
 

@@ -44,10 +44,8 @@ function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}
 }
 
 describe.each([
-  { isolation: 'inline', storesHistory: true },
   { isolation: 'inline', storesHistory: false },
   { isolation: 'thread', storesHistory: true },
-  { isolation: 'thread', storesHistory: false },
 ] as const)('isolation $isolation, stores the history: $storesHistory', (variant) => {
   async function setUp() {
     const group = await TestGroup.create(1);

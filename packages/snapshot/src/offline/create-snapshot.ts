@@ -81,6 +81,7 @@ export async function createSnapshot<S>(
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkIntegerOption('version', version, 1, instance?.version ?? applicationVersionMax);
+  if (instance !== undefined) await openEmpty(instance);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
     yield createEmptyImage(emptyStateSlot, timeMs, version);
@@ -88,7 +89,6 @@ export async function createSnapshot<S>(
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
-    await openEmpty(instance);
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
     await editOptions.edit(instance.state);
     yield* instance.save(version);
@@ -120,13 +120,13 @@ export async function rewriteSnapshot<S>(
       yield* chunksOf('transform', await transform(chunks, version));
     });
   }
+  const instance = editOptions.machine.create({ checks: false });
+  await openEmpty(instance);
   return restoreAndRewrite(options, async function* (chunks, version) {
-    const instance = editOptions.machine.create({ checks: false });
     if (version > (instance.version ?? 1)) {
       const problem = `has version ${instance.version}, but the backup has version ${version}`;
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
-    await openEmpty(instance);
     await instance.load(chunks, version);
     await editOptions.edit(instance.state);
     yield* instance.save(version);

@@ -55,8 +55,8 @@ export class SnapshotLoader {
     const { catalog, logger, state } = this.#context;
     let lastError: Error | undefined;
     const candidates = [...checkSameGroup(await catalog.refresh(), log)];
-    // Once the replica has a group, also reset a state machine that reports slot 0. A crash may have
-    // interrupted its first slot, or an earlier reset.
+    // Once the replica has a group, also reset a state machine that reports slot 0. A crash may
+    // have interrupted its first slot, or an earlier reset.
     const needsReset =
       state.storedState === 'untrusted' ||
       (state.storedState === 'empty' && log.group !== undefined);
