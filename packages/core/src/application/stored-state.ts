@@ -32,8 +32,8 @@ export async function openPosition(
 ): Promise<OpenedPosition | undefined> {
   if (machine.open === undefined) return undefined;
   const opened = await machine.open();
-  const fields = typeof opened === 'number' ? { slot: opened } : { ...opened };
-  const { slot = Number.NaN, version, history }: Partial<StoredPosition> = fields;
+  const fields: OpenedPosition = typeof opened === 'number' ? { slot: opened } : { ...opened };
+  const { slot, version, history } = fields;
   checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
   if (typeof (history ?? '') !== 'string')
     throw new InvalidOptionError('open().history', `expected a string, got ${typeof history}`);

@@ -6,8 +6,8 @@ import type { Timings } from '../limits.ts';
 import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
-import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
+import { mayPeersReplaceState, type StoreId } from '../paxos/membership.ts';
+import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
@@ -171,10 +171,7 @@ export function createEngine(
     ...deps,
     log,
     recovered,
-    makeProtocol: (membership, restored) => {
-      checkSnapshotCanArrive(membership, restored, storeId);
-      return makeProtocol(membership, restored);
-    },
+    makeProtocol: withStoredStateCheck(makeProtocol, storeId),
     detectSuspends: lease !== undefined,
     support,
     userData,
@@ -184,16 +181,16 @@ export function createEngine(
 }
 
 /**
- * A replica that awaits a snapshot although its log is complete has an untrusted stored state.
- * Throws RSL_WRONG_STATE if the replica has joined a group that cannot replace that state.
+ * A replica that awaits a snapshot although its log is complete has an untrusted stored state. The
+ * returned factory throws RSL_WRONG_STATE if the replica's group cannot replace that state.
  */
-function checkSnapshotCanArrive(
-  membership: Membership,
-  { firstSlot, isAwaitingSnapshot }: RestoredState,
-  store: StoreId,
-): void {
-  if (isAwaitingSnapshot && firstSlot === 1 && !mayPeersReplaceState(membership, store))
-    throw wrongStateError(`is older than group ${membership.group}, which was just created`);
+function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): ProtocolFactory {
+  return (membership, restored) => {
+    const hasUntrustedState = restored.isAwaitingSnapshot === true && restored.firstSlot === 1;
+    if (hasUntrustedState && !mayPeersReplaceState(membership, store))
+      throw wrongStateError(`is older than group ${membership.group}, which was just created`);
+    return makeProtocol(membership, restored);
+  };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

@@ -11,8 +11,10 @@ import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
+import type { StateMachineRunner } from '../application/state-machine-runner.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { OpenContext } from '../ports/factory.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
 import type { ReplicaParts } from '../running-replica.ts';
 import { allocateSharedStatus } from './shared-status.ts';
 import type { WorkerHandle } from './worker-handle.ts';
@@ -41,7 +43,7 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { recordedDivergence, initialState, group, membership, store, skips, ...logBounds } =
+    const { recordedDivergence, initialState, group, membership, store, skips } =
       await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
@@ -68,14 +70,8 @@ export async function startWorkerEngine<C, R>(
       fail: (error) => (startedEngine ? startedEngine.fail(error) : onFailure(asRslError(error))),
     });
     application.attachLayers(applicationLayers);
-    const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    const checksumAt = handle.checksumAt.bind(handle);
-    const log = { ...context, ...logBounds, store, membership, checksumAt };
-    await openStateMachine(log, options.stateMachine, progress, snapshotSource);
-    checkSkippedSlotsNotExecuted(skips.slotsToCheck, progress);
-    const { stateThrough: through, isAwaitingSnapshot } = progress;
-    send({ kind: 'state-restored', through, isAwaitingSnapshot });
+    await restoreState(handle, context, options.stateMachine, progress, applicationLayers);
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));
     handle.attachEngine(engine);
@@ -85,6 +81,23 @@ export async function startWorkerEngine<C, R>(
     await close();
     throw error;
   }
+}
+
+/** Loads the saved state, and reports it to the engine, which will replay the log after it. */
+async function restoreState(
+  handle: WorkerHandle,
+  { group, logger }: OpenContext,
+  stateMachine: StateMachine,
+  runner: StateMachineRunner,
+  layers: ApplicationLayers,
+): Promise<void> {
+  const { decidedThrough, firstSlot, membership, skips, store } = await handle.opened;
+  const checksumAt = handle.checksumAt.bind(handle);
+  const log = { decidedThrough, firstSlot, group, store, membership, logger, checksumAt };
+  await openStateMachine(log, stateMachine, runner, layers.isEmpty ? undefined : layers);
+  checkSkippedSlotsNotExecuted(skips.slotsToCheck, runner);
+  const { stateThrough: through, isAwaitingSnapshot } = runner;
+  handle.send({ kind: 'state-restored', through, isAwaitingSnapshot });
 }
 
 function createEngineData<C, R>(

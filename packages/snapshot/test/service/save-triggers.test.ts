@@ -1,6 +1,7 @@
 /** Tests what makes `SnapshotService` save, and when it reports a digest for comparison. */
 import { DivergedError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
+import type { SlotContext } from '@rsl/core';
 import { MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { saveCallersMax } from '../../src/service/snapshot-saver.ts';
@@ -127,14 +128,16 @@ test('neither saves nor serves snapshots while the state may be wrong', async ()
 
 test('reports no digest while it lacks session results that other replicas have', async () => {
   const options = { compareEverySlots: 5 };
-  const persistent = Object.assign(new KeyValueMachine(), { open: async () => 0 });
+  let position: SlotContext | undefined;
+  const endSlot = (context: SlotContext): void => void (position = context);
+  const persistent = Object.assign(new KeyValueMachine(), { open: async () => 0, endSlot });
   const source = await new ServiceFixture(persistent).start(new MemorySnapshotDisk(), options);
   source.setMembership(source.membership);
   const session = source.standalone.openSession(60_000);
   source.standalone.executeInSession({ ...session, firstSequence: 1, acknowledged: 0 }, 'a=1');
   // A persistent state machine with the same state. It skips these slots, so it has no results.
   const log = source.log.copy();
-  const machine = Object.assign(new KeyValueMachine(), { open: async () => 2 });
+  const machine = Object.assign(new KeyValueMachine(), { open: async () => position ?? 0 });
   machine.map.set('a', '1');
   const other = await new ServiceFixture(machine, log).start(new MemorySnapshotDisk(), options);
   await source.run(4);
