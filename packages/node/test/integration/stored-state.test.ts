@@ -54,9 +54,10 @@ describe.each([
     const machine = counterIn(pathOf('state'), variant.storesHistory, () => (counts.loads += 1));
     const { isolation } = variant;
     async function start(name: string, log = group.options(1, [1]).log ?? {}) {
-      const own = { machine, isolation, log, dataDir: pathOf(name), bootstrap: true };
+      const own = { machine, isolation, log, dataDir: pathOf(name) };
       const node = await startNode({ ...group.options(1, [1]), ...own });
       onTestFinished(() => node.close());
+      if (node.status().configuration === 0) await node.createGroup();
       return node;
     }
     /** Checks the total before and after one more command. */
@@ -142,6 +143,7 @@ describe.each([
       return node;
     }
     const [first, second, third] = await Promise.all([start(1), start(2), start(3)]);
+    await first.createGroup();
     await third.commands.add(5, patiently);
     await third.close();
     rmSync(group.dataDir(3), { recursive: true });
