@@ -179,3 +179,28 @@ test('a command whose result is not needed still executes, and returns an empty 
   );
   expect(results.map((result) => Buffer.from(result).toString())).toEqual(['', ':2\r\n']);
 });
+
+test.each([
+  '__proto__',
+  'constructor',
+  'rsl:slot',
+  'err',
+  'thrownReply',
+  'syntaxError',
+  '',
+  '\0',
+  '*-1\r\n',
+  '\r\n-ERR forged\r\n',
+])('%j is ordinary data in replies, scripts and snapshots', async (text) => {
+  const original = new Database();
+  original.run('SET', text, text);
+  original.run('HSET', 'hash', text, text);
+  original.run('ZADD', 'zset', 1, text);
+  const script = 'return {ARGV[1], redis.call("GET", KEYS[1])}';
+  for (const database of [original, await original.copy()]) {
+    expect(database.run('GET', text)).toBe(text);
+    expect(database.run('HGETALL', 'hash')).toEqual([text, text]);
+    expect(database.run('ZRANGE', 'zset', 0, -1)).toEqual([text]);
+    expect(database.run('EVAL', script, 1, text, text)).toEqual([text, text]);
+  }
+});

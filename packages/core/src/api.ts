@@ -232,6 +232,7 @@ export interface Alarm {
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
+   * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
    */
   readonly kind:
     | 'diverged'
@@ -244,7 +245,8 @@ export interface Alarm {
     | 'unknown-members'
     | 'log-full'
     | 'snapshot-large'
-    | 'snapshot-space';
+    | 'snapshot-space'
+    | 'timer-stuck';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;

@@ -29,6 +29,8 @@ export interface ExecutionProgress {
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
+  /** The minimum time from one batch to the next batch for a timer. 0 unless a timer is stuck. */
+  readonly timerBackoffMs: number;
   /** The time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
   readonly settings: GroupSettings;

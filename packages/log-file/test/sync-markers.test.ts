@@ -2,10 +2,14 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
+import { byteViewOf } from '@rsl/storage';
 import { describe, expect, test } from 'vitest';
 import { readIdentity } from '../src/format/directory.ts';
 import { type EndMarker, newestEndMarker, readEndMarkers } from '../src/format/end-marker.ts';
 import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
+import { buildWriteGroup, encodeWriteGroup, sealWriteGroup } from '../src/format/record.ts';
+import { checksumSeedOf, readSegmentHeader } from '../src/format/segment-header.ts';
+import type { SegmentHeader } from '../src/format/segment-header.ts';
 import { LogState } from '../src/read/log-state.ts';
 import { recoverSegments } from '../src/read/recover.ts';
 import { replayRecords } from '../src/read/replay.ts';
@@ -83,6 +87,30 @@ describe('a sync marker (S1)', () => {
     }
     expect((await openAndRecover(before)).records).toEqual([]);
     await expect(openFileLog(after)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    await log.close();
+  });
+
+  test('cannot be forged by a value, without the salt of the segment', async () => {
+    const directory = createTempDirectory();
+    const { log } = await openWithManualTimers(directory);
+    await append(log, [vote(1, 1, 3 * blockBytes)]);
+    /** Tears the vote's write, and leaves a marker in what remains of the value. */
+    const tearAndForge = (saltOf: (header: SegmentHeader) => number): string => {
+      const image = copyAsIfKilled(directory);
+      modifySegment(image, (bytes) => {
+        const header = readSegmentHeader(bytes) as SegmentHeader;
+        const [memory, offset] = [byteViewOf(bytes), 3 * blockBytes];
+        const fields = { number: 9, syncedSegment: 1, syncedOffset: offset, offset };
+        const rest = { firstSlot: 1, oldestNeededSegment: 1, isCarryOver: false };
+        bytes.fill(0, blockBytes, offset);
+        encodeWriteGroup(memory, offset, buildWriteGroup([]), { ...fields, ...rest });
+        sealWriteGroup(memory, offset, 64, checksumSeedOf({ ...header, salt: saltOf(header) }));
+      });
+      return image;
+    };
+    const [forged, genuine] = [tearAndForge(() => 0), tearAndForge(({ salt }) => salt)];
+    expect((await openAndRecover(forged)).records).toEqual([]);
+    await expect(openFileLog(genuine)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
     await log.close();
   });
 

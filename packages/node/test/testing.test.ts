@@ -86,6 +86,12 @@ test.each([
   expect(cause).toEqual(new TypeError('oops'));
 });
 
+test('finds a timer that stays due', async () => {
+  const { kind, message } = await bugIn(() => {}, { wakeAtMs: () => 1 });
+  expect(kind).toBe('timer');
+  expect(message).toContain('wakeAtMs returns 1');
+});
+
 test('finds a result that cannot be sent', async () => {
   const { message } = await bugIn(() => ({ undo: () => {} }));
   expect(message).toMatch(/add\(1\) cannot be sent to its caller.*result\.undo is a function/);

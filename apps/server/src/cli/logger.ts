@@ -52,15 +52,24 @@ export function captureProcessOutput(logger: Logger): void {
   });
 }
 
-/** Reformats a JSON line as `22:58:03.120 WARN <replica ID> <message> · field=value`. */
-function prettify(json: string): string {
+/**
+ * Reformats a JSON line as `22:58:03.120 WARN <replica ID> <message> · field=value`. Some of the
+ * text comes from clients, so it is escaped wherever it could pass for another field or line, or
+ * for a terminal's escape sequence.
+ */
+export function prettify(json: string): string {
   const { time, level, replica, msg, ...rest } = JSON.parse(json) as Record<string, unknown>;
   const label = (pino.levels.labels[Number(level)] ?? 'info').toUpperCase().padEnd(5);
   const pairs = Object.entries(rest).map(([name, value]) => `${name}=${formatValue(value)}`);
   const tail = pairs.length === 0 ? '' : ` · ${pairs.join(' ')}`;
   const timeOfDay = String(time).slice(11, 23);
-  return `${timeOfDay} ${label} ${String(replica)} ${String(msg)}${tail}`;
+  const text = `${String(msg).replaceAll('·', toEscapeCode)}${tail}`;
+  const line = `${timeOfDay} ${label} ${String(replica)} ${text}`;
+  return line.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, toEscapeCode);
 }
 
 const formatValue = (value: unknown): string =>
-  typeof value === 'string' ? value : JSON.stringify(value);
+  typeof value === 'string' && !/[\s"]/.test(value) ? value : JSON.stringify(value);
+
+const toEscapeCode = (character: string): string =>
+  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;

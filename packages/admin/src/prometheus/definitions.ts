@@ -34,6 +34,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'log-full': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,
+  'timer-stuck': 0,
 };
 
 const secondsOf = (date: Date | undefined): Value => date && date.getTime() / 1_000;

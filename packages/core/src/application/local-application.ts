@@ -93,6 +93,7 @@ export class LocalApplication implements Application, ProposalSink {
   /** Each layer's alarms other than divergences, keyed by the layer's channel. */
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
+  #timerAlarm: Alarm | undefined;
   #exceptionLoggedAtMs = -Infinity;
   #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
@@ -267,6 +268,7 @@ export class LocalApplication implements Application, ProposalSink {
       others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
     );
     const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
+    if (this.#timerAlarm !== undefined) otherAlarms.push(this.#timerAlarm);
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
@@ -305,8 +307,21 @@ export class LocalApplication implements Application, ProposalSink {
   execute(slot: Slot, value: Value, live = true): void {
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
+    this.#updateTimerAlarm();
     this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
+  }
+
+  #updateTimerAlarm(): void {
+    const { timers } = this.#runner;
+    if (timers.isStuck === (this.#timerAlarm !== undefined)) return;
+    const { logger, self: member } = this.#options;
+    const kind = 'timer-stuck';
+    const message = timers.isStuck ? timers.describeProblem() : undefined;
+    this.#timerAlarm = message === undefined ? undefined : { kind, member, message };
+    if (message === undefined) logger.info({ alarm: kind, member }, 'alarm ended');
+    else logger.warn({ alarm: kind, member }, message);
+    this.#reportAlarms();
   }
 
   #executeAndPublish(slot: Slot, value: Value): void {
@@ -334,6 +349,7 @@ export class LocalApplication implements Application, ProposalSink {
       () => this.#runner.executedThrough >= slot,
       'application-1: a snapshot is loaded before the engine continues after it (R8)',
     );
+    this.#updateTimerAlarm();
     this.#barriers.resolveThrough(this.#runner.executedThrough);
   }
 

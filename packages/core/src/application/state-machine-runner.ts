@@ -26,6 +26,7 @@ import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
+import { TimerMonitor } from './timer-monitor.ts';
 
 /** The part of a snapshot that is outside the state machine. */
 export interface SnapshotExecutionState {
@@ -39,7 +40,7 @@ export interface SnapshotExecutionState {
 /** The part of `StateMachine` that is needed to execute slots. */
 export type ExecutingMachine = Pick<
   StateMachine,
-  'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
+  'backlog' | 'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
 /** The result hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
@@ -54,6 +55,7 @@ export class StateMachineRunner {
   readonly sessions = new SessionTable();
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
+  readonly timers: TimerMonitor;
   readonly #slotsToSkip: ReadonlySet<Slot>;
   /**
    * The last slot that the state machine's own storage held at startup. If this is 100 and log
@@ -90,6 +92,7 @@ export class StateMachineRunner {
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
     this.#slotsToSkip = skip;
     this.executedSlots = new ExecutedSlots(limits);
+    this.timers = new TimerMonitor(machine);
   }
 
   /**
@@ -166,6 +169,7 @@ export class StateMachineRunner {
     this.executedSlots.skipThrough(slot);
     this.#plan.settings = settings;
     this.checksums.restart(slot, checksums);
+    this.timers.reset();
     this.#proposals.onSnapshotInstalled();
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
@@ -178,7 +182,15 @@ export class StateMachineRunner {
 
   /** The replicated time at which the state machine's next timer is due, if it has one. */
   get wakeAtMs(): number | undefined {
-    return this.#machine.wakeAtMs?.();
+    try {
+      return this.timers.wakeAtMs;
+    } catch (error) {
+      throw new StateMachineFailedError(this.executedThrough, error);
+    }
+  }
+
+  get timerBackoffMs(): number {
+    return this.timers.backoffMs;
   }
 
   /**
@@ -267,7 +279,7 @@ export class StateMachineRunner {
     const isApplied = slot <= this.#appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
-    if (!isApplied && !isSkipped) return this.#executeBatch(slot);
+    if (!isApplied && !isSkipped) return this.#executeAndMonitor(slot, live, previousTimeMs);
     // Bypass the state machine, but still update sessions as every other replica does.
     if (!isApplied) this.skippedBatches += 1;
     this.#plan.finish(/* didMachineRun */ false);
@@ -286,6 +298,15 @@ export class StateMachineRunner {
   get #context(): SlotContext {
     const { live, requestSnapshot, slot, timeMs, version } = this.#plan;
     return { slot, timeMs, version, live, requestSnapshot };
+  }
+
+  #executeAndMonitor(slot: Slot, live: boolean, previousTimeMs: number): void {
+    if (live && this.#plan.count === 0) {
+      this.timers.observeEmptySlot(previousTimeMs, this.timeMs, () => this.#executeBatch(slot));
+      return;
+    }
+    this.#executeBatch(slot);
+    this.timers.onCommandsExecuted(this.timeMs);
   }
 
   #executeBatch(slot: Slot): void {

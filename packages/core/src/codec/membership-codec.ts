@@ -18,7 +18,7 @@ export function encodeMembership(membership: Membership): Uint8Array {
   const row: unknown[] = [group, number, firstSlot, rowsOf(members), rowsOf(previous)];
   // The last two fields are optional. If there is only a cookie, the initial state is an empty row.
   if (initialState !== undefined || cookie !== undefined) row.push(initialStateRowOf(initialState));
-  if (cookie !== undefined) row.push(cookie);
+  if (cookie !== undefined) row.push(packedCookieOf(cookie));
   return packr.pack(row);
 }
 
@@ -75,7 +75,8 @@ export interface Stop {
 
 /** Encodes a stop as a checksummed Paxos value, for the last slot of a configuration. */
 export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
-  const row = packr.pack([rowsOf(members), nextLeader, ...(cookie === undefined ? [] : [cookie])]);
+  const cookies = cookie === undefined ? [] : [packedCookieOf(cookie)];
+  const row = packr.pack([rowsOf(members), nextLeader, ...cookies]);
   return sealValue(Uint8Array.from([stopKindByte, ...row]));
 }
 
@@ -93,7 +94,15 @@ export function decodeStopValue({ bytes }: Pick<Value, 'bytes'>): Stop {
 /** The maximum size of a membership's cookie (opaque application data), in bytes of UTF-8. */
 export const membershipCookieBytesMax = 8_192;
 
-function toCookie(value: unknown): string {
+/**
+ * Returns the cookie itself, or its UTF-16 code units if MessagePack text could change it. The
+ * decoder takes a leading U+FEFF for a byte order mark, and UTF-8 has no lone surrogates.
+ */
+const packedCookieOf = (cookie: string): string | Uint8Array =>
+  /^\uFEFF|\p{Surrogate}/u.test(cookie) ? Buffer.from(cookie, 'utf16le') : cookie;
+
+function toCookie(packed: unknown): string {
+  const value = packed instanceof Uint8Array ? Buffer.from(packed).toString('utf16le') : packed;
   if (typeof value === 'string' && Buffer.byteLength(value) <= membershipCookieBytesMax)
     return value;
   throw new FrameError(`expected a cookie of at most ${membershipCookieBytesMax} bytes`);

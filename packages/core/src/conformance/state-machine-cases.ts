@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { ImageStream } from '../application/image-stream.ts';
+import { TimerMonitor } from '../application/timer-monitor.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
@@ -19,6 +20,8 @@ export interface StateMachineUnderTest {
 export type StateMachineFactory = () => StateMachineUnderTest;
 
 const startMs = 1_700_000_000_000;
+/** More slots than a stuck timer needs to raise its alarm. */
+const timerSlotsMax = 3_000;
 
 class ResultCollector implements BatchResults {
   readonly results: Uint8Array[] = [];
@@ -176,19 +179,23 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
     },
   },
   {
-    name: 'wakeAtMs advances once its time has been reached',
+    name: 'timers that are due make progress',
     async run(open) {
       const { machine, commands } = open();
       executeAll(machine, commands, commandsPerSlot);
-      // The leader proposes empty batches until `wakeAtMs` is in the future. If `wakeAtMs` did not
-      // advance, the leader would never stop.
-      for (let slot = commands.length + 1, wakeUps = 0; wakeUps < 1_000; slot += 1, wakeUps += 1) {
-        const wakeAtMs = machine.wakeAtMs?.();
+      const timers = new TimerMonitor(machine);
+      let timeMs = startMs + commands.length;
+      // Act as the leader, which proposes empty batches for as long as a timer is set.
+      for (let slot = commands.length + 1; slot <= commands.length + timerSlotsMax; slot += 1) {
+        const { wakeAtMs } = timers;
         if (wakeAtMs === undefined) return;
-        const timeMs = Math.max(wakeAtMs, startMs + slot);
-        executeSlot(machine, batchOf(machine, slot, timeMs, []), new ResultCollector());
-        const next = machine.wakeAtMs?.();
-        assert.ok(next === undefined || next > timeMs, `wakeAtMs is still ${next} at ${timeMs}`);
+        const previousTimeMs = timeMs;
+        timeMs = Math.max(wakeAtMs, timeMs + 1);
+        const batch = batchOf(machine, slot, timeMs, []);
+        timers.observeEmptySlot(previousTimeMs, timeMs, () =>
+          executeSlot(machine, batch, new ResultCollector()),
+        );
+        if (timers.isStuck) assert.fail(timers.describeProblem());
       }
     },
   },

@@ -76,6 +76,7 @@ export class Batcher {
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
+  #lastBatchAtMs = -Infinity;
   /**
    * The last proposed slot that may contain a settings change. No further change is proposed until
    * that slot has executed.
@@ -157,14 +158,21 @@ export class Batcher {
    * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
   get emptyBatchDueInMs(): number | undefined {
-    const { execution, group } = this.#options;
-    const { timeMs, wakeAtMs } = execution;
-    const { nextExpiryInMs } = execution.sessions;
-    const dueInMs = Math.min(
-      nextExpiryInMs === undefined ? Infinity : nextExpiryInMs - Math.floor(this.#leaderTimeMs),
-      wakeAtMs === undefined || wakeAtMs <= timeMs ? Infinity : wakeAtMs - group.estimateTimeMs(),
-    );
+    const dueInMs = this.#emptyBatchDueInMsAt(this.#options.group.estimateTimeMs());
     return dueInMs === Infinity ? undefined : dueInMs;
+  }
+
+  /** `timestampMs` is the timestamp that a batch would get now. */
+  #emptyBatchDueInMsAt(timestampMs: number): number {
+    const { clock, execution } = this.#options;
+    const { timeMs, timerBackoffMs, wakeAtMs = Infinity } = execution;
+    const { nextExpiryInMs = Infinity } = execution.sessions;
+    // Replicated time may be ahead of the clocks. A timer that it has reached is due all the same.
+    const timerDueInMs =
+      wakeAtMs <= timeMs
+        ? this.#lastBatchAtMs + timerBackoffMs - clock.nowMs()
+        : wakeAtMs - timestampMs;
+    return Math.min(nextExpiryInMs - Math.floor(this.#leaderTimeMs), timerDueInMs);
   }
 
   /** Acknowledges the forwarded commands received since the last call. */
@@ -189,6 +197,7 @@ export class Batcher {
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
+    this.#lastBatchAtMs = this.#options.clock.nowMs();
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     const value = sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
@@ -265,13 +274,8 @@ export class Batcher {
 
   /** True if a session expiry or timer is due and no batch is in flight that could trigger it. */
   #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
-    const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;
-    const { wakeAtMs } = execution;
-    const { nextExpiryInMs } = execution.sessions;
-    if (nextExpiryInMs !== undefined && Math.floor(this.#leaderTimeMs) >= nextExpiryInMs)
-      return true;
-    return wakeAtMs !== undefined && wakeAtMs <= timestampMs && execution.timeMs < wakeAtMs;
+    return this.#emptyBatchDueInMsAt(timestampMs) <= 0;
   }
 }
 

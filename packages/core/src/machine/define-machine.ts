@@ -10,6 +10,7 @@ import { isRole, roles as allRoles } from '../ports/roles.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import { type Classes, ClassTable } from '../values/class-table.ts';
+import { isEncodedLosslessly } from '../values/tokens.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
 import type {
   AnyDefinition,
@@ -113,6 +114,7 @@ const optionNames: OptionNames<AnyDefinition> = {
   beginSlot: true,
   endSlot: true,
   wakeAtMs: true,
+  backlog: true,
   sessionEnded: true,
   timeReset: true,
   open: false,
@@ -171,6 +173,8 @@ function checkHandlers(option: string, handlers: unknown): void {
       const reason = `${caller} would call it implicitly; give the handler another name`;
       throw new InvalidOptionError(`${option}.${name}`, reason);
     }
+    if (!isEncodedLosslessly(name))
+      throw new InvalidOptionError(`${option}.${name}`, 'the name is not well-formed text');
     if (Buffer.byteLength(name) > nameBytesMax)
       throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
   }

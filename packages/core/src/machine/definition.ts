@@ -178,9 +178,17 @@ export interface MachineDefinition<S, C, Q, V> {
   readonly endSlot?: (state: S, context: MachineContext) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
-   * slot at that time, so that `beginSlot` runs even if nobody sends a command.
+   * slot at that time, so that `beginSlot` runs even if nobody sends a command. While the time
+   * is in the past, further slots follow. A machine that stays due without making progress gets a
+   * backoff and the alarm `timer-stuck`.
    */
   readonly wakeAtMs?: (state: S) => number | undefined;
+  /**
+   * Returns the number of items that timers have yet to process. A number that falls shows
+   * progress while `wakeAtMs` stays the same. By default, any collection in the state that shrinks
+   * and any count that falls shows progress. Define it if the items are elsewhere, as on disk.
+   */
+  readonly backlog?: (state: S) => number;
   /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
   readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => NotPromise;
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */

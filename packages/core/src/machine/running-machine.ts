@@ -13,6 +13,7 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
+import { estimateBacklog } from './backlog-estimate.ts';
 import { BundleResults } from './bundles/bundle-results.ts';
 import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
@@ -41,8 +42,6 @@ type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const callFailed = Symbol('call failed');
 const emptyBytes = new Uint8Array(0);
-/** If the machine defines `save`, each snapshot stores its slot under this key. */
-const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
@@ -270,6 +269,16 @@ export class RunningMachine implements StateMachine {
     return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
   }
 
+  backlog(): readonly number[] {
+    const { backlog, save } = this.#definition;
+    if (backlog === undefined) {
+      // A state that needs `save` may keep any amount of work where the estimate cannot see it.
+      return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
+    }
+    const read = (): number => backlog.call(this.#definition, this.#state);
+    return [this.#checks?.runReadOnly('backlog', this.#state, read) ?? read()];
+  }
+
   sessionEnded(session: SessionId, slot: SlotContext): void {
     this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
       this.#definition.sessionEnded?.(state, session, context),
@@ -359,9 +368,11 @@ export class RunningMachine implements StateMachine {
 
   save(): Iterable<Uint8Array> {
     const { save } = this.#definition;
-    const state =
-      save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
-    const versioned = { state, version: this.#stateVersion };
+    const version = this.#stateVersion;
+    const versioned =
+      save === undefined
+        ? { state: this.#state, version }
+        : { state: { saved: save(this.#state) }, version, slot: this.#slot };
     return this.#checks === undefined
       ? saveState(versioned, this.#classes, workBetweenPauses)
       : saveVerified(versioned, this.#classes);
@@ -370,13 +381,13 @@ export class RunningMachine implements StateMachine {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const loader = new StateLoader(this.#classes);
     for await (const chunk of chunks) loader.add(chunk);
-    const { state, version } = loader.end();
+    const { slot, state, version } = loader.end();
     const { load } = this.#definition;
-    const usedCustomSave = Object.hasOwn(state as object, slotKey);
+    const usedCustomSave = slot !== undefined;
     if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
-    if (load === undefined) this.#state = state as object;
+    if (load === undefined || slot === undefined) this.#state = state as object;
     else {
-      const { [slotKey]: slot, saved } = state as { [slotKey]: Slot; saved: never };
+      const { saved } = state as { saved: never };
       this.#isMutatingState = true;
       checkSynchronous('load', load(this.#state, saved, { slot, version }));
       this.#isMutatingState = false;

@@ -238,9 +238,7 @@ class ProposalTimes {
 }
 
 /** Wraps the user's state machine and times each slot, except during log replay. */
-export class InstrumentedStateMachine
-  implements Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded' | 'timeReset' | 'version'>
-{
+export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'save'> {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
@@ -270,6 +268,10 @@ export class InstrumentedStateMachine
 
   wakeAtMs(): number | undefined {
     return this.#machine.wakeAtMs?.();
+  }
+
+  backlog(): readonly number[] | undefined {
+    return this.#machine.backlog?.();
   }
 
   sessionEnded(session: SessionId, context: SlotContext): void {

@@ -140,8 +140,20 @@ export interface StateMachine {
   /**
    * Returns the replicated time of the next scheduled event (such as an expiry), if any. At that
    * time the leader proposes an empty batch, so that replicated time advances without commands.
+   *
+   * While the time is in the past, the leader proposes one empty batch after another, so work can
+   * be spread over many slots. If the time does not advance and `backlog` does not fall, the leader
+   * backs off to two slots per second after at most 2,048 slots, and the replicas raise the alarm
+   * `timer-stuck`. NaN counts as a time in the past, and Infinity as no event.
    */
   wakeAtMs?(): number | undefined;
+  /**
+   * Returns the number of items left in each queue that timers work through, always in the same
+   * order, or undefined if that is unknown. A count that falls shows progress. Define it if
+   * `wakeAtMs` can stay at one time in the past for more than 2,048 slots. It is called rarely, and
+   * must not modify the state.
+   */
+  backlog?(): readonly number[] | undefined;
   /**
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.

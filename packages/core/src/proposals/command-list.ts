@@ -1,5 +1,5 @@
 /** Accessors for both forms of `CommandList`: an array of commands, or one packed buffer. */
-import { isUint8Array } from 'node:util/types';
+import { isUint8Array, isUint32Array } from 'node:util/types';
 import type { CommandList, PackedCommands } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 
@@ -11,11 +11,11 @@ export const isPacked = (commands: CommandList): commands is PackedCommands =>
 
 /**
  * Returns the total size of the commands and the size of the largest one, in bytes. Throws
- * RSL_INVALID_OPTION if a command is not a Uint8Array.
+ * RSL_INVALID_OPTION if a command is not a Uint8Array, or if packed offsets are invalid.
  */
 export function commandSizesOf(commands: CommandList): readonly [total: number, largest: number] {
   let [total, largest] = [0, 0];
-  const offsets = isPacked(commands) ? commands.offsets : undefined;
+  const offsets = isPacked(commands) ? checkedOffsetsOf(commands) : undefined;
   for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
     const length =
       offsets === undefined
@@ -25,6 +25,22 @@ export function commandSizesOf(commands: CommandList): readonly [total: number, 
     if (length > largest) largest = length;
   }
   return [total, largest];
+}
+
+/** The offsets become part of a segment's framing, so wrong ones would corrupt other commands. */
+function checkedOffsetsOf({ bytes, offsets }: PackedCommands): Uint32Array {
+  const length = lengthOf(bytes);
+  if (!isUint32Array(offsets) || offsets.length === 0)
+    throw new InvalidOptionError('offsets', 'expected a Uint32Array with at least one element');
+  for (let i = 0, previous = 0; i < offsets.length; i += 1) {
+    const offset = offsets[i] as number;
+    if (offset < previous || offset > length) {
+      const range = `from ${previous} (the previous offset) to ${length} (the length of bytes)`;
+      throw new InvalidOptionError(`offsets[${i}]`, `expected a number ${range}, got ${offset}`);
+    }
+    previous = offset;
+  }
+  return offsets;
 }
 
 /** Returns command `i`, without copying its bytes. */

@@ -196,3 +196,16 @@ test('a range of results spans calls, and skips the commands that have already e
   expect(outcomes).toEqual(['b1 failed', 'a0=1', 'a1=2', 'a2=3', 'b0=4', 'b2=6']);
   expect(proposals).toMatchObject({ doneThrough: 6, pendingCount: 500, pendingBytes: 0 });
 });
+
+test.each([
+  ['decrease', Uint32Array.of(0, 3, 1, 4)],
+  ['pass the end of the bytes', Uint32Array.of(0, 2, 5)],
+  ['are empty', new Uint32Array(0)],
+  ['are not integers', [0, 0.5, 4] as never],
+])('rejects packed commands whose offsets %s', (_, offsets) => {
+  const { proposals, caller } = setUp();
+  expect(() => proposals.add({ bytes: new Uint8Array(4), offsets }, caller, Infinity)).toThrow(
+    expect.objectContaining({ code: 'RSL_INVALID_OPTION' }),
+  );
+  expect(proposals.pendingCount).toBe(0);
+});

@@ -99,6 +99,10 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.wakeAtMs?.();
   }
 
+  backlog(): readonly number[] | undefined {
+    return this.#machine.backlog?.();
+  }
+
   /** Prefixes the state with `slot` and `digest`, so that `load` can restore them. */
   save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
     const header = Buffer.alloc(headerBytes);

@@ -7,6 +7,7 @@ import type { Lane, PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailedError } from './checkers/check.ts';
 import { checkStates } from './checkers/states.ts';
+import { checkTimers } from './checkers/timers.ts';
 import type { Workload } from './client-turn.ts';
 import { createDigestWorkload } from './digest-workload.ts';
 import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
@@ -309,10 +310,20 @@ export class Simulation {
       if (!this.safetyOnly && this.#rounds === 0) await this.#runBurstPhase();
       if (!this.safetyOnly && (await this.#idlePhase.run())) await this.#recover();
       if (!this.safetyOnly && (await this.#soakPhase.run())) await this.#recover();
+      if (!this.safetyOnly) await this.#checkTimers();
     }
     await checkStates(this.processes);
     await this.#divergenceFaults.run();
     return this.#report();
+  }
+
+  #checkTimers(): Promise<void> {
+    return checkTimers({
+      processes: this.processes,
+      clients: [this.#localClients, this.#externalClients],
+      advance: (forMs) => this.#advance(forMs),
+      runUntil: this.#runUntil,
+    });
   }
 
   /** Checks that bursts of maximum-size commands complete without needless resends. */

@@ -1,7 +1,9 @@
 /**
  * Saves and loads a whole state. The bytes are a series of parts, each a u32 length (little-endian)
  * and an array of scalar tokens (see tokens.ts). The first two tokens are the format and the
- * state's application version.
+ * state's application version. If the machine has its own `save`, a third token is the slot. The
+ * state follows. The library's fields are never stored in the state, where a key that a client
+ * chooses could be taken for one of them.
  *
  * A repeated property or class name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
@@ -13,8 +15,7 @@ import { packTokens, unpackTokens } from './tokens.ts';
 import { ValueReader } from './value-reader.ts';
 import { ValueWriter } from './value-writer.ts';
 
-const format = 1;
-const headerTokenCount = 2;
+const formats = { plainState: 1, customSave: 2 } as const;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
@@ -31,6 +32,8 @@ const noBytes = new Uint8Array(0);
 export interface VersionedState {
   readonly state: unknown;
   readonly version: number;
+  /** The last executed slot. Present only if `state` comes from the machine's own `save`. */
+  readonly slot?: number;
 }
 
 /**
@@ -39,12 +42,14 @@ export interface VersionedState {
  * bytes. Throws RSL_UNSUPPORTED_VALUE on reaching a value that cannot be restored exactly.
  */
 export function* saveState(
-  { state, version }: VersionedState,
+  { state, version, slot }: VersionedState,
   classes: ClassTable,
   stepWeight = partWeight,
 ): Generator<Uint8Array, void, void> {
   const source = new PointInTimeSource(classes);
-  const writer = new ValueWriter([format, version], source, 'state');
+  const header =
+    slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
+  const writer = new ValueWriter(header, source, 'state');
   try {
     writer.names = new Map();
     writer.write(state);
@@ -79,7 +84,7 @@ export class StateLoader {
   #bufferedBytes = 0;
   /** Nothing can be decoded until this many bytes are buffered. */
   #neededBytes = lengthBytes;
-  #version: number | undefined;
+  #header: Omit<VersionedState, 'state'> | undefined;
 
   constructor(classes: ClassTable) {
     this.#reader = new ValueReader(classes);
@@ -103,22 +108,24 @@ export class StateLoader {
   }
 
   #readPart(bytes: Uint8Array, start: number, end: number): void {
-    if (this.#version !== undefined) return this.#reader.read(unpackTokens(bytes, start, end), 0);
+    if (this.#header !== undefined) return this.#reader.read(unpackTokens(bytes, start, end), 0);
     let tokens: unknown[];
     try {
       tokens = unpackTokens(bytes, start, end);
     } catch (cause) {
       throw foreignSnapshotError({ cause });
     }
-    const [savedFormat, version] = tokens;
-    if (savedFormat !== format || !Number.isSafeInteger(version)) throw foreignSnapshotError();
-    this.#version = version as number;
-    this.#reader.read(tokens, headerTokenCount);
+    const [format, version, slot] = tokens as [unknown, number, number];
+    const hasSlot = format === formats.customSave && Number.isSafeInteger(slot);
+    if ((!hasSlot && format !== formats.plainState) || !Number.isSafeInteger(version))
+      throw foreignSnapshotError();
+    this.#header = hasSlot ? { version, slot } : { version };
+    this.#reader.read(tokens, hasSlot ? 3 : 2);
   }
 
   end(): VersionedState {
-    if (this.#version === undefined || this.#bufferedBytes > 0) throw foreignSnapshotError();
-    return { state: this.#reader.end(), version: this.#version };
+    if (this.#header === undefined || this.#bufferedBytes > 0) throw foreignSnapshotError();
+    return { ...this.#header, state: this.#reader.end() };
   }
 }
 

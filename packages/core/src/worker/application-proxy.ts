@@ -61,6 +61,7 @@ export class ApplicationProxy implements Application {
     timeMs: 0,
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
+    timerBackoffMs: 0,
     sessions: { nextExpiryInMs: undefined },
     settings: initialGroupSettings,
     checksums: new ChecksumHistory(),

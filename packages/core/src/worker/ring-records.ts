@@ -61,22 +61,21 @@ export function encodeProgress(progress: ProgressRecord): readonly Uint8Array[] 
   const ballot = ballotNumbers(highestBatchBallot);
   const { protocolVersion, applicationVersion, payloadBytesMax } = progress.settings;
   const settings = [protocolVersion, applicationVersion, payloadBytesMax];
-  return [
-    encodeNumbers([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs, ...settings]),
-  ];
+  const timers = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs];
+  return [encodeNumbers([executedThrough, timeMs, ...ballot, ...timers, ...settings])];
 }
 
 export function decodeProgress(bytes: Uint8Array): ProgressRecord {
-  const numbers = decodeNumbers(bytes, 10);
+  const numbers = decodeNumbers(bytes, 11);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
-  const wakeAtMs = numbers[5];
-  const nextExpiryInMs = numbers[6];
-  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(7);
+  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs] = numbers.subarray(5);
+  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(8);
   return {
     executedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
+    timerBackoffMs,
     sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
     settings: { protocolVersion, applicationVersion, payloadBytesMax },
   };

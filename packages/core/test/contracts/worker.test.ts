@@ -101,7 +101,13 @@ function reportProgress(...executedThrough: readonly number[]): void {
   });
   for (const through of executedThrough) {
     const sessions = { nextExpiryInMs: undefined };
-    const progress = { timeMs: 0, highestBatchBallot: zeroBallot, wakeAtMs: undefined, sessions };
+    const progress = {
+      timeMs: 0,
+      highestBatchBallot: zeroBallot,
+      wakeAtMs: undefined,
+      timerBackoffMs: 0,
+      sessions,
+    };
     const record = { ...progress, executedThrough: through, settings: initialGroupSettings };
     ring.tryWrite(progressRecordKind, encodeProgress(record));
   }

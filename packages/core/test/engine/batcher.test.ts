@@ -210,7 +210,7 @@ test('emptyBatchDueInMs counts down to the next session expiry', () => {
   expect(createFixture().batcher.emptyBatchDueInMs).toBeUndefined();
 });
 
-test('an empty batch is due at wakeAtMs on the wall clock, until time reaches it', () => {
+test('an empty batch is due at wakeAtMs on the wall clock, until the timer is gone', () => {
   const timer = { atMs: undefined as number | undefined };
   const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => timer.atMs });
   const { batcher, execution, setWallMs } = createFixture(machine);
@@ -221,7 +221,17 @@ test('an empty batch is due at wakeAtMs on the wall clock, until time reaches it
   setWallMs(8_000);
   expect(batcher.emptyBatchDueInMs).toBe(-1_000);
   execution.execute(1, sealBatch(7_000, ballot(1, 1), []), true);
+  expect(batcher.emptyBatchDueInMs).toBeLessThanOrEqual(0);
+  timer.atMs = undefined;
   expect(batcher.emptyBatchDueInMs).toBeUndefined();
+});
+
+test('a timer that replicated time has reached is due even if the clock is behind', () => {
+  const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => 7_000 });
+  const { batcher, execution, setWallMs } = createFixture(machine);
+  execution.execute(1, sealBatch(7_000, ballot(1, 1), []), true);
+  setWallMs(1_000);
+  expect(batcher.emptyBatchDueInMs).toBeLessThanOrEqual(0);
 });
 
 test('is not idle while a forwarded command is unacknowledged', () => {

@@ -3,6 +3,7 @@ import type { Invocation, Machine, MachineInstance, Replica, SlotContext } from 
 import { machineCalls, machineCodec } from '@rsl/core/client';
 import { MemoryClientNetwork } from '@rsl/core/testing';
 import { expect, onTestFinished } from 'vitest';
+import type { Classes } from '../../src/values/class-table.ts';
 import { Cluster, until } from '../cluster.ts';
 
 /** Executes slots on one instance, without consensus. */
@@ -128,8 +129,8 @@ export class MachineGroup<S, C, Q> {
     return this.machine(id).queries(this.replica(id));
   }
 
-  connect(): { readonly commands: C; readonly queries: Q } {
-    const client = this.cluster.client({ codec: machineCodec() } as never);
+  connect(classes?: Classes): { readonly commands: C; readonly queries: Q } {
+    const client = this.cluster.client({ codec: machineCodec(classes) } as never);
     this.#clients.push(client);
     return machineCalls<Machine<S, C, Q>>(client as never) as never;
   }

@@ -53,6 +53,25 @@ describe('a correct machine passes', () => {
     expect(fired).toBeGreaterThan(10);
   });
 
+  test('timers that are already due, and take many slots', async () => {
+    const machine = defineMachine({
+      state: () => ({ deadlines: [] as number[] }),
+      commands: {
+        start({ deadlines }, count: number, { timeMs }) {
+          for (let i = 0; i < count; i += 1) deadlines.push(timeMs);
+        },
+      },
+      beginSlot({ deadlines }, { timeMs }) {
+        if ((deadlines[0] ?? Infinity) <= timeMs) deadlines.shift();
+      },
+      wakeAtMs: ({ deadlines }) => deadlines[0],
+    });
+    const report = await simulateMachine(machine, {
+      command: (random) => ({ name: 'start', args: random.nextInt(4) }),
+    });
+    expect(report.commands['start']?.succeeded).toBeGreaterThan(100);
+  });
+
   test('sessions', async () => {
     const machine = defineMachine({
       state: () => ({ owners: new Map<number, SessionId>(), ended: new Set<SessionId>() }),

@@ -97,6 +97,10 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     return this.#reportErrors(() => readWakeTime(this.instance));
   }
 
+  backlog(): readonly number[] | undefined {
+    return this.#reportErrors(() => this.instance.backlog?.());
+  }
+
   /** Saves the state. Checks that commands executed during the save do not affect the snapshot. */
   *save(): Iterable<Uint8Array> {
     const slot = this.#slot;

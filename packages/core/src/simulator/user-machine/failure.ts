@@ -10,6 +10,7 @@ import type { Slot } from '../../paxos/slot.ts';
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
  * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
+ * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
  * - `test`: the `command`, `query` or `invariant` option is itself wrong.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.
@@ -20,6 +21,7 @@ export type MachineFailureKind =
   | 'nondeterminism'
   | 'snapshot'
   | 'query'
+  | 'timer'
   | 'test'
   | 'vacuous'
   | 'replication';

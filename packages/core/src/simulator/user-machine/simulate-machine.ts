@@ -7,6 +7,7 @@ import type { Workload } from '../client-turn.ts';
 import type { SimLayerFactory } from '../process.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
+import { StuckTimerError } from '../checkers/timers.ts';
 import { CheckedMachine } from './checked-machine.ts';
 import { Finding, showError, SimulationFailedError } from './failure.ts';
 import { generateCommand, operationNamesOf } from './generators.ts';
@@ -115,6 +116,8 @@ async function runSeed(
 /** Converts the error of a failed run to a `Finding`. */
 function toFinding(cause: unknown, executedCount: number): Finding {
   if (cause instanceof Finding) return cause;
+  if (cause instanceof StuckTimerError)
+    return new Finding('timer', `A timer is stuck: ${cause.message}.`, { cause });
   if (executedCount === 0) {
     const message = `No command executed, so nothing was tested: ${showError(cause)}`;
     return new Finding('vacuous', message, { cause });

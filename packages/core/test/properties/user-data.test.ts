@@ -1,0 +1,150 @@
+/** Keys and values that resemble the library's own markers are treated like any other data. */
+import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import {
+  createStopValue,
+  decodeMembership,
+  decodeStopValue,
+  encodeMembership,
+} from '../../src/codec/membership-codec.ts';
+import { noOp } from '../../src/paxos/value.ts';
+import { encodeControl } from '../../src/sessions/control.ts';
+import { Cluster } from '../cluster.ts';
+import { MachineGroup, Solo } from '../machine/fixture.ts';
+import { Derived, describeValue } from '../values/fixture.ts';
+
+const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString then
+  length size name args code message data cause outcome type kind label Derived Buffer 0 1`;
+const oddTexts = ['', '\0', '\ud800', '\ufeff', `\ufeff${'x'.repeat(100)}`, '\udc00'.repeat(100)];
+const text = fc.constantFrom(...words.split(/\s+/), ...oddTexts);
+
+/** MessagePack extensions for records, references and errors, and encodings of this library. */
+const bytes = fc.constantFrom(
+  Uint8Array.of(0xd4, 0x72, 0x40),
+  Uint8Array.of(0xd6, 0x70, 0, 0, 0, 1),
+  Uint8Array.of(0xd4, 0x65, 0),
+  Uint8Array.of(0x91, 0xc3),
+  noOp.bytes,
+);
+
+/** Defines the properties, because an assignment to `__proto__` or `label` would run a setter. */
+function withProperties(object: object, entries: readonly [string, unknown][]): object {
+  const flags = { configurable: true, enumerable: true, writable: true };
+  for (const [key, value] of entries) Object.defineProperty(object, key, { ...flags, value });
+  return object;
+}
+
+const { value } = fc.letrec((tie) => {
+  const entries = fc.array(fc.tuple(text, tie('value')), { maxLength: 4 });
+  return {
+    value: fc.oneof(
+      { maxDepth: 3 },
+      // Tags, counts, result kinds and the markers of a bundle are small integers, null or true.
+      fc.oneof(text, fc.integer({ min: -3, max: 18 }), fc.constantFrom(null, undefined, true, -0)),
+      bytes.map((array) => array.slice()),
+      fc.array(tie('value'), { maxLength: 4 }),
+      entries.map((list) => withProperties({}, list)),
+      entries.map((list) => withProperties(Object.create(null), list)),
+      entries.map((list) => withProperties(new Derived(), list)),
+      entries.map((list) => new Map(list)),
+      entries.map((list) => new SnapshotMap(list)),
+    ),
+  };
+});
+const entries = fc.array(fc.tuple(text, value), { maxLength: 6 });
+
+type Dictionary = Record<string, unknown>;
+const definition = {
+  classes: { Derived },
+  state: (): Dictionary => Object.create(null),
+  commands: {
+    set: (state: Dictionary, [key, item]: [string, unknown]) => void (state[key] = item),
+    echo: (_: Dictionary, item: unknown) => item as {},
+    fail(_: Dictionary, [code, data]: [string, unknown]): void {
+      throw new ApplicationError(code, code, data);
+    },
+  },
+};
+const plain = defineMachine(definition);
+const withSave = defineMachine({
+  ...definition,
+  save: (state) => state,
+  load: (state, saved: Dictionary) => void Object.assign(state, saved),
+});
+
+const expectSame = (actual: unknown, expected: unknown): void =>
+  expect(describeValue(actual)).toBe(describeValue(expected));
+
+test.each([
+  ['the default save', plain],
+  ['its own save', withSave],
+])('any key and value survive a snapshot of a machine with %s', async (_, machine) => {
+  const property = fc.asyncProperty(entries, async (list) => {
+    const source = new Solo(machine.create());
+    for (const entry of list) await source.commands.set(entry);
+    const restored = await new Solo(machine.create()).restoreFrom(source);
+    expectSame(restored.machine.state, withProperties(Object.create(null), list));
+    expect(restored.save()).toEqual(source.save());
+  });
+  await fc.assert(property, { examples: [[[['rsl:slot', 'x']]]] });
+});
+
+test('a state cannot pass for the output of a save function', async () => {
+  const source = new Solo(plain.create());
+  await source.commands.set(['rsl:slot', 7]);
+  await source.commands.set(['saved', {}]);
+  await expect(new Solo(withSave.create()).restoreFrom(source)).rejects.toThrow('without `save`');
+});
+
+test('any argument, result and error reaches its caller, alone, bundled or remotely', async () => {
+  const group = await new MachineGroup(plain).bootstrap();
+  const callers = [group.commands(), group.connect({ Derived }).commands];
+  // A burst of this many calls is partly bundled.
+  const burst = fc.array(fc.tuple(text, value, fc.boolean()), { minLength: 40, maxLength: 40 });
+  const property = fc.asyncProperty(burst, async (calls) => {
+    for (const { echo, fail } of callers) {
+      const outcomes = calls.map(([code, item, fails]) =>
+        (fails ? fail([code, item]) : echo(item)).then(
+          (result) => [result],
+          (error: ApplicationError) => [error.name, error.code, error.data],
+        ),
+      );
+      for (const [i, [code, item, fails]] of calls.entries())
+        expectSame(await outcomes[i], fails ? ['ApplicationError', code, item] : [item]);
+    }
+  });
+  await fc.assert(property, { numRuns: 15 });
+});
+
+test('a raw command that looks like a control command, a stop or a no-op executes', async () => {
+  const cluster = await new Cluster().bootstrap();
+  const leader = await cluster.leader();
+  const commands = [
+    new Uint8Array(0),
+    noOp.bytes,
+    createStopValue({ members: [], nextLeader: 1, cookie: undefined }).bytes,
+    encodeControl({ kind: 'reset-time' }),
+    encodeControl({ kind: 'open', ttlMs: 1_000 }),
+  ];
+  for (const command of commands) await leader.propose(command, { exclusive: true });
+  expect(leader.status().counters['commands']).toBe(commands.length);
+  await cluster.close();
+});
+
+test('any text survives as the cookie of a membership', () => {
+  const members = [{ id: 1, store: '0123456789abcdef', role: 'voter', addresses: {} }] as const;
+  const membership = { group: '0123456789abcdef', number: 1, firstSlot: 1, members, previous: [] };
+  const property = fc.property(text, (cookie) => {
+    const stop = createStopValue({ members, nextLeader: 1, cookie });
+    expect(decodeStopValue(stop).cookie).toBe(cookie);
+    expect(decodeMembership(encodeMembership({ ...membership, cookie })).cookie).toBe(cookie);
+  });
+  fc.assert(property, { examples: oddTexts.map((cookie): [string] => [cookie]) });
+});
+
+test('a handler cannot have a name that the encoding would change', () => {
+  expect(() => defineMachine({ state: () => ({}), commands: { '\ud800'() {} } })).toThrow(
+    'not well-formed',
+  );
+});
