@@ -82,6 +82,9 @@ describe('a due timer fires', () => {
   test('under a new leader', async () => {
     const { group, cluster, leader, isDrained } = await startHolds();
     await group.commands(leader.id).hold({ count: 2_000, ms: 100 });
+    await until('all replicas to have the holds', () =>
+      cluster.ids.every((id) => group.machine(id).state.deadlines.length > 0),
+    );
     await cluster.stop(leader.id);
     expect(isDrained()).toBe(false);
     await until('the holds to expire', isDrained);
@@ -142,6 +145,7 @@ test.each([1, Number.NaN])('a timer stuck at %d gets a backoff and an alarm', as
   // The stuck timer hides this later one, which must still fire.
   await commands.hold({ count: 1, ms: 1_000 });
   await until('the later timer to fire', isDrained);
+  await advance(100);
   expect(alarmsOf(leader)).toEqual(['timer-stuck']);
 
   await commands.pin(undefined);

@@ -39,6 +39,11 @@ export class TimerMonitor {
   /** The lowest value of each backlog count since the last command, which may have added work. */
   #lowestCounts: number[] | undefined;
   #restarts = 0;
+  /**
+   * The backlog fell in a delayed slot. A later timer may have caused that, so the backoff ends
+   * only if the backlog falls again in the next slot, which runs at once.
+   */
+  #isConfirming = false;
 
   constructor(machine: Pick<StateMachine, 'backlog' | 'wakeAtMs'>) {
     this.#machine = machine;
@@ -56,7 +61,8 @@ export class TimerMonitor {
 
   /** How long the leader must wait after a slot before it proposes another one for a timer. */
   get backoffMs(): number {
-    return this.#retries < 0 ? 0 : Math.min(2 ** this.#retries, backoffMsMax);
+    if (this.#retries < 0 || this.#isConfirming) return 0;
+    return Math.min(2 ** this.#retries, backoffMsMax);
   }
 
   get isStuck(): boolean {
@@ -82,6 +88,7 @@ export class TimerMonitor {
     this.#stalledSlots = this.#restarts = 0;
     this.#fastSlots = this.#lowestCounts = undefined;
     this.#highestWakeAtMs = -Infinity;
+    this.#isConfirming = false;
   }
 
   /** Call after a slot with commands. Such a slot may have repaired a machine that was stuck. */
@@ -95,7 +102,8 @@ export class TimerMonitor {
   /** Calls `execute` to run a slot without commands, and records whether it made progress. */
   observeEmptySlot(previousTimeMs: number, timeMs: number, execute: () => void): void {
     const { wakeAtMs: beforeMs = Infinity } = this;
-    const checksBacklog = this.#retries >= -1 && (this.#retries + 1) % retriesPerCheck === 0;
+    const isCheckDue = this.#retries >= -1 && (this.#retries + 1) % retriesPerCheck === 0;
+    const checksBacklog = isCheckDue || this.#isConfirming;
     if (checksBacklog) this.#lowestCounts ??= [...this.#readBacklog()];
     execute();
     const { wakeAtMs: afterMs = Infinity } = this;
@@ -105,7 +113,10 @@ export class TimerMonitor {
     const hasAdvanced = afterMs > Math.max(beforeMs, this.#highestWakeAtMs) && !followsClock;
     this.#highestWakeAtMs = Math.max(afterMs, this.#highestWakeAtMs);
     if (hasAdvanced) this.#lowestCounts = undefined;
-    const hasProgressed = hasAdvanced || (checksBacklog && this.#checkBacklog());
+    const needsConfirmation = this.backoffMs > 0;
+    const hasShrunk = !hasAdvanced && checksBacklog && this.#checkBacklog(!needsConfirmation);
+    this.#isConfirming = hasShrunk && needsConfirmation;
+    const hasProgressed = hasAdvanced || (hasShrunk && !needsConfirmation);
     this.#stalledSlots = hasProgressed ? 0 : this.#stalledSlots + 1;
   }
 
@@ -113,8 +124,8 @@ export class TimerMonitor {
     return this.#machine.backlog?.() ?? [Infinity];
   }
 
-  /** Returns true if a count has reached a new low. */
-  #checkBacklog(): boolean {
+  /** Returns true if a count has reached a new low. If `mayRenew`, that also renews `#fastSlots`. */
+  #checkBacklog(mayRenew: boolean): boolean {
     const lowest = (this.#lowestCounts ??= []);
     let hasShrunk = false;
     let largest = fastSlotsMin;
@@ -126,7 +137,7 @@ export class TimerMonitor {
       lowest[i] = Math.min(count, previous);
       largest = Math.max(largest, Math.ceil(count));
     }
-    if (hasShrunk || this.#fastSlots === undefined)
+    if ((hasShrunk && mayRenew) || this.#fastSlots === undefined)
       this.#fastSlots = Math.min(largest, fastSlotsMax);
     if (!hasShrunk && this.#retries === -1 && this.#restarts < restartsMax) {
       this.#restarts += 1;

@@ -118,6 +118,14 @@ describe('a machine is stuck', () => {
   });
 });
 
+test('a stuck machine returns to full speed once its backlog falls in every slot', () => {
+  let left = 1_000;
+  const monitor = new TimerMonitor({ wakeAtMs: () => 1, backlog: () => [left] });
+  while (!monitor.isStuck) monitor.observeEmptySlot(5, 5, () => {});
+  for (let i = 0; i < 5; i += 1) monitor.observeEmptySlot(5, 5, () => void (left -= 1));
+  expect([monitor.isStuck, monitor.backoffMs]).toEqual([false, 0]);
+});
+
 test('a raw machine without backlog gets 2,048 slots before the backoff', () => {
   const monitor = new TimerMonitor({ wakeAtMs: () => 1 });
   let slots = 0;
