@@ -1,6 +1,7 @@
 /** Tests how leadership transfers and membership changes combine. */
+import { DigestMachine } from '@rsl/core/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { Group, memberAt } from './group.ts';
+import { Group, memberAt, until } from './group.ts';
 
 async function setUp() {
   const group = await new Group().bootstrap([1, 2, 3]);
@@ -19,6 +20,23 @@ test.for(['remove', 'demote'])('a leader hands over before the change: %s', asyn
   await group.layer(leader).change({ [edit]: [leader] });
   await group.leader([second, third]);
   expect(configurations).toEqual([1, 2]);
+});
+
+test('a leader that is busy with due timers can be removed, and the timers continue', async () => {
+  const group = new Group();
+  onTestFinished(() => group.close());
+  for (const id of [1, 2, 3]) {
+    let left = Number.MAX_SAFE_INTEGER;
+    const machine = new DigestMachine(() => void (left -= 1));
+    const timers = { wakeAtMs: () => 1, backlog: () => [left] };
+    group.overrides.set(id, { stateMachine: Object.assign(machine, timers) });
+  }
+  await group.bootstrap([1, 2, 3]);
+  const leader = await group.leader([1, 2, 3]);
+  await group.layer(leader).change({ remove: [leader] });
+  const successor = group.replica(await group.leader([1, 2, 3].filter((id) => id !== leader)));
+  const slot = successor.executedThrough;
+  await until('the timers to continue', () => successor.executedThrough > slot + 100);
 });
 
 test('a transfer and a change that run together both complete', async () => {

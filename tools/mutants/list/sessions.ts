@@ -285,9 +285,8 @@ const batcher = inFile(
     {
       name: 'does not propose a batch when a session is due to expire',
       rule: 'P9',
-      find: `if (nextExpiryInMs !== undefined && Math.floor(this.#leaderTimeMs) >= nextExpiryInMs)
-      return true;`,
-      replace: '',
+      find: 'Math.min(nextExpiryInMs - Math.floor(this.#leaderTimeMs), timerDueInMs)',
+      replace: 'timerDueInMs',
     },
   ],
 );

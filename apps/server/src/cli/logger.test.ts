@@ -12,7 +12,7 @@ test('prints plain fields without quotes', () => {
 });
 
 test('text from a client cannot pass for another line, a field or an escape sequence', () => {
-  expect(format({ msg: 'a\nb · role=admin', user: 'x role=admin', name: '\u001b[2J' })).toBe(
-    String.raw`22:58:03.120 WARN  1 a\u000ab \u00b7 role=admin · user="x role=admin" name=\u001b[2J`,
+  expect(format({ msg: 'a\nb · role=admin', user: 'x id=2', name: '\u001b[2J' })).toBe(
+    String.raw`22:58:03.120 WARN  1 a\u000ab \u00b7 role=admin · user="x id=2" name=\u001b[2J`,
   );
 });

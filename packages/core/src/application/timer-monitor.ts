@@ -124,7 +124,7 @@ export class TimerMonitor {
     return this.#machine.backlog?.() ?? [Infinity];
   }
 
-  /** Returns true if a count has reached a new low. If `mayRenew`, that also renews `#fastSlots`. */
+  /** Returns true if a count has reached a new low. If `mayRenew`, that renews `#fastSlots`. */
   #checkBacklog(mayRenew: boolean): boolean {
     const lowest = (this.#lowestCounts ??= []);
     let hasShrunk = false;

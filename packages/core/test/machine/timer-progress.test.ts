@@ -11,7 +11,7 @@ interface Timers<S> {
   backlog?(state: S): number;
 }
 
-/** Proposes slots as a leader does, each taking 1 ms, until the timer is gone or the alarm is on. */
+/** Proposes slots as a leader does, each taking 1 ms, until the timer is gone or stuck. */
 function run<S extends object>(timers: Timers<S>) {
   const solo = new Solo(defineMachine({ ...timers, commands: {} }).create({ checks: false }));
   const monitor = new TimerMonitor(solo.machine);

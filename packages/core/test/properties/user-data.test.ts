@@ -14,8 +14,8 @@ import { Cluster } from '../cluster.ts';
 import { MachineGroup, Solo } from '../machine/fixture.ts';
 import { Derived, describeValue } from '../values/fixture.ts';
 
-const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString then
-  length size name args code message data cause outcome type kind label Derived Buffer 0 1`;
+const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString
+  then length size name args code message data cause outcome type kind label Derived Buffer 0 1`;
 const oddTexts = ['', '\0', '\ud800', '\ufeff', `\ufeff${'x'.repeat(100)}`, '\udc00'.repeat(100)];
 const text = fc.constantFrom(...words.split(/\s+/), ...oddTexts);
 
