@@ -172,7 +172,7 @@ test('an exception in wakeAtMs stops the replica', async () => {
     if (isBroken) throw new Error('oops');
   };
   const machine = () => Object.assign(new DigestMachine(), { wakeAtMs });
-  const leader = await (await startCluster({ machine })).leader();
+  const leader = await (await startCluster({ machine, replicas: 1 })).leader();
   await leader.propose(bytesOf('x'));
   isBroken = true;
   leader.propose(bytesOf('y')).catch(() => {});
