@@ -27,6 +27,7 @@ import { ExecutedSlots } from './executed-slots.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
 import { StoredState } from './stored-state.ts';
+import { TimerMonitor } from './timer-monitor.ts';
 
 /** The part of a snapshot that is outside the state machine. */
 export interface SnapshotExecutionState {
@@ -40,7 +41,7 @@ export interface SnapshotExecutionState {
 /** The part of `StateMachine` that is needed to execute slots. */
 export type ExecutingMachine = Pick<
   StateMachine,
-  'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
+  'backlog' | 'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
 /** The result hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
@@ -55,6 +56,7 @@ export class StateMachineRunner {
   readonly sessions = new SessionTable();
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
+  readonly timers: TimerMonitor;
   readonly #slotsToSkip: ReadonlySet<Slot>;
   /** What is known about the state that the state machine keeps on disk, if any. */
   stored = new StoredState();
@@ -88,6 +90,7 @@ export class StateMachineRunner {
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
     this.#slotsToSkip = skip;
     this.executedSlots = new ExecutedSlots(limits);
+    this.timers = new TimerMonitor(machine);
   }
 
   /**
@@ -161,6 +164,7 @@ export class StateMachineRunner {
     this.executedSlots.skipThrough(slot);
     this.#plan.settings = settings;
     this.checksums.restart(slot, checksums);
+    this.timers.reset();
     this.#proposals.onSnapshotInstalled();
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
@@ -173,7 +177,15 @@ export class StateMachineRunner {
 
   /** The replicated time at which the state machine's next timer is due, if it has one. */
   get wakeAtMs(): number | undefined {
-    return this.#machine.wakeAtMs?.();
+    try {
+      return this.timers.wakeAtMs;
+    } catch (error) {
+      throw new StateMachineFailedError(this.executedThrough, error);
+    }
+  }
+
+  get timerBackoffMs(): number {
+    return this.timers.backoffMs;
   }
 
   /**
@@ -271,7 +283,7 @@ export class StateMachineRunner {
     const isApplied = slot <= this.#appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
-    if (!isApplied && !isSkipped) return this.#executeBatch(slot);
+    if (!isApplied && !isSkipped) return this.#executeAndMonitor(slot, live, previousTimeMs);
     // Bypass the state machine, but still update sessions as every other replica does.
     if (!isApplied) this.skippedBatches += 1;
     this.#plan.finish(/* didMachineRun */ false);
@@ -290,6 +302,15 @@ export class StateMachineRunner {
   get #context(): SlotContext {
     const { history, live, requestSnapshot, slot, timeMs, version } = this.#plan;
     return { slot, timeMs, version, history, live, requestSnapshot };
+  }
+
+  #executeAndMonitor(slot: Slot, live: boolean, previousTimeMs: number): void {
+    if (live && this.#plan.count === 0) {
+      this.timers.observeEmptySlot(previousTimeMs, this.timeMs, () => this.#executeBatch(slot));
+      return;
+    }
+    this.#executeBatch(slot);
+    this.timers.onCommandsExecuted(this.timeMs);
   }
 
   #executeBatch(slot: Slot): void {
