@@ -5,11 +5,12 @@ export const lockService = defineMachine({
   state: () => ({ lastToken: 0, locks: new Map<string, { session: SessionId; token: number }>() }),
   commands: {
     /** Returns a fencing token, or undefined if another session holds the lock. */
-    acquire(state, name: string, { session }) {
+    acquire(state, name: string, { session, slot }) {
       if (session === undefined) throw new ApplicationError('no-session', 'locks need a session');
       const lock = state.locks.get(name);
       if (lock !== undefined) return lock.session === session ? lock.token : undefined;
-      state.lastToken += 1;
+      // The slot (log position) keeps increasing even after a restore from a backup.
+      state.lastToken = Math.max(state.lastToken + 1, slot);
       state.locks.set(name, { session, token: state.lastToken });
       return state.lastToken;
     },

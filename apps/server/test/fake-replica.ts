@@ -218,6 +218,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       isQuiescent: false,
       leader: 1,
       leaderCookie: undefined,
+      groupId: undefined,
+      restoredFrom: undefined,
       noLeaderReason: undefined,
       election: this.#election,
       ballot: { configuration: 1, round: 1, proposer: 1 },

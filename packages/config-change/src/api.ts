@@ -53,8 +53,8 @@ export interface ChangeResult {
   /** The new configuration. */
   readonly membership: Membership;
   /**
-   * The members that still lack slots of earlier configurations; usually none. Until they catch up,
-   * do not shut down removed members, which may hold the missing slots.
+   * The members that still lack slots of earlier configurations; usually none. If the change
+   * removes a member and these members are needed for a quorum, the call rejects instead.
    *
    * `change` waits for members to catch up, but not beyond its timeout. If the change removes no
    * member, `change` does not wait for existing members that are down.

@@ -14,7 +14,9 @@ import type {
   ApplicationLayerContext,
   ApplicationLayer,
   LayerRequest,
+  Membership,
   OpenContext,
+  ReplicaId,
 } from '@rsl/core/protocol';
 import type {
   ChangeCallOptions,
@@ -155,6 +157,8 @@ export class ChangeService implements ApplicationLayer {
         return this.#reject(event.requestId, unfinishedError(event.lagging));
       case 'changed': {
         const { waitingFor, membership, requestId } = event;
+        if (dependsOnRemovedMembers(membership, waitingFor))
+          return this.#reject(requestId, handOverUnfinishedError(waitingFor));
         this.#calls.get(requestId)?.resolve({ membership, waitingFor });
         this.#calls.delete(requestId);
         return;
@@ -205,6 +209,27 @@ function noGroupError(): IllegalChangeError {
   // The rule is that a change must be based on the newest configuration. This replica has none.
   return new IllegalChangeError('follows-the-newest', reason);
 }
+
+/**
+ * True if a change removed a member, and no quorum of the new voters has the earlier slots yet. The
+ * call must not succeed then, because its caller may go on to delete the removed member's data.
+ */
+function dependsOnRemovedMembers(
+  { members, previous }: Membership,
+  waitingFor: readonly ReplicaId[],
+): boolean {
+  const voters = members.filter(({ role }) => role === 'voter');
+  const caughtUp = voters.filter(({ id }) => !waitingFor.includes(id));
+  const hasRemoved = previous.some((old) => !members.some(({ id }) => id === old.id));
+  return hasRemoved && 2 * caughtUp.length <= voters.length;
+}
+
+const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): ChangeUnfinishedError =>
+  new ChangeUnfinishedError(
+    `the change took effect, but members ${waitingFor.join(', ')} are still catching up, so the ` +
+      'removed members may hold the only copies of some commands; keep them running until they ' +
+      'stop by themselves',
+  );
 
 function unfinishedError(lagging: readonly LaggingMember[]): ChangeUnfinishedError {
   const describe = ({ behindSlots, id }: LaggingMember): string =>

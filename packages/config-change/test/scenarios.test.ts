@@ -295,3 +295,16 @@ test('every replica reports a pending change until it ends; a second is refused'
   await until('no replica reports the change', () => [1, 2, 3].every((id) => !changeAt(id)));
   expect(group.replica(1).status().configuration).toBe(1);
 });
+
+test('a removal rejects while the new voters still need the data of the removed members', async () => {
+  group = await new Group().bootstrap([1, 2, 3]);
+  await group.proposeCommands(1, 5);
+  const caller = await group.leader([1, 2, 3]);
+  const remove = [1, 2, 3].filter((id) => id !== caller);
+  // Members 4 and 5 never start, so only one of the three new voters has the commands.
+  const edit = { remove, add: [4, 5].map(memberAt) };
+  await expect(group.layer(caller).change(edit, { force: true, timeoutMs })).rejects.toMatchObject({
+    code: 'RSL_CHANGE_UNFINISHED',
+    message: expect.stringMatching(/took effect, but members 4, 5 .* keep them running/),
+  });
+});

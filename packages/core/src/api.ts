@@ -6,7 +6,7 @@ import type { RslError } from './errors/errors.ts';
 import type { Limits, PrimaryLimits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionStatus } from './paxos/election/policy.ts';
-import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
+import type { GroupId, Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Role } from './ports/client-transport.ts';
 import type { Clock } from './ports/clock.ts';
@@ -285,6 +285,10 @@ export interface ReplicaStatus {
   /** This replica's election settings, including the values that its election hooks returned. */
   readonly election: ElectionStatus;
   readonly ballot: Ballot;
+  /** Distinguishes the group from others of the same name. Undefined until it is known. */
+  readonly groupId: GroupId | undefined;
+  /** The `groupId` of the group from whose backup this group started, if any. */
+  readonly restoredFrom: GroupId | undefined;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
@@ -382,9 +386,9 @@ export type ReplicaHistograms = Readonly<
 export interface Leadership {
   readonly ballot: Ballot;
   /**
-   * 20 hexadecimal digits. Compared as strings, a later leadership always has a greater token.
-   * Attach it to every request to an external system; that system should record the greatest token
-   * it has seen and reject requests with a smaller one.
+   * 34 hexadecimal digits. Compared as strings, a later leadership always has a greater token, also
+   * in a group that is restored from this group's backup. Attach it to every request to an external
+   * system; that system should record the greatest token it has seen and reject smaller ones.
    */
   readonly fencingToken: string;
   /**
@@ -567,7 +571,10 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: ProposeOptions): Promise<R>;
-  /** Proposes encoded commands without a promise for each. If it throws, no command is sent. */
+  /**
+   * Proposes encoded commands without a promise for each. If it throws, no command is sent. Unlike
+   * `propose`, it does not copy the commands, so leave each unchanged until it has its result.
+   */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,

@@ -60,7 +60,8 @@ export interface CommandSource {
 
 /** Receives a call when this replica becomes the leader and when it stops leading. */
 export interface LeadershipListener {
-  begin(ballot: Ballot): void;
+  /** `initialSlot` is the slot of the state that the group started from, or 0 if it had none. */
+  begin(ballot: Ballot, initialSlot: Slot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
   markRecovered(ballot: Ballot): void;
   /** Ends the leadership. Does nothing if the replica is not leading. */

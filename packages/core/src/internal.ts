@@ -42,3 +42,4 @@ export { resolveLogger } from './ports/stderr-logger.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf, resolveWorkerModule } from './ports/worker-entry.ts';
 export { crc32 } from './codec/crc32.ts';
+export { checkChangedInPlace } from './machine/initial-state.ts';

@@ -126,6 +126,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
   }
 
+  /** Not public. A machine from `defineMachine` uses it to check that this replica runs it. */
+  get stateMachine(): unknown {
+    return this.#options.stateMachine;
+  }
+
   propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
@@ -235,7 +240,22 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
     // The tag marks a command that the library executes itself, instead of the state machine.
     const tag = (): SessionTag => ({ session: controlMarker });
-    return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
+    const { application, logger } = this.#context;
+    const { progress } = application;
+    const before = { timeMs: progress.timeMs, wakeAtMs: this.#wakeAtMs };
+    await this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
+    const delayMs = before.timeMs - progress.timeMs;
+    if (delayMs <= 0 || before.wakeAtMs === undefined || this.#wakeAtMs !== before.wakeAtMs) return;
+    logger.warn(
+      { event: 'timers-delayed', delayMs },
+      'the time was set back, but the next timer did not move with it, so it fires that much ' +
+        'later; shift stored deadlines with a command, and define the `timeReset` hook',
+    );
+  }
+
+  get #wakeAtMs(): number | undefined {
+    const { isLoading, progress } = this.#context.application;
+    return isLoading ? undefined : progress.wakeAtMs;
   }
 
   transferLeadership(to?: ReplicaId, options: CallOptions = noOptions): Promise<ReplicaId> {

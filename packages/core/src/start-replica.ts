@@ -7,6 +7,7 @@ import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
 import { ReplicaEventQueue } from './events.ts';
 import { asRslError } from './errors/as-rsl-error.ts';
+import { InvalidOptionError } from './errors/errors.ts';
 import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
@@ -77,7 +78,9 @@ export async function startReplicaWith<C, R>(
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const diagnosticsSource = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(diagnosticsSource));
-  const sides = await start(options, resolved, context, events);
+  const sides = await withUnusedMachine(stateMachine, () =>
+    start(options, resolved, context, events),
+  );
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   const { policy, timings } = resolved;
   const settings = { limits, policy, timings };
@@ -90,6 +93,35 @@ export async function startReplicaWith<C, R>(
     logger,
     source: diagnosticsSource,
   });
+}
+
+const usedMachines = new WeakSet<StateMachine>();
+/** A start fails with these errors before it replays the log, and a later attempt may succeed. */
+const codesBeforeReplay: ReadonlySet<string> = new Set([
+  'RSL_DEVICE_UNAVAILABLE',
+  'RSL_INVALID_OPTION',
+  'RSL_LISTEN_FAILED',
+  'RSL_STORAGE_LOCKED',
+  'RSL_STORAGE_UNUSABLE',
+  'RSL_WRONG_STORE',
+]);
+
+/**
+ * Runs `start`, unless another replica has used `machine`: the log would then be applied on top of
+ * that replica's state. A machine with `open` is exempt, because it reports where to resume.
+ */
+async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<T>): Promise<T> {
+  if (usedMachines.has(machine) && machine.open === undefined) {
+    const advice = 'create a new one, with a new state, for each start of each replica';
+    throw new InvalidOptionError('stateMachine', `another replica uses or has used it; ${advice}`);
+  }
+  usedMachines.add(machine);
+  try {
+    return await start();
+  } catch (error) {
+    if (codesBeforeReplay.has(asRslError(error).code)) usedMachines.delete(machine);
+    throw error;
+  }
 }
 
 /** Runs both sides on this thread, where they call each other directly. */

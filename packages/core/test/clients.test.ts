@@ -1,6 +1,6 @@
 /** End-to-end tests of library clients against a cluster. */
 import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
-import type { Batch, BatchResults, RslError, StateMachine } from '@rsl/core';
+import { type Batch, type BatchResults, type RslError, silentLogger, type StateMachine } from '@rsl/core';
 import { type Client, type ClientOptions, serveClients } from '@rsl/core/client';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, type ClusterOptions, textOf, until } from './cluster.ts';
@@ -326,4 +326,43 @@ test('serveClients rejects an invalid or unknown option', async () => {
   await expect(served).rejects.toMatchObject({ option: 'connectionCommandsMax' });
   const misspelt = serveClients(cluster.replica(1), { listen, statemachine: {} } as never);
   await expect(misspelt).rejects.toThrow('did you mean stateMachine?');
+});
+
+test('a caller may reuse the buffer of a command or query as soon as the call returns', async () => {
+  await startCountingCluster();
+  const client = connect();
+  const withReusedBuffer = async (call: (bytes: Uint8Array) => Promise<Uint8Array>) => {
+    const bytes = bytesOf('a');
+    const result = call(bytes);
+    bytes.set(bytesOf('b'));
+    return textOf(await result);
+  };
+  expect(await withReusedBuffer((bytes) => cluster.replica(1).propose(bytes))).toBe('a: 1');
+  expect(await withReusedBuffer((bytes) => client.propose(bytes))).toBe('a: 2');
+  expect(await withReusedBuffer((bytes) => client.query(bytes))).toBe('2');
+});
+
+test('refuses another group that has taken over the name and the addresses', async () => {
+  await startCountingCluster();
+  const client = connect();
+  await client.propose(bytesOf('a'));
+  await cluster.close();
+  const machine = (): CountingMachine => new CountingMachine();
+  cluster = await new Cluster({ clientNetwork: network, machine }).bootstrap();
+  await expect(client.query(bytesOf('a'))).rejects.toMatchObject({
+    code: 'RSL_CLIENT_REFUSED',
+    message: expect.stringContaining('the same name and other data'),
+  });
+  expect(textOf(await connect().query(bytesOf('a')))).toBe('0');
+});
+
+test('logs that its session has expired, even if no command is pending', async () => {
+  await startCountingCluster();
+  const warnings: string[] = [];
+  const warn = (_: object, message: string): void => void warnings.push(message);
+  const client = connect({ sessionTtlMs: 1_000, logger: { ...silentLogger, warn } });
+  await client.propose(bytesOf('a'));
+  await cluster.replica(1).relay.close(client.session as string);
+  await until('the warning', () => warnings.length > 0);
+  expect(warnings).toEqual([expect.stringContaining('the session has expired')]);
 });

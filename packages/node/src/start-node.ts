@@ -5,6 +5,7 @@ import { resolveUsers, checkNoDuplicateCore, resolveLogger } from '@rsl/core/int
 import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
+import { warnOfFileSystem } from './file-system-warnings.ts';
 import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
@@ -76,6 +77,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     if (dataDir !== undefined) recordLogLocation(dataDir, log);
+    if (dataDir !== undefined) warnOfFileSystem(dataDir, logger);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   const { reconnectDelayMsMax } = network;

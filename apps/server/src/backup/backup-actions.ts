@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { findExistingFile, replay, restoreBackup } from '@rsl/snapshot/offline';
+import { type ServerAddress, withAdminClient } from '../cli-common/admin-client.ts';
 import { type LogReader, logPathOf, withLogReader } from '../cli-common/offline-log.ts';
 import { printJson, stderrLogger } from '../cli-common/output.ts';
 import { showLogProgress, showOfflineProgress, withProgress } from '../cli-common/progress.ts';
@@ -15,6 +16,7 @@ export const backupActions: BackupActions = {
   recover: (options) => withProgress(() => recover(options)),
 
   async backup({ client, to }) {
+    await waitUntilCurrent(client);
     await snapshotActions.saveSnapshot(client);
     await snapshotActions.copySnapshot({ client, to });
   },
@@ -33,6 +35,22 @@ export const backupActions: BackupActions = {
 
   replay: (options) => withLogReader(logPathOf(options), (log) => replayLog(log, options)),
 };
+
+/**
+ * Makes a linearizable read, after which the server has every acknowledged write. A server that is
+ * cut off from its group could otherwise supply the same old backup day after day.
+ */
+const waitUntilCurrent = (client: ServerAddress): Promise<unknown> =>
+  withAdminClient(client, (server) =>
+    server.requestWithoutClientTimeout('DBSIZE').catch((cause: Error) => {
+      if (!/^RSL_/.test(cause.message)) throw cause;
+      throw new Error(
+        `${cause.message}\nNo backup was made, because this server may lack recent writes. Use ` +
+          'another server, or take what this one has with `snapshot save` and `snapshot copy`',
+        { cause },
+      );
+    }),
+  );
 
 async function replayLog(
   reader: LogReader,

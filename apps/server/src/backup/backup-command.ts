@@ -20,7 +20,7 @@ export interface RestoreOptions {
   readonly backup: string;
   readonly data: string;
   readonly group: string;
-  /** The slot after which the new group continues. Defaults to the slot of the backup. */
+  /** The slot after which the new group continues. See `RestoreTarget.slot` in @rsl/snapshot. */
   readonly slot?: number;
 }
 
@@ -56,7 +56,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
     .requiredOption('--data <directory>', 'new or empty data directory for the new replica')
     .option('--group <name>', 'name of the new group', parseGroupName, 'default')
-    .option('--slot <slot>', "slot to continue after (default: the backup's slot)", parseSlot)
+    .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
     .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
       actions.restore({ backup, ...options }),
     );

@@ -28,7 +28,7 @@ export function formatMembership({ firstSlot, initialState, members, number }: M
   const text = `${number} from slot ${firstSlot}: ${members.map(formatMember).join('; ')}`;
   if (initialState === undefined) return text;
   const source = initialState.from === undefined ? 'another group' : `group ${initialState.from}`;
-  return `${text}; initial state from ${source} at slot ${initialState.slot}`;
+  return `${text}; initial state from ${source}, as slot ${initialState.slot}`;
 }
 
 function formatMember({ addresses, id, role, store }: Member): string {

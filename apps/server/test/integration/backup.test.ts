@@ -82,7 +82,7 @@ test('a new group starts from a backup that is restored on each member', async (
     restored.push(await runCli('restore', to, ...replicaArgs));
   }
   const [first] = restored as [Record<string, unknown>];
-  expect(first).toMatchObject({ slot: (backup as Record<string, unknown>)['slot'] });
+  expect(first).toMatchObject({ slot: (backup as { slot: number }).slot + 10 ** 12 });
   expect(restored).toMatchObject(restored.map(() => ({ digest: first['digest'] })));
   const nonEmptyArgs = ['--data', data(1), '--group', 'new'];
   expect(await runCli('restore', to, ...nonEmptyArgs)).toBe(2);
@@ -94,6 +94,21 @@ test('a new group starts from a backup that is restored on each member', async (
   const thirdClient = await connectToFirst(servers.slice(2));
   expect(await thirdClient.call('MGET', 'a', 'b', 'c')).toEqual(['1', '2', '3']);
   for (const connection of [firstClient, thirdClient]) connection.close();
+});
+
+test('a server that is cut off from its group makes no backup', async () => {
+  const servers = await startGroup('old', 3, '--timeout-ms', '1000');
+  const address = await addressOfFirst(servers);
+  const to = join(folder, 'backup');
+  const client = await connectToFirst(servers);
+  await expect.poll(() => client.call('SET', 'a', '1'), { timeout: 60_000 }).toBe('OK');
+  client.close();
+  await stopServers(servers.slice(1));
+  const backup = new ServerProcess('backup', '--client', address, '--to', to);
+  expect(await backup.exitCode).toBe(1);
+  expect(backup.output).toContain('may lack recent writes');
+  expect(fs.existsSync(to)).toBe(false);
+  expect(await runCli('snapshot', 'save', '--client', address)).toHaveProperty('digest');
 });
 
 test('replays a stopped replica to a chosen slot without modifying its files', async () => {

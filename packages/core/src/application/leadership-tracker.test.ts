@@ -27,7 +27,7 @@ test('fencing tokens sort in ballot order as strings', () => {
   fc.assert(
     fc.property(anyBallot, anyBallot, (a, b) => {
       const [tokenA, tokenB] = [fencingTokenOf(a), fencingTokenOf(b)];
-      expect(tokenA).toMatch(/^[0-9a-f]{20}$/);
+      expect(tokenA).toMatch(/^[0-9a-f]{34}$/);
       expect(Math.sign(compareBallots(a, b))).toBe(tokenA < tokenB ? -1 : tokenA > tokenB ? 1 : 0);
     }),
     { seed: 1, numRuns: 1_000 },
@@ -40,7 +40,7 @@ test('emits leading with a fencing token, then recovered with the same leadershi
   tracker.markRecovered(ballot(3));
   const [first, second] = events;
   expect(first).toEqual(['leading', expect.objectContaining({ ballot: ballot(3) })]);
-  expect(first?.[1].fencingToken).toBe('00000001000000030001');
+  expect(first?.[1].fencingToken).toBe('0000000000000000000001000000030001');
   expect(second).toEqual(['recovered', first?.[1]]);
 });
 
@@ -54,4 +54,13 @@ test('aborts only the signal of the leadership that ended', () => {
   tracker.end();
   tracker.begin(ballot(5));
   expect(events.map(([, { signal }]) => signal.aborted)).toEqual([true, true, false]);
+});
+
+test('a group with a later initial state has greater fencing tokens, whatever its ballots', () => {
+  fc.assert(
+    fc.property(anyBallot, anyBallot, integer(2 ** 31 - 1), (a, b, slot) => {
+      expect(fencingTokenOf(a, slot) < fencingTokenOf(b, slot + 10 ** 12)).toBe(true);
+    }),
+    { seed: 1 },
+  );
 });

@@ -10,9 +10,13 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../paxos/ba
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** Formats a ballot as a fencing token. The fixed width makes string order match ballot order. */
-export const fencingTokenOf = ({ configuration, round, proposer }: Ballot): string =>
-  `${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`;
+/**
+ * Formats a ballot as a fencing token. The fixed width makes string order match ballot order.
+ * Ballots start over in a group that is restored from a backup, so the token begins with the slot of
+ * the group's initial state, which is higher than that of the group that saved the backup.
+ */
+export const fencingTokenOf = ({ configuration, round, proposer }: Ballot, initialSlot = 0) =>
+  hex(initialSlot, 14) + `${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`;
 
 export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
@@ -25,7 +29,7 @@ export class LeadershipTracker implements LeadershipListener {
     this.#emit = emit;
   }
 
-  begin(ballot: Ballot): void {
+  begin(ballot: Ballot, initialSlot = 0): void {
     requires(() => this.#current === undefined, 'leadership-1: leaderships do not overlap');
     requires(
       () => compareBallots(ballot, this.#lastBallot) > 0,
@@ -35,7 +39,7 @@ export class LeadershipTracker implements LeadershipListener {
     this.#controller = new AbortController();
     this.#current = {
       ballot,
-      fencingToken: fencingTokenOf(ballot),
+      fencingToken: fencingTokenOf(ballot, initialSlot),
       signal: this.#controller.signal,
     };
     this.#emit('leading', this.#current);

@@ -27,7 +27,13 @@ export interface Hello {
   readonly auth?: Credentials;
 }
 
-export interface LeaderHint {
+/** Which group the replica belongs to, as in `ReplicaStatus`. Several groups can share a name. */
+export interface GroupIdentity {
+  readonly groupId?: string | undefined;
+  readonly restoredFrom?: string | undefined;
+}
+
+export interface LeaderHint extends GroupIdentity {
   readonly kind: 'leader';
   /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
   readonly address: string;
@@ -35,7 +41,7 @@ export interface LeaderHint {
   readonly condition: string;
 }
 
-export interface Welcome {
+export interface Welcome extends GroupIdentity {
   readonly kind: 'welcome';
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
@@ -188,12 +194,14 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u32(message.pendingBytesMax);
       fields.u32(message.pendingCommandsMax);
       writeText(message.leader, out);
-      return writeText(message.condition, out);
+      writeText(message.condition, out);
+      return writeGroupIdentity(message, out);
     case 'refused':
       return writeText(message.reason, out);
     case 'leader':
       writeText(message.address, out);
-      return writeText(message.condition, out);
+      writeText(message.condition, out);
+      return writeGroupIdentity(message, out);
     case 'commands':
       fields.u32(message.timeoutMs);
       return out.bytes(message.segment);
@@ -248,12 +256,18 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       const commandBytesMax = fields.u32();
       const pendingBytesMax = fields.u32();
       const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax: fields.u32() };
-      return { kind, replica, ...limits, leader: textOf(next()), condition: textOf(next()) };
+      const hint = { leader: textOf(next()), condition: textOf(next()) };
+      return { kind, replica, ...limits, ...hint, ...readGroupIdentity(next) };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
     case 'leader':
-      return { kind, address: textOf(next()), condition: textOf(next()) };
+      return {
+        kind,
+        address: textOf(next()),
+        condition: textOf(next()),
+        ...readGroupIdentity(next),
+      };
     case 'commands':
       return { kind, timeoutMs: fields.u32(), segment: next() };
     case 'results':
@@ -328,3 +342,13 @@ function parseConsistency(consistency: unknown): ReadLevel {
   if (typeof atLeast === 'number') return { atLeast };
   throw new FrameError('malformed consistency level');
 }
+
+function writeGroupIdentity({ groupId, restoredFrom }: GroupIdentity, out: FrameWriter): void {
+  writeText(groupId ?? '', out);
+  writeText(restoredFrom ?? '', out);
+}
+
+const readGroupIdentity = (next: () => Uint8Array): GroupIdentity => ({
+  groupId: textOf(next()) || undefined,
+  restoredFrom: textOf(next()) || undefined,
+});

@@ -265,8 +265,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { self } = replica.status();
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
     const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax };
-    const { address: leader, condition } = leaderHint();
-    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
+    const { kind: _, address: leader, ...hint } = leaderHint();
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ...hint, ...limits });
   }
 
   /** Throws unless the client may write and may use this session. */

@@ -36,7 +36,11 @@ export class QueryApi {
       const { codec, computeDeadline, target } = this.#options;
       const consistency = checkQueryOptions(options);
       const deadlineMs = computeDeadline(options?.timeoutMs);
-      const bytes = checkBytes(codec.encodeQuery === undefined ? query : codec.encodeQuery(query));
+      // Copy a raw query, because it is sent later and the caller may reuse its buffer meanwhile.
+      const bytes =
+        codec.encodeQuery === undefined
+          ? Buffer.from(checkBytes(query))
+          : checkBytes(codec.encodeQuery(query));
       target.checkRoomForQueries(1, bytes.length);
       const signal = options?.signal;
       target.addQuery(

@@ -5,7 +5,12 @@ import { FrameError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import { SeededRandom } from '../testing/seeded-random.ts';
-import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
+import {
+  encodeClientMessage,
+  type ClientMessage,
+  type GroupIdentity,
+  readClientMessage,
+} from './client-messages.ts';
 import { defaultClientTimings } from './client-options.ts';
 import { ReplicaConnection } from './replica-connection.ts';
 
@@ -62,7 +67,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
   const last = (): DialedConnection => dialed.at(-1) as DialedConnection;
   const receive = (message: ClientMessage): void =>
     last().on.frame(Buffer.concat(encodeClientMessage(message)));
-  const welcome = (leader = ''): void => {
+  const welcome = (leader = '', identity: GroupIdentity = {}): void => {
     last().on.open();
     receive({
       kind: 'welcome',
@@ -72,6 +77,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
       commandBytesMax: 9,
       pendingBytesMax: 9,
       pendingCommandsMax: 9,
+      ...identity,
     });
   };
   return { dialed, receive, last, connection, events, wait, welcome };
@@ -285,4 +291,33 @@ test('stops dialing after close', () => {
   wait(10_000);
   expect([dialed.length, dialed[0]?.isClosed, connection.isUp]).toEqual([1, true, false]);
   expect(events).toEqual(['up 7']);
+});
+
+test('stays with the first group that it reaches, but follows a restore one way', () => {
+  const { connection, events, wait, welcome } = createFixture(['a']);
+  const isAccepted = (identity: GroupIdentity): boolean => {
+    connection.disconnect('the test reconnects');
+    wait(10_000);
+    welcome('', identity);
+    return connection.isUp;
+  };
+  expect(isAccepted({})).toBe(true);
+  expect(isAccepted({ groupId: 'old' })).toBe(true);
+  expect(isAccepted({ groupId: 'other' })).toBe(false);
+  expect(events.at(-1)).toBe('refused');
+  expect(connection.refusalError(false).message).toMatch(/group other, but .* used group old/);
+  expect(isAccepted({ groupId: 'new', restoredFrom: 'old' })).toBe(true);
+  expect(isAccepted({ groupId: 'old' })).toBe(false);
+  expect(isAccepted({ groupId: 'new', restoredFrom: 'old' })).toBe(true);
+});
+
+test('leaves a replica without data once that replica joins another group', () => {
+  const { connection, receive, wait, welcome } = createFixture(['a']);
+  wait(0);
+  welcome('', { groupId: 'old' });
+  connection.disconnect('the replica has lost its disk');
+  wait(10_000);
+  welcome();
+  receive({ kind: 'leader', address: '', condition: 'is up', groupId: 'other' });
+  expect(connection.isUp).toBe(false);
 });

@@ -10,6 +10,7 @@ import {
   type ClientMessage,
   clientProtocolVersion,
   readClientMessage,
+  type GroupIdentity,
   type LeaderHint,
   type Welcome,
   type WireError,
@@ -79,6 +80,8 @@ export class ReplicaConnection {
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
   #lastLeaderWarnedAbout = '';
+  /** The ID of the group that this client uses, once a replica has reported one. */
+  #groupId: string | undefined;
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
@@ -269,6 +272,9 @@ export class ReplicaConnection {
     const message = readClientMessage(readFrame(bytes));
     if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
     if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
+    if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
+      if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
+    }
     if (message.kind !== 'welcome') {
       if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
       return this.#options.on.message(message);
@@ -283,6 +289,32 @@ export class ReplicaConnection {
     this.#options.on.up(message);
     // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint({ address: message.leader, condition: message.condition });
+  }
+
+  /**
+   * Returns whether the client may use the replica's group. A client stays with the first group
+   * that it reaches, because a group with other data could lack the client's earlier writes, and
+   * could have given the client's session ID to someone else. It does follow a restore, one way.
+   */
+  #tryAdoptGroup({ groupId, restoredFrom }: GroupIdentity): boolean {
+    const previous = this.#groupId;
+    if (groupId === undefined || groupId === previous) return true;
+    if (previous !== undefined) {
+      if (restoredFrom !== previous) return false;
+      this.#options.logger?.warn(
+        { event: 'group-restored', previous, groupId },
+        'moving to a group that was restored from a backup; it may lack recent commands',
+      );
+    }
+    this.#groupId = groupId;
+    return true;
+  }
+
+  #refuseOtherGroup({ groupId }: GroupIdentity): void {
+    const reason =
+      `belongs to group ${groupId}, but this client has used group ${this.#groupId}, which has ` +
+      'the same name and other data. If the group was replaced on purpose, create a new client';
+    this.disconnect(reason, { isRefusal: true });
   }
 
   #onLoginDenied(wireError: WireError): void {

@@ -388,6 +388,12 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Fails the commands sent in the expired session, because their outcome cannot be determined. */
   #onSessionExpired(error: RslError): void {
+    // Log the expiry too, because there may be no pending command through which to report it.
+    this.#options.logger.warn(
+      { event: 'session-expired', session: this.session },
+      'the session has expired, which releases anything tied to it, such as locks; the next ' +
+        'command opens a new session',
+    );
     this.#sessionRef.slot = 0;
     this.#unsentFrame = undefined;
     this.#proposals.rejectSent(error);

@@ -197,7 +197,8 @@ class Gateway<C, R> implements ClientServer {
   #leaderHint(): LeaderHint {
     const status = this.#replica.status();
     const address = status.members.find(({ id }) => id === status.leader)?.addresses.client ?? '';
-    return { kind: 'leader', address, condition: conditionOf(status) };
+    const { groupId, restoredFrom } = status;
+    return { kind: 'leader', address, condition: conditionOf(status), groupId, restoredFrom };
   }
 
   #sendLeaderHints(): void {

@@ -105,9 +105,11 @@ export class EffectPerformer {
   ): void {
     const { application, counters, metrics } = this.#options;
     switch (effect.kind) {
-      case 'leading':
+      case 'leading': {
         counters.increment('leading');
-        return application.leadership.begin(effect.ballot);
+        const { initialState } = this.#components.membershipTracker.membership;
+        return application.leadership.begin(effect.ballot, initialState?.slot ?? 0);
+      }
       case 'recovered':
         counters.increment('recovered');
         return application.leadership.markRecovered(effect.ballot);

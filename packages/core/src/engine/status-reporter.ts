@@ -3,7 +3,7 @@ import type { MemberStatus, PeerStatus } from '../api.ts';
 import type { EngineStatus } from '../boundary.ts';
 import type { RslError } from '../errors/errors.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
-import type { Member } from '../paxos/membership.ts';
+import { type Member, noGroup } from '../paxos/membership.ts';
 import type { ReplicaView } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Endpoint, PeerAddress } from '../ports/transport.ts';
@@ -54,6 +54,8 @@ export class StatusReporter {
       noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
       election: memberMonitor.ownElectionStatus,
       ballot: view?.promised ?? zeroBallot,
+      groupId: membership.group === noGroup ? undefined : membership.group,
+      restoredFrom: membership.initialState?.from,
       configuration: membership.number,
       members,
       peers: (isConfigurationKnown ? [] : membershipTracker.seeds)

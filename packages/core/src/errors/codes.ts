@@ -150,7 +150,7 @@ export const errorCodes = {
   RSL_CHANGE_UNFINISHED: {
     class: 'ChangeUnfinishedError',
     outcome: 'unknown',
-    meaning: 'A membership change timed out before it was decided. It may still take effect.',
+    meaning: 'A membership change timed out. It may still take effect, or may already have.',
     action:
       'Check the current members. If they are unchanged, make sure that the members named in the ' +
       'message are up and connected, then retry.',

@@ -11,6 +11,8 @@ import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import { type Classes, ClassTable } from '../values/class-table.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
+import { SampledChecks } from './checks/sampled-checks.ts';
+import { Warnings } from './checks/warnings.ts';
 import type {
   AnyDefinition,
   CommandCalls,
@@ -55,7 +57,7 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly state: S;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
-  /** Returns the queries as functions. `replica` must be the one that runs this instance. */
+  /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier'>): Q;
 }
 
@@ -90,8 +92,12 @@ export function defineMachine(definition: AnyDefinition): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
     checkOptionNames(options, createOptionNames);
     const { checks: isChecked = contractsEnabled, onWarning } = options;
-    const checks = isChecked ? new MachineChecks(definition, classes, onWarning) : undefined;
-    return new RunningMachine(definition, classes, checks);
+    const warnings = new Warnings(definition, onWarning);
+    const checks = isChecked ? new MachineChecks(definition, classes, warnings) : undefined;
+    // A machine that defines `save` may keep caches and handles in its state.
+    const isSampled = !isChecked && definition.save === undefined;
+    const sampledChecks = isSampled ? new SampledChecks(warnings) : undefined;
+    return new RunningMachine(definition, classes, checks, sampledChecks);
   };
   return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {} });
 }

@@ -21,6 +21,8 @@ export interface Handler {
   readonly ignoresArgument: boolean;
   /** True if the handler is known not to read its context. */
   readonly ignoresContext: boolean;
+  /** What `SampledChecks` has spent on this handler, less what the handler's calls have earned. */
+  checkCost: number;
 }
 
 /**
@@ -67,6 +69,7 @@ export class HandlerTable {
         schema: schemas.get(name),
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,
+        checkCost: 0,
       };
       this.#byName.set(name, handler);
       this.#byNameLength[handler.nameBytes.length]?.push(handler);

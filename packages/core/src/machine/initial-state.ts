@@ -53,6 +53,19 @@ function restoredCopyOf(state: object, classes: ClassTable): object {
   return loader.end().state as object;
 }
 
+/**
+ * Throws RSL_INVALID_OPTION if a function that must change the state in place has returned a new
+ * state instead, as in `(state) => ({ ...state, added: 0 })`. Its change would be ignored. Other
+ * results are allowed, because an arrow function such as `(state) => (state.added = {})` has one.
+ */
+export function checkChangedInPlace(name: string, state: unknown, result: unknown): void {
+  if (!isObject(state) || !isObject(result) || result === state) return;
+  const keys = Object.keys(state);
+  const isField = (key: string): boolean => Reflect.get(state, key) === result;
+  if (keys.length === 0 || keys.some((key) => !Object.hasOwn(result, key) || isField(key))) return;
+  throw new InvalidOptionError(name, 'returned a new state; change the given state in place');
+}
+
 /** True for a frozen object, unless it is of a type whose contents can change even when frozen. */
 const isImmutable = (object: object): boolean =>
   !(isMap(object) || types.isSet(object) || types.isDate(object) || isBinary(object)) &&

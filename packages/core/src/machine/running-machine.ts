@@ -4,7 +4,12 @@
  */
 import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
-import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
+import {
+  ApplicationError,
+  InvalidOptionError,
+  QueryFailedError,
+  VersionNotActiveError,
+} from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
@@ -18,12 +23,13 @@ import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
+import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
 import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import { createPlainState, createState } from './initial-state.ts';
+import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type BundledCalls,
@@ -63,6 +69,8 @@ export class RunningMachine implements StateMachine {
   readonly #queries: HandlerTable;
   /** The development checks, such as the one for determinism, if they are enabled. */
   readonly #checks: MachineChecks | undefined;
+  /** The few checks that run while the development checks are off. */
+  readonly #sampledChecks: SampledChecks | undefined;
   readonly #bundler: CallBundler;
   #state: object;
   /** The application version to which the state has been migrated. */
@@ -83,10 +91,16 @@ export class RunningMachine implements StateMachine {
    */
   #isMutatingState = false;
 
-  constructor(definition: AnyDefinition, classes: ClassTable, checks: MachineChecks | undefined) {
+  constructor(
+    definition: AnyDefinition,
+    classes: ClassTable,
+    checks: MachineChecks | undefined,
+    sampledChecks: SampledChecks | undefined,
+  ) {
     this.#definition = definition;
     this.#classes = classes;
     this.#checks = checks;
+    this.#sampledChecks = sampledChecks;
     this.version = definition.version ?? 1;
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
@@ -186,7 +200,9 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
-    checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run));
+    const result = this.#checks === undefined ? run() : runDeterministically(name, run);
+    checkSynchronous(name, result);
+    if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
     this.#isMutatingState = false;
   }
 
@@ -240,9 +256,11 @@ export class RunningMachine implements StateMachine {
    * encoding error, and the comparison would fail.
    */
   #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+    const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
     try {
       return checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
     } catch (exception) {
+      if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
       if (this.#definition.onException === 'stop') throw exception;
       pushException(exception, batch.slot, this.codec, results);
@@ -295,6 +313,9 @@ export class RunningMachine implements StateMachine {
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
+    // Any other state machine may be a wrapper around this instance.
+    const running: unknown = Reflect.get(replica, 'stateMachine');
+    if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
@@ -320,7 +341,8 @@ export class RunningMachine implements StateMachine {
   }
 
   #runQuery({ name, args }: Invocation): unknown {
-    const { run, version } = this.#queries.get(name);
+    const handler = this.#queries.get(name);
+    const { run, version } = handler;
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
@@ -333,11 +355,7 @@ export class RunningMachine implements StateMachine {
     }
     try {
       const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
-      const result =
-        this.#checks === undefined
-          ? read()
-          : this.#checks.runReadOnly(`the query ${name}`, this.#state, read);
-      return checkSynchronous(name, result);
+      return checkSynchronous(name, this.#runReadOnly(handler, read));
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
@@ -345,6 +363,13 @@ export class RunningMachine implements StateMachine {
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }
+  }
+
+  #runReadOnly(query: Handler, read: () => unknown): unknown {
+    if (this.#sampledChecks !== undefined)
+      return this.#sampledChecks.runQuery(query, this.#state, read);
+    if (this.#checks === undefined) return read();
+    return this.#checks.runReadOnly(`the query ${query.name}`, this.#state, read);
   }
 
   #copyError(fields: ErrorFields): ErrorFields {
@@ -404,6 +429,13 @@ const reusedInstanceError = (slot: Slot): Error =>
   new Error(
     `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
       'has used it. Call create() for each start of each replica',
+  );
+
+const otherInstanceError = (): Error =>
+  new InvalidOptionError(
+    'replica',
+    'runs another instance of the machine, so queries would not see its commands. Call queries() ' +
+      'on the instance that was passed to startReplica',
   );
 
 const saveMismatchError = (usedCustomSave: boolean): Error =>

@@ -83,7 +83,8 @@ export class ApplicationProxy implements Application {
   }
 
   readonly leadership = {
-    begin: (ballot: Ballot) => this.#options.onEvent({ kind: 'leading', ballot }),
+    begin: (ballot: Ballot, initialSlot: Slot) =>
+      this.#options.onEvent({ kind: 'leading', ballot, initialSlot }),
     markRecovered: (ballot: Ballot) => this.#options.onEvent({ kind: 'recovered', ballot }),
     end: () => this.#options.onEvent({ kind: 'leadership-ended' }),
   };

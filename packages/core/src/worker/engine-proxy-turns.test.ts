@@ -146,7 +146,7 @@ test('yields to the event loop between slow slots', async () => {
 test('forwards leadership events, and no events after the replica has stopped', () => {
   const { engine, events, deliverEvents, requests } = createFixture();
   const ballot = { configuration: 1, round: 1, proposer: 1 };
-  deliverEvents([{ kind: 'leading', ballot }]);
+  deliverEvents([{ kind: 'leading', ballot, initialSlot: 0 }]);
   deliverEvents([{ kind: 'recovered', ballot }]);
   deliverEvents([{ kind: 'leadership-ended' }, { kind: 'following', payload: { leader: 2 } }]);
   engine.stopWith(undefined);

@@ -293,7 +293,7 @@ export class EngineProxy implements Engine {
     const { application, logger } = this.#options;
     switch (event.kind) {
       case 'leading':
-        return application.leadership.begin(event.ballot);
+        return application.leadership.begin(event.ballot, event.initialSlot);
       case 'recovered':
         return application.leadership.markRecovered(event.ballot);
       case 'leadership-ended':

@@ -71,7 +71,8 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 /** Replica events and log lines, which are delivered in order. */
 export type EngineEvent =
   /** `recovered` follows `leading`, once the slots of earlier leaders have been executed. */
-  | { readonly kind: 'leading' | 'recovered'; readonly ballot: Ballot }
+  | { readonly kind: 'leading'; readonly ballot: Ballot; readonly initialSlot: Slot }
+  | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }

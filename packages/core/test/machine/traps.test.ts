@@ -2,13 +2,16 @@
 import {
   ApplicationError,
   defineMachine,
+  type Factory,
   type MachineWarning,
   startReplica,
   type StateMachine,
+  StorageError,
 } from '@rsl/core';
 import { machineCodec } from '@rsl/core/client';
+import type { LogStore } from '@rsl/core/protocol';
+import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
-import { until } from '../cluster.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
@@ -113,12 +116,91 @@ test('an instance that is reused for a restart does not execute the log again', 
   group.releases.set(1, { ...counter, create: () => instance });
   await (await group.bootstrap()).commands().increment();
   await group.cluster.stop(1);
-  const replica = await group.cluster.start(1);
-  await until('replica 1 to stop', () => replica.status().state === 'stopped');
-  expect(replica.status().reason).toEqual(
-    errorWith('RSL_STATE_MACHINE_FAILED', 'create() for each start'),
-  );
+  await expect(group.cluster.start(1)).rejects.toEqual(invalid('uses or has used it'));
+  // A wrapper hides the instance from `startReplica`, so the instance checks too.
+  expect(() => new Solo(instance).execute()).toThrow('create() for each start');
   expect(instance.state.count).toBe(1);
+});
+
+test('a byte-level machine serves one replica, but survives a start that fails early', async () => {
+  const stateMachine: StateMachine = { execute() {}, save: () => [], async load() {} };
+  const network = new MemoryNetwork();
+  const start = (address: string, log: Factory<LogStore> = memoryLog()) =>
+    startReplica({
+      group: 'g',
+      self: 1,
+      stateMachine,
+      log,
+      transport: memoryTransport(network, address),
+    });
+  const locked = new StorageError('RSL_STORAGE_LOCKED', 'in use');
+  await expect(start('a', { open: () => Promise.reject(locked) })).rejects.toBe(locked);
+  const first = start('b');
+  await expect(start('c')).rejects.toEqual(invalid('uses or has used it'));
+  await (await first).close();
+  await expect(start('d')).rejects.toEqual(invalid('uses or has used it'));
+});
+
+test('the queries of an instance refuse a replica that runs another instance', async () => {
+  const group = await new MachineGroup(counter).bootstrap();
+  expect(() => counter.create().queries(group.replica(1))).toThrow('runs another instance');
+  expect(() => group.machine(2).queries(group.replica(1))).toThrow('runs another instance');
+});
+
+test('a migration that returns a new state fails instead of having no effect', () => {
+  type State = { items: number[]; backup?: object };
+  const migrateWith = (migration: (state: State) => object): void => {
+    const state = (): State => ({ items: [1] });
+    const machine = defineMachine({ version: 2, state, commands: {}, migrate: { 2: migration } });
+    Object.assign(new Solo(machine.create()), { version: 2 }).execute();
+  };
+  expect(() => migrateWith((state) => ({ ...state, backup: {} }))).toThrow(/migrate.2.*in place/);
+  expect(() => migrateWith((state) => Object.assign(state, { backup: {} }))).not.toThrow();
+  expect(() => migrateWith((state) => (state.backup = { ...state }))).not.toThrow();
+});
+
+describe('without the development checks', () => {
+  const shop = defineMachine({
+    state: () => ({ stock: 1, ranking: [1, 2], buffer: new ArrayBuffer(1) }),
+    commands: {
+      take(state, isBroken: boolean) {
+        if (isBroken) state.stock -= 1;
+        throw new ApplicationError('sold-out', 'nothing is left');
+      },
+      detach: ({ buffer }) => void structuredClone(buffer, { transfer: [buffer] }),
+      count: (state) => (state.stock += 1),
+    },
+    queries: { last: ({ ranking }, isBroken: boolean) => (isBroken ? ranking.reverse()[0] : 0) },
+  });
+
+  test('a query that changes the state fails, even after many correct calls', async () => {
+    const { queries } = new Solo(shop.create({ checks: false }));
+    await expect(queries.last(true)).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'ranking[0]'));
+    for (let i = 0; i < 2_000; i += 1) await queries.last(false);
+    const calls = await Promise.allSettled(Array.from({ length: 4_000 }, () => queries.last(true)));
+    // Only a small sample is checked by now.
+    const failures = calls.filter(({ status }) => status === 'rejected');
+    expect(failures.length).toBeGreaterThan(0);
+    expect(failures.length).toBeLessThan(10);
+  });
+
+  test('a command that changes the state and then throws is reported once', async () => {
+    const warnings: string[] = [];
+    const onWarning = ({ message }: { message: string }): void => {
+      warnings.push(message);
+      throw new Error('this must not change the outcome');
+    };
+    const { commands } = new Solo(shop.create({ checks: false, onWarning }));
+    for (const isBroken of [false, true, true])
+      await expect(commands.take(isBroken)).rejects.toMatchObject({ code: 'sold-out' });
+    expect(warnings).toEqual([expect.stringContaining('take changed state.stock and then threw')]);
+  });
+
+  test('a state that cannot be inspected does not fail a command', async () => {
+    const { commands } = new Solo(shop.create({ checks: false }));
+    await commands.detach();
+    expect(await commands.count()).toBe(2);
+  });
 });
 
 test.each<[string, unknown]>([

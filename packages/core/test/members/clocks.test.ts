@@ -1,4 +1,5 @@
 /** Tests replicated time, leadership and alarms in groups with wrong wall clocks. */
+import { silentLogger } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
 import { type Isolation, type MemberOptions, MixedGroup } from './mixed-group.ts';
 
@@ -272,4 +273,19 @@ describe('in a quiescent group', () => {
     expect(group.alarmLog).toEqual([]);
     expect(group.leaderId).toBe(1);
   });
+});
+
+test.each([true, false])('resetTime warns unless the timers move too (%s)', async (shiftsTimer) => {
+  const events: unknown[] = [];
+  const warn = (fields: object): void => void events.push(Reflect.get(fields, 'event'));
+  const group = await startGroup(3, { logger: { ...silentLogger, warn } });
+  for (const id of [1, 2, 3]) group.wallClocks.set(id, ahead);
+  await timeErrorMs(group);
+  group.wallClocks.clear();
+  const machine = group.machine(2);
+  await group.clock.until('the alarm', () => group.alarmsOf(2).join() === 'time-ahead');
+  machine.timerAtMs = group.replica(2).status().timeMs + 60_000;
+  if (shiftsTimer) machine.timeReset = (_, { timeMs }) => void (machine.timerAtMs = timeMs + 60_000);
+  await group.replica(2).resetTime();
+  expect(events.includes('timers-delayed')).toBe(!shiftsTimer);
 });

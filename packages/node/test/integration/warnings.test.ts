@@ -1,7 +1,8 @@
 /** Ignored options and peers of other groups are logged, and a correct node logs no warning. */
+import fs from 'node:fs';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type BankOptions, patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
@@ -23,6 +24,18 @@ test.each<[string, BankOptions]>([
   const group = await TestGroup.create(1);
   await group.start(1, [1], options);
   expect(group.warnings).toContainEqual(expect.stringContaining(`ignoring \`${option}\``));
+});
+
+test.runIf(process.platform === 'linux').each([
+  ['in memory', 0x01021994],
+  ['on a network file system', 0x6969],
+])('warns that the data directory is %s', async (problem, type) => {
+  const group = await TestGroup.create(1);
+  const stats = Object.assign(fs.statfsSync('.'), { type });
+  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue(stats);
+  onTestFinished(() => statfs.mockRestore());
+  await group.start(1, [1]);
+  expect(group.warnings).toContainEqual(expect.stringContaining(`directory is ${problem}`));
 });
 
 test.each(['plaintext', 'TLS'])('both sides warn of a peer of another group (%s)', async (mode) => {
@@ -48,7 +61,7 @@ test('a start, and a restart with a list that was updated meanwhile, log no warn
   await group.start(3, [1, 2, 3, 4]);
   expect(await group.balanceOn(3)).toBe(5n);
   // On a busy machine, the nodes may warn that they are slow, or that they wait for each other.
-  // Node 4 is rightly refused until it has been added.
-  const isExpected = (line: string): boolean => /slow|waiting for|replica 4/.test(line);
+  // Node 4 is rightly refused until it has been added. The temporary directory may be in memory.
+  const isExpected = (line: string): boolean => /slow|waiting for|replica 4|in memory/.test(line);
   expect(group.warnings.filter((line) => !isExpected(line))).toEqual([]);
 });

@@ -1,6 +1,11 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
-import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/internal';
+import {
+  checkChangedInPlace,
+  checkOptionNames,
+  createEmptyImage,
+  type OptionNames,
+} from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
   checkIntegerOption,
@@ -85,10 +90,11 @@ export async function createSnapshot<S>(
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
     await instance.open?.();
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
-    await editOptions.edit(instance.state);
+    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
     yield* instance.save(version);
   }
-  return writeInitialState(options, { from: undefined, slot: emptyStateSlot, image, body });
+  const state = { from: undefined, slot: emptyStateSlot, isInitial: true, image, body };
+  return writeInitialState(options, state);
 }
 
 /**
@@ -122,7 +128,7 @@ export async function rewriteSnapshot<S>(
     }
     await instance.open?.();
     await instance.load(chunks, version);
-    await editOptions.edit(instance.state);
+    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
     yield* instance.save(version);
   });
 }

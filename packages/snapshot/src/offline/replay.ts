@@ -108,7 +108,8 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const { executedThrough: slot, timeMs } = offline.state;
   const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, options);
   const onWritten = progressReporter(options, 'writing');
-  const state = { from: log.group, slot, image: () => offline.state.save(), onWritten };
+  const image = () => offline.state.save();
+  const state = { from: log.group, slot, isInitial: false, image, onWritten };
   return {
     slot,
     timeMs,

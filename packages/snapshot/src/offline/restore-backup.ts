@@ -1,9 +1,12 @@
 /** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
-import { InvalidOptionError } from '@rsl/core';
+import { basename } from 'node:path';
+import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
 import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/internal';
+import { emptyMembership } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
+import { isCommittedFileName } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';
 import {
@@ -32,12 +35,13 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
 
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
- * Replicas restored from the same backup can then bootstrap a group, which starts at the slot after
- * the backup. The new group keeps the client sessions, the protocol and application versions, and
+ * Replicas restored from the same backup can then bootstrap a group, whose log starts after
+ * `slot`. The new group keeps the client sessions, the protocol and application versions, and
  * the state machine's clock (replicated time). Ballots start over.
  *
  * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT), or if it is
- * missing or the directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.
+ * missing, holds snapshots of several groups, or the directory `to` is not empty
+ * (RSL_INVALID_OPTION). Also rejects on disk errors.
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
@@ -55,7 +59,8 @@ export async function restoreAndRewrite(
     const { membership, slot } = reader.meta;
     const image = () =>
       streamContent(reader, progressReporter(options, 'writing', reader.meta.bytes));
-    const state = { from: membership.group, slot, body: rewrite, image };
+    const isInitial = membership.number === emptyMembership.number;
+    const state = { from: membership.group, slot, isInitial, body: rewrite, image };
     return await writeInitialState(options, state);
   } finally {
     await reader.close();
@@ -67,11 +72,32 @@ async function findBackupFile(backup: string): Promise<string> {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
     throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
   });
-  if (stats.isFile()) return backup;
-  const { snapshots } = await inspectSnapshots(backup);
-  const newest = snapshots.find(({ meta }) => meta !== undefined);
-  if (newest !== undefined) return newest.file;
-  throw new InvalidOptionError('backup', `${backup} contains no complete snapshot`);
+  return stats.isFile() ? backup : findNewestFile(backup);
+}
+
+/** Throws if the choice of a snapshot could lose data without the operator knowing it. */
+async function findNewestFile(directory: string): Promise<string> {
+  const { damage, snapshots } = await inspectSnapshots(directory);
+  const newest = snapshots.find(({ meta }) => meta !== undefined)?.file;
+  if (newest === undefined)
+    throw new InvalidOptionError('backup', `${directory} contains no complete snapshot`);
+  // The names of snapshot files sort by slot.
+  const newer = damage.find(({ file }) => file > newest && isCommittedFileName(basename(file)));
+  if (newer !== undefined) {
+    const advice = `to restore an older state instead, pass ${newest} as the backup`;
+    throw new SnapshotCorruptError(newer.file, newer.offset, `${newer.problem}; ${advice}`);
+  }
+  // An initial state belongs to no group. Its `membership.group` is the group that it came from.
+  const groups = new Set(
+    snapshots.flatMap(({ meta }) =>
+      meta === undefined || meta.membership.number === emptyMembership.number
+        ? []
+        : [meta.membership.group],
+    ),
+  );
+  if (groups.size <= 1) return newest;
+  const problem = `${directory} has snapshots of several groups (${[...groups].join(', ')})`;
+  throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
 }
 
 async function verifyBackup(

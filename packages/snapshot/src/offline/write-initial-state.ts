@@ -18,17 +18,21 @@ export interface RestoreTarget {
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
   /**
-   * The new group's log starts at `slot + 1`. Defaults to the last slot that the restored state
-   * includes, and may be raised up to 2^52.
-   *
-   * Choose a slot beyond the old group's last slot. Otherwise the new group reuses slot numbers
-   * that clients have already seen, for example as part of a session ID.
+   * The new group's log starts at `slot + 1`: at least the state's own slot, and at most 2^52.
+   * Defaults to the state's slot plus 10^12 if a group saved the state, so that the new group does
+   * not reuse that group's slots, session IDs or fencing tokens. Set it only to replace a group
+   * that was itself restored from this backup or a later one: add 10^12 to that group's slot.
    */
   readonly slot?: Slot;
 }
 
 /** The highest `RestoreTarget.slot`. It leaves half of the safe integers for the new group. */
 const targetSlotMax = 2 ** 52;
+/**
+ * The old group may have used any number of slots after the saved state. The new group skips this
+ * many, which is 10,000 slots per second for three years. A power of ten keeps the old slot legible.
+ */
+const skippedSlotCount = 10 ** 12;
 
 export function checkIntegerOption(name: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
@@ -52,6 +56,11 @@ export interface SourceState {
   /** The group that the state came from, if known. */
   readonly from: GroupId | undefined;
   readonly slot: Slot;
+  /**
+   * True if the state is already an initial state. Its slot is then kept by default, so that a copy
+   * for another member is identical to the original.
+   */
+  readonly isInitial: boolean;
   /** Streams the serialized state. */
   readonly image: () => AsyncIterable<Uint8Array>;
   /** Replaces the state machine's part of the serialized state. */
@@ -65,9 +74,9 @@ export interface SourceState {
  */
 export async function writeInitialState(
   target: RestoreTarget,
-  { body, from = noGroup, image, onWritten, slot: sourceSlot }: SourceState,
+  { body, from = noGroup, image, isInitial, onWritten, slot: sourceSlot }: SourceState,
 ): Promise<RestoredBackup> {
-  const { group, slot = sourceSlot, to } = target;
+  const { group, slot = isInitial ? sourceSlot : sourceSlot + skippedSlotCount, to } = target;
   // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,
   // and the new group must not reuse them.
   checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, targetSlotMax));

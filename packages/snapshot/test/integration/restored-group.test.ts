@@ -175,3 +175,33 @@ test('a replica with a corrupt backup fails every start instead of starting empt
   }
   expect(fs.readFileSync(location)).toEqual(bytes);
 });
+
+test('a restored group reuses no slot or fencing token of the old group', async () => {
+  const recordTokens = (tokens: string[]): void => {
+    for (const id of group.ids)
+      group.replica(id).on('leading', ({ fencingToken }) => tokens.push(fencingToken));
+  };
+  const [oldTokens, newTokens]: [string[], string[]] = [[], []];
+  group = await createGroup('old').bootstrap();
+  await put('a=1');
+  const { location: backup } = await group.layer(1).saveNow();
+  recordTokens(oldTokens);
+  for (let i = 0; i < 3; i += 1) await (await group.leader()).transferLeadership();
+  await put('a=lost');
+  const old = (await group.leader()).status();
+  await group.close();
+
+  group = createGroup('new');
+  for (const id of group.ids) await restore(id, backup);
+  for (const id of group.ids) await group.start(id);
+  recordTokens(newTokens);
+  await group.replica(1).bootstrap(members());
+  await group.until('a leader has a token', () => newTokens.length > 0);
+  expect([...oldTokens, newTokens[0]].sort().at(-1)).toBe(newTokens[0]);
+  expect(oldTokens).not.toContain(newTokens[0]);
+  const leader = await group.leader();
+  expect(leader.status().restoredFrom).toBe(old.groupId);
+  // A consumer that resumes after its last slot in the old group must not skip new commands.
+  const stream = leader.executed({ from: old.executedThrough + 1 })[Symbol.asyncIterator]();
+  await expect(stream.next()).rejects.toMatchObject({ code: 'RSL_STREAM_BEHIND' });
+});

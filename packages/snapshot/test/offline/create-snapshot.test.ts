@@ -50,6 +50,7 @@ test('invalid content leaves no snapshot behind', async () => {
   for (const [content, message] of [
     [{ machine, edit }, 'state.value is a function'],
     [{ machine, edit, version: 2 }, 'version: expected an integer from 1 to 1'],
+    [{ machine, edit: (state: object) => ({ ...state, value: 1 }) }, 'edit: returned a new state'],
     [{ machine }, 'edit: expected a function'],
     [{ machine, edit, data: [] }, 'pass either data, or machine and edit'],
     [{}, 'pass either data, or machine and edit'],

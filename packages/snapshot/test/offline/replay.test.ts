@@ -182,28 +182,29 @@ describe('replay', () => {
     const createTarget = () => ({ to: createTempDirectory(), group: 'new' });
     const { writeInitialState } = await runReplay();
     const { initialState, location } = await writeInitialState(createTarget());
-    expect(initialState).toMatchObject({ slot: 8, from: 'feedfacefeedface' });
+    expect(initialState).toMatchObject({ slot: 10 ** 12 + 8, from: 'feedfacefeedface' });
     expect(await restoreBackup({ backup: directory, ...createTarget() })).toMatchObject({
       initialState,
     });
 
     // The new group's log can be replayed from that initial state.
     const log = toDecidedLog(new StandaloneLog());
+    const { slot } = initialState;
     const membership = {
       ...membershipOf('0000111122223333'),
-      firstSlot: 9,
+      firstSlot: slot + 1,
       initialState,
     };
     const newLog = {
       ...log,
       name: 'new',
       group: membership.group,
-      firstSlot: 9,
-      decidedThrough: 8,
+      firstSlot: slot + 1,
+      decidedThrough: slot,
     };
     const snapshots = path.dirname(location);
     const result = await runReplay({ log: { ...newLog, membership }, snapshots });
-    expect(result).toMatchObject({ slot: 8, entries: machine.entries });
+    expect(result).toMatchObject({ slot, entries: machine.entries });
     const other = { ...membership, initialState: { ...initialState, slot: 7 } };
     const mismatched = runReplay({ log: { ...newLog, membership: other }, snapshots });
     await expect(mismatched).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });

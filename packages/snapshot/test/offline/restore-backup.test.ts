@@ -28,7 +28,26 @@ async function createBackup() {
   const descriptor = { slot, membership: membershipOf('feedfacefeedface'), layout: imageLayout };
   const image = () => standalone.state.save();
   const saved = await writeSnapshot({ directory, group: 'old', descriptor, image });
-  return { directory, file: saved.location, standalone, machine, session, slot };
+  // A restore skips the slots that the old group may have used after the backup.
+  return { directory, file: saved.location, standalone, machine, session, slot: slot + 10 ** 12 };
+}
+
+/** Adds a snapshot of a later slot to a backup directory, as a manual copy would. */
+async function addLaterSnapshot(backup: Awaited<ReturnType<typeof createBackup>>, groupId: string) {
+  const { state } = backup.standalone;
+  backup.standalone.execute('c=4');
+  const slot = state.executedThrough;
+  const descriptor = { slot, membership: membershipOf(groupId), layout: imageLayout };
+  const directory = createTempDirectory();
+  const saved = await writeSnapshot({
+    directory,
+    group: 'old',
+    descriptor,
+    image: () => state.save(),
+  });
+  const file = path.join(backup.directory, path.basename(saved.location));
+  fs.copyFileSync(saved.location, file);
+  return file;
 }
 
 const restore = (backup: string, to = createTempDirectory()) =>
@@ -97,4 +116,22 @@ test('rejects a target directory that is not empty, and a missing backup', async
   await expect(restore(path.join(directory, 'none'))).rejects.toMatchObject(invalidOption);
   await expect(restore(createTempDirectory())).rejects.toMatchObject(invalidOption);
   expect((await inspectSnapshots(directory, { verify: true })).damage).toEqual([]);
+});
+
+test('does not fall back to an older snapshot if the newest one is damaged', async () => {
+  const backup = await createBackup();
+  const newest = await addLaterSnapshot(backup, 'feedfacefeedface');
+  expect((await restore(backup.directory)).initialState.slot).toBe(backup.slot + 1);
+  fs.truncateSync(newest, fs.statSync(newest).size - 1);
+  await expect(restore(backup.directory)).rejects.toMatchObject({
+    code: 'RSL_SNAPSHOT_CORRUPT',
+    message: expect.stringContaining(`pass ${backup.file}`),
+  });
+  expect((await restore(backup.file)).initialState.slot).toBe(backup.slot);
+});
+
+test('does not choose between the snapshots of two groups', async () => {
+  const backup = await createBackup();
+  await addLaterSnapshot(backup, 'deadbeefdeadbeef');
+  await expect(restore(backup.directory)).rejects.toThrow('snapshots of several groups');
 });

@@ -5,11 +5,12 @@
 import { UnsupportedValueError } from '../../errors/errors.ts';
 import type { ClassTable } from '../../values/class-table.ts';
 import { saveState } from '../../values/state-codec.ts';
-import type { AnyDefinition, CommandContext, MachineWarning } from '../definition.ts';
+import type { AnyDefinition, CommandContext } from '../definition.ts';
 import type { Handler } from '../handler-table.ts';
 import { pathOf, type Place } from '../object-contents.ts';
 import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
+import { partialCommandWarning, type Warnings } from './warnings.ts';
 
 /**
  * To detect changes, the state's *entries* (properties and collection items) are copied before each
@@ -25,9 +26,6 @@ const saveBytesPerSlot = 2_048;
 const saveBytesPerCommand = 256;
 const saveBudgetBytesMax = 1024 * 1024;
 
-/** The warnings printed for each machine, so that replicas in a process do not repeat them. */
-const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
-
 /** Maps each object in a state to the `#ownerToken` of the first replica seen to hold it. */
 const owners = new WeakMap<object, object>();
 
@@ -39,8 +37,7 @@ export class MachineChecks {
   readonly #classes: ClassTable;
   /** False if the machine defines its own `save`. Its state may then hold caches and handles. */
   readonly #isPlainData: boolean;
-  readonly #onWarning: (warning: MachineWarning) => void;
-  readonly #warned: Set<string>;
+  readonly #warnings: Warnings;
   readonly #calledNames = new Set<string>();
   #entryBudget = entryBudgetMax;
   #saveBudgetBytes = saveBudgetBytesMax;
@@ -48,33 +45,23 @@ export class MachineChecks {
   #trialSave: Generator<Uint8Array, void, void> | undefined;
   #hasCheckedWakeAtMs = false;
 
-  constructor(
-    definition: AnyDefinition,
-    classes: ClassTable,
-    onWarning: ((warning: MachineWarning) => void) | undefined,
-  ) {
+  constructor(definition: AnyDefinition, classes: ClassTable, warnings: Warnings) {
     this.#classes = classes;
     this.#isPlainData = definition.save === undefined;
-    this.#onWarning = onWarning ?? (({ code, message }) => process.emitWarning(message, { code }));
-    const printed = printedWarnings.get(definition) ?? new Set();
-    printedWarnings.set(definition, printed);
-    this.#warned = onWarning === undefined ? printed : new Set();
+    this.#warnings = warnings;
   }
 
   runCommand(handler: Handler, state: object, args: unknown, context: CommandContext): unknown {
     const name = `the command ${handler.name}`;
     const run = (): unknown => runDeterministically(name, () => handler.run(state, args, context));
-    if (!this.#isPlainData || this.#warned.has(name)) return run();
+    if (!this.#isPlainData || this.#warnings.has(name)) return run();
     const watch = this.#watch(name, state);
     try {
       return watch.run(run);
     } catch (exception) {
       const path = watch.findChange();
       if (path === undefined) throw exception;
-      const message =
-        `${name} changed ${path} and then threw. The change is not rolled back; make all ` +
-        'checks before the first change';
-      this.#warn(name, { code: 'RSL_PARTIAL_COMMAND', message });
+      this.#warnings.add(name, partialCommandWarning(name, path));
       throw exception;
     }
   }
@@ -87,10 +74,10 @@ export class MachineChecks {
     try {
       result = watch.run(read);
     } catch (exception) {
-      throwIfChanged(name, watch);
+      throwIfChanged(name, watch.findChange());
       throw exception;
     }
-    throwIfChanged(name, watch);
+    throwIfChanged(name, watch.findChange());
     return result;
   }
 
@@ -108,7 +95,7 @@ export class MachineChecks {
     const spentEntries = isThorough ? watch.copiedEntryCount : 0;
     const newBudget = this.#entryBudget + entriesPerCall - spentEntries;
     this.#entryBudget = Math.min(newBudget, entryBudgetMax);
-    if (!this.#warned.has('shared')) this.#checkOwners(watch.places);
+    if (!this.#warnings.has('shared')) this.#checkOwners(watch.places);
     return watch;
   }
 
@@ -121,14 +108,14 @@ export class MachineChecks {
         const message =
           `the object at ${pathOf(place)} is also in the state of another replica, so it comes ` +
           'from outside the state. Replicas will differ after a restore; store a copy instead';
-        return this.#warn('shared', { code: 'RSL_SHARED_OBJECT', message });
+        return this.#warnings.add('shared', { code: 'RSL_SHARED_OBJECT', message });
       }
     }
   }
 
   onSlotEnded(state: object, commandCount: number): void {
     this.#hasCheckedWakeAtMs = false;
-    if (!this.#isPlainData || this.#warned.has('trial-save')) return;
+    if (!this.#isPlainData || this.#warnings.has('trial-save')) return;
     const newBudget = this.#saveBudgetBytes + saveBytesPerSlot + commandCount * saveBytesPerCommand;
     this.#saveBudgetBytes = Math.min(newBudget, saveBudgetBytesMax);
     try {
@@ -142,7 +129,7 @@ export class MachineChecks {
       this.#endTrialSave();
       if (!(error instanceof UnsupportedValueError)) throw error;
       const message = `snapshots will fail, because ${error.message}`;
-      this.#warn('trial-save', { code: 'RSL_UNSUPPORTED_VALUE', message });
+      this.#warnings.add('trial-save', { code: 'RSL_UNSUPPORTED_VALUE', message });
     }
   }
 
@@ -155,18 +142,12 @@ export class MachineChecks {
     this.#trialSave?.return();
     this.#trialSave = undefined;
   }
-
-  #warn(key: string, warning: MachineWarning): void {
-    this.#warned.add(key);
-    this.#onWarning(warning);
-  }
 }
 
 /** Thrown if a read-only function changes the state. */
 export class StateChangedError extends Error {}
 
-function throwIfChanged(name: string, watch: StateWatch): void {
-  const path = watch.findChange();
+export function throwIfChanged(name: string, path: string | undefined): void {
   if (path === undefined) return;
   throw new StateChangedError(
     `${name} changed ${path}, so this replica now differs from the others. It must only ` +
