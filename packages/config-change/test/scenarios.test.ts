@@ -300,11 +300,13 @@ test('a removal rejects while the new voters still need the data of the removed 
   group = await new Group().bootstrap([1, 2, 3]);
   await group.proposeCommands(1, 5);
   const caller = await group.leader([1, 2, 3]);
-  const remove = [1, 2, 3].filter((id) => id !== caller);
-  // Members 4 and 5 never start, so only one of the three new voters has the commands.
-  const edit = { remove, add: [4, 5].map(memberAt) };
+  const [down, removed] = [1, 2, 3].filter((id) => id !== caller) as [number, number];
+  await group.stop(down);
+  await group.proposeCommands(caller, 5);
+  // Only one of the two remaining voters has the last commands.
+  const edit = { remove: [removed] };
   await expect(group.layer(caller).change(edit, { force: true, timeoutMs })).rejects.toMatchObject({
     code: 'RSL_CHANGE_UNFINISHED',
-    message: expect.stringMatching(/took effect, but members 4, 5 .* keep them running/),
+    message: expect.stringMatching(/took effect, but members \d .* keep them running/),
   });
 });

@@ -1,6 +1,12 @@
 /** End-to-end tests of library clients against a cluster. */
 import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
-import { type Batch, type BatchResults, type RslError, silentLogger, type StateMachine } from '@rsl/core';
+import {
+  type Batch,
+  type BatchResults,
+  type RslError,
+  silentLogger,
+  type StateMachine,
+} from '@rsl/core';
 import { type Client, type ClientOptions, serveClients } from '@rsl/core/client';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, type ClusterOptions, textOf, until } from './cluster.ts';

@@ -112,7 +112,9 @@ export class MemoryDisk {
   truncate(before: Slot): void {
     this.onTruncate(before);
     this.#retainPromise(before);
-    for (let slot = this.firstSlot; slot < before; slot += 1) {
+    // Do not count up to `before`, which may be trillions of slots ahead in a restored group.
+    for (const slot of [...this.values.keys(), ...this.damaged.keys(), ...this.#damagedDecisions]) {
+      if (slot >= before) continue;
       this.#deleteValue(slot);
       this.damaged.delete(slot);
       this.#damagedDecisions.delete(slot);

@@ -32,7 +32,8 @@ export class StandaloneLog {
 
   /** Deletes the slots below `before`. */
   truncate(before: Slot): void {
-    for (; this.firstSlot < before; this.firstSlot += 1) this.#values.delete(this.firstSlot);
+    for (const slot of this.#values.keys()) if (slot < before) this.#values.delete(slot);
+    this.firstSlot = Math.max(this.firstSlot, before);
     this.lastSlot = Math.max(this.lastSlot, this.firstSlot - 1);
   }
 

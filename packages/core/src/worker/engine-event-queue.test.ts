@@ -4,7 +4,8 @@ import { EngineEventQueue, queuedEventsMax, coalesceEvents } from './engine-even
 import type { EngineEvent } from './messages.ts';
 
 const leading = (round: number): EngineEvent => ({
-  kind: 'leading', initialSlot: 0,
+  kind: 'leading',
+  initialSlot: 0,
   ballot: { configuration: 1, round, proposer: 1 },
 });
 const ended: EngineEvent = { kind: 'leadership-ended' };

@@ -285,7 +285,8 @@ test.each([true, false])('resetTime warns unless the timers move too (%s)', asyn
   const machine = group.machine(2);
   await group.clock.until('the alarm', () => group.alarmsOf(2).join() === 'time-ahead');
   machine.timerAtMs = group.replica(2).status().timeMs + 60_000;
-  if (shiftsTimer) machine.timeReset = (_, { timeMs }) => void (machine.timerAtMs = timeMs + 60_000);
+  if (shiftsTimer)
+    machine.timeReset = (_, { timeMs }) => void (machine.timerAtMs = timeMs + 60_000);
   await group.replica(2).resetTime();
   expect(events.includes('timers-delayed')).toBe(!shiftsTimer);
 });
