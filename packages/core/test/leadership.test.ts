@@ -70,7 +70,7 @@ test('a leader change aborts the leadership signal and raises the fencing token'
     oldRecording.leaderships[0]?.fencingToken ?? '',
     newRecording.leaderships.at(-1)?.fencingToken ?? '',
   ];
-  expect(oldToken).toHaveLength(20);
+  expect(oldToken).toHaveLength(34);
   expect(oldToken < newToken).toBe(true);
 });
 

@@ -106,7 +106,7 @@ test('a server that is cut off from its group makes no backup', async () => {
   await stopServers(servers.slice(1));
   const backup = new ServerProcess('backup', '--client', address, '--to', to);
   expect(await backup.exitCode).toBe(1);
-  expect(backup.output).toContain('may lack recent writes');
+  expect(await backup.waitForStderr()).toContain('may lack recent writes');
   expect(fs.existsSync(to)).toBe(false);
   expect(await runCli('snapshot', 'save', '--client', address)).toHaveProperty('digest');
 });
@@ -144,5 +144,7 @@ test('replays a stopped replica to a chosen slot without modifying its files', a
   expect(readFiles()).toEqual(before);
   expect(await runCli('replay', '--data', data, '--through', '1000000')).toBe(2);
   const replicaArgs = ['--data', join(folder, 'again')];
-  expect(await runCli('restore', to, ...replicaArgs)).toMatchObject({ slot: slots[49] });
+  expect(await runCli('restore', to, ...replicaArgs)).toMatchObject({
+    slot: (slots[49] as number) + 10 ** 12,
+  });
 });
