@@ -296,7 +296,7 @@ test('every replica reports a pending change until it ends; a second is refused'
   expect(group.replica(1).status().configuration).toBe(1);
 });
 
-test('a removal rejects while the new voters still need the data of the removed members', async () => {
+test('a removal rejects while the new voters still need the removed member’s data', async () => {
   group = await new Group().bootstrap([1, 2, 3]);
   await group.proposeCommands(1, 5);
   const caller = await group.leader([1, 2, 3]);

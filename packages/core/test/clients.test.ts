@@ -334,7 +334,7 @@ test('serveClients rejects an invalid or unknown option', async () => {
   await expect(misspelt).rejects.toThrow('did you mean stateMachine?');
 });
 
-test('a caller may reuse the buffer of a command or query as soon as the call returns', async () => {
+test('a caller may reuse the buffer of a command or query once the call returns', async () => {
   await startCountingCluster();
   const client = connect();
   const withReusedBuffer = async (call: (bytes: Uint8Array) => Promise<Uint8Array>) => {

@@ -19,7 +19,7 @@ const problems: ReadonlyMap<number, string> = new Map([
 
 /** These are not refused, because they suit tests, and a share that only one machine mounts. */
 export function warnOfFileSystem(dataDir: string, logger: Logger): void {
-  if (process.platform !== 'linux' || !fs.existsSync(dataDir)) return;
+  if (!fs.existsSync(dataDir)) return;
   const problem = problems.get(fs.statfsSync(dataDir).type);
   if (problem === undefined) return;
   logger.warn({ event: 'unsafe-file-system', dataDir }, `the data directory ${problem}`);

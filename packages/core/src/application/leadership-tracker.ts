@@ -12,8 +12,8 @@ const hex = (value: number, digits: number): string => value.toString(16).padSta
 
 /**
  * Formats a ballot as a fencing token. The fixed width makes string order match ballot order.
- * Ballots start over in a group that is restored from a backup, so the token begins with the slot of
- * the group's initial state, which is higher than that of the group that saved the backup.
+ * Ballots start over in a group that is restored from a backup, so the token begins with the slot
+ * of the group's initial state, which is higher than that of the group that saved the backup.
  */
 export const fencingTokenOf = ({ configuration, round, proposer }: Ballot, initialSlot = 0) =>
   hex(initialSlot, 14) + `${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`;

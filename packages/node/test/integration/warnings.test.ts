@@ -26,7 +26,7 @@ test.each<[string, BankOptions]>([
   expect(group.warnings).toContainEqual(expect.stringContaining(`ignoring \`${option}\``));
 });
 
-test.runIf(process.platform === 'linux').each([
+test.each([
   ['in memory', 0x01021994],
   ['on a network file system', 0x6969],
 ])('warns that the data directory is %s', async (problem, type) => {

@@ -30,7 +30,7 @@ export interface RestoreTarget {
 const targetSlotMax = 2 ** 52;
 /**
  * The old group may have used any number of slots after the saved state. The new group skips this
- * many, which is 10,000 slots per second for three years. A power of ten keeps the old slot legible.
+ * many, or three years of 10,000 slots per second. A power of ten keeps the old slot legible.
  */
 const skippedSlotCount = 10 ** 12;
 
