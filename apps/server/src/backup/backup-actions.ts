@@ -43,7 +43,7 @@ export const backupActions: BackupActions = {
 const waitUntilCurrent = (client: ServerAddress): Promise<unknown> =>
   withAdminClient(client, (server) =>
     server.requestWithoutClientTimeout('DBSIZE').catch((cause: Error) => {
-      if (!/^RSL_/.test(cause.message)) throw cause;
+      if (!cause.message.startsWith('RSL_')) throw cause;
       throw new Error(
         `${cause.message}\nNo backup was made, because this server may lack recent writes. Use ` +
           'another server, or take what this one has with `snapshot save` and `snapshot copy`',

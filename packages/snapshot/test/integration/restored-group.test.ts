@@ -197,8 +197,7 @@ test('a restored group reuses no slot or fencing token of the old group', async 
   recordTokens(newTokens);
   await group.replica(1).bootstrap(members());
   await group.until('a leader has a token', () => newTokens.length > 0);
-  expect([...oldTokens, newTokens[0]].sort().at(-1)).toBe(newTokens[0]);
-  expect(oldTokens).not.toContain(newTokens[0]);
+  expect(oldTokens.map((token) => token < (newTokens[0] as string))).toEqual([true, true, true]);
   const leader = await group.leader();
   expect(leader.status().restoredFrom).toBe(old.groupId);
   // A consumer that resumes after its last slot in the old group must not skip new commands.
