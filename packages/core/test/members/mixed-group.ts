@@ -88,7 +88,7 @@ export interface Image {
 }
 
 type LayerContext = Parameters<GossipApplicationLayer['start']>[0];
-type Overrides = 'groupVersionMax' | 'lease' | 'limits' | 'timings';
+type Overrides = 'logger' | 'groupVersionMax' | 'lease' | 'limits' | 'timings';
 
 export interface MemberOptions extends Pick<ReplicaOptions<Uint8Array, Uint8Array>, Overrides> {
   readonly version?: number;
