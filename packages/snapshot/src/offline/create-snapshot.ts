@@ -1,6 +1,7 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
 import {
+  checkChangedInPlace,
   checkOptionNames,
   createEmptyImage,
   openEmpty,
@@ -90,10 +91,11 @@ export async function createSnapshot<S>(
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
-    await editOptions.edit(instance.state);
+    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
     yield* instance.save(version);
   }
-  return writeInitialState(options, { from: undefined, slot: emptyStateSlot, image, body });
+  const state = { from: undefined, slot: emptyStateSlot, isInitial: true, image, body };
+  return writeInitialState(options, state);
 }
 
 /**
@@ -128,7 +130,7 @@ export async function rewriteSnapshot<S>(
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
     await instance.load(chunks, version);
-    await editOptions.edit(instance.state);
+    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
     yield* instance.save(version);
   });
 }
