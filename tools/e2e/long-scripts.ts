@@ -13,6 +13,7 @@ import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
 import {
+  createGroup,
   createServers,
   fetchStatus,
   median,

@@ -6,7 +6,7 @@ import type { RslError } from './errors/errors.ts';
 import type { Limits, PrimaryLimits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionStatus } from './paxos/election/policy.ts';
-import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
+import type { GroupId, Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Role } from './ports/client-transport.ts';
 import type { Clock } from './ports/clock.ts';
@@ -232,6 +232,7 @@ export interface Alarm {
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
+   * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
    */
   readonly kind:
     | 'diverged'
@@ -244,7 +245,8 @@ export interface Alarm {
     | 'unknown-members'
     | 'log-full'
     | 'snapshot-large'
-    | 'snapshot-space';
+    | 'snapshot-space'
+    | 'timer-stuck';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
@@ -285,6 +287,10 @@ export interface ReplicaStatus {
   /** This replica's election settings, including the values that its election hooks returned. */
   readonly election: ElectionStatus;
   readonly ballot: Ballot;
+  /** Distinguishes the group from others of the same name. Undefined until it is known. */
+  readonly groupId: GroupId | undefined;
+  /** The `groupId` of the group from whose backup this group started, if any. */
+  readonly restoredFrom: GroupId | undefined;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
@@ -382,9 +388,9 @@ export type ReplicaHistograms = Readonly<
 export interface Leadership {
   readonly ballot: Ballot;
   /**
-   * 20 hexadecimal digits. Compared as strings, a later leadership always has a greater token.
-   * Attach it to every request to an external system; that system should record the greatest token
-   * it has seen and reject requests with a smaller one.
+   * 34 hexadecimal digits. Compared as strings, a later leadership always has a greater token, also
+   * in a group that is restored from this group's backup. Attach it to every request to an external
+   * system; that system should record the greatest token it has seen and reject smaller ones.
    */
   readonly fencingToken: string;
   /**
@@ -567,7 +573,10 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: ProposeOptions): Promise<R>;
-  /** Proposes encoded commands without a promise for each. If it throws, no command is sent. */
+  /**
+   * Proposes encoded commands without a promise for each. If it throws, no command is sent. Unlike
+   * `propose`, it does not copy the commands, so leave each unchanged until it has its result.
+   */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -599,20 +608,18 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Creates the group unless it exists. It is safe to call at every start, on any or all members. A
-   * replica that is not among `members` never creates the group, but waits to learn of it.
+   * Creates the group. Call it once in the life of a group, on one of `members`, and never as part
+   * of a normal start: a replica cannot tell a lost log from a new one, so it would create a second
+   * group if its peers were out of reach. A replica that is not among `members` never creates the
+   * group, but waits to learn of it.
    *
-   * For a new group, waits until all `members` are up and have agreed on the configuration, and
-   * resolves with `bootstrapped` once a quorum has stored it durably. Rejects with
-   * RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   * Waits until all `members` are up and have agreed on the configuration, and resolves with
+   * `bootstrapped` once a quorum has stored it durably. Rejects with RSL_BOOTSTRAP_INCOMPLETE on
+   * timeout, after which the call may be repeated.
    *
-   * For an existing group, resolves with `already-bootstrapped`. However, if the group still has
-   * its first configuration and `members` contradicts it, rejects with RSL_ALREADY_BOOTSTRAPPED.
-   *
-   * A replica with an empty log asks the replicas in `members` and `peers` whether the group
-   * exists. Suppose that only 1, 2 and 3 are listed, and 4 was added later. If 1, 2 and 3 all lose
-   * their logs, they may create a second group, even though 4 still has the data. To prevent this,
-   * list enough members that they are unlikely to all lose their logs at once.
+   * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
+   * replica was already in the group when it started, or if the group still has its first
+   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`.
    */
   bootstrap(
     members: readonly PeerAddress[],

@@ -29,6 +29,8 @@ export interface ExecutionProgress {
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
+  /** The minimum time from one batch to the next batch for a timer. 0 unless a timer is stuck. */
+  readonly timerBackoffMs: number;
   /** The time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
   readonly settings: GroupSettings;
@@ -60,7 +62,8 @@ export interface CommandSource {
 
 /** Receives a call when this replica becomes the leader and when it stops leading. */
 export interface LeadershipListener {
-  begin(ballot: Ballot): void;
+  /** `initialSlot` is the slot of the state that the group started from, or 0 if it had none. */
+  begin(ballot: Ballot, initialSlot: Slot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
   markRecovered(ballot: Ballot): void;
   /** Ends the leadership. Does nothing if the replica is not leading. */

@@ -4,7 +4,7 @@
  * packages are released independently.
  */
 export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
-export { OfflineState } from './application/offline-state.ts';
+export { OfflineState, openEmpty } from './application/offline-state.ts';
 export { resolveUsers } from './client/access/users.ts';
 export {
   type BufferAccount,
@@ -42,3 +42,4 @@ export { resolveLogger } from './ports/stderr-logger.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf, resolveWorkerModule } from './ports/worker-entry.ts';
 export { crc32 } from './codec/crc32.ts';
+export { checkChangedInPlace } from './machine/initial-state.ts';

@@ -93,6 +93,7 @@ export class LocalApplication implements Application, ProposalSink {
   /** Each layer's alarms other than divergences, keyed by the layer's channel. */
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
+  #timerAlarm: Alarm | undefined;
   #exceptionLoggedAtMs = -Infinity;
   #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
@@ -138,6 +139,11 @@ export class LocalApplication implements Application, ProposalSink {
   /** True while the replica loads a snapshot or waits for one. No slot may execute meanwhile. */
   get isLoading(): boolean {
     return this.state.isLoading;
+  }
+
+  /** False while the state machine's state is incomplete, or may come from another log. */
+  get isReadable(): boolean {
+    return !this.isLoading && this.#runner.stored.status !== 'provisional';
   }
 
   /** The error that stopped the replica, if any. */
@@ -208,8 +214,10 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
     // A partly loaded snapshot must not be read. `executedThrough` cannot advance until the load
-    // has finished, so waiting for a later slot also waits for the load.
-    const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
+    // has finished, so waiting for a later slot also waits for the load. A provisional stored state
+    // must not be read either, until its last slot has executed.
+    const readableAt = Math.max(executedThrough + 1, this.#runner.stored.appliedThrough);
+    const target = this.isReadable ? slot : Math.max(slot, readableAt);
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
@@ -267,6 +275,7 @@ export class LocalApplication implements Application, ProposalSink {
       others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
     );
     const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
+    if (this.#timerAlarm !== undefined) otherAlarms.push(this.#timerAlarm);
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
@@ -305,8 +314,21 @@ export class LocalApplication implements Application, ProposalSink {
   execute(slot: Slot, value: Value, live = true): void {
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
-    this.#barriers.onExecuted(slot);
+    this.#updateTimerAlarm();
+    if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
+  }
+
+  #updateTimerAlarm(): void {
+    const { timers } = this.#runner;
+    if (timers.isStuck === (this.#timerAlarm !== undefined)) return;
+    const { logger, self: member } = this.#options;
+    const kind = 'timer-stuck';
+    const message = timers.isStuck ? timers.describeProblem() : undefined;
+    this.#timerAlarm = message === undefined ? undefined : { kind, member, message };
+    if (message === undefined) logger.info({ alarm: kind, member }, 'alarm ended');
+    else logger.warn({ alarm: kind, member }, message);
+    this.#reportAlarms();
   }
 
   #executeAndPublish(slot: Slot, value: Value): void {
@@ -334,6 +356,7 @@ export class LocalApplication implements Application, ProposalSink {
       () => this.#runner.executedThrough >= slot,
       'application-1: a snapshot is loaded before the engine continues after it (R8)',
     );
+    this.#updateTimerAlarm();
     this.#barriers.resolveThrough(this.#runner.executedThrough);
   }
 
@@ -342,9 +365,9 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    // If a snapshot load began while this read was waiting in the engine, defer the read until the
-    // state is valid again.
-    if (this.isLoading) this.#barriers.deferRead(read);
+    // Defer the read until the state is valid. For example, a snapshot load may have begun while
+    // the read was waiting in the engine.
+    if (!this.isReadable) this.#barriers.deferRead(read);
     else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
 

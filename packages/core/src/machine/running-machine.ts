@@ -4,26 +4,39 @@
  */
 import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
-import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
+import {
+  ApplicationError,
+  InvalidOptionError,
+  QueryFailedError,
+  VersionNotActiveError,
+} from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
-import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
+import type {
+  Batch,
+  BatchResults,
+  SlotContext,
+  StateMachine,
+  StoredPosition,
+} from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
+import { estimateBacklog } from './backlog-estimate.ts';
 import { BundleResults } from './bundles/bundle-results.ts';
 import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
+import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
 import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import { createPlainState, createState } from './initial-state.ts';
+import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type BundledCalls,
@@ -41,8 +54,6 @@ type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const callFailed = Symbol('call failed');
 const emptyBytes = new Uint8Array(0);
-/** If the machine defines `save`, each snapshot stores its slot under this key. */
-const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
@@ -50,7 +61,7 @@ export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
-  declare readonly open?: () => Promise<Slot>;
+  declare readonly open?: () => Promise<StoredPosition>;
   /**
    * These two methods return the role that a client needs for a call. They exist only if the
    * definition has `roles`, because they decode each call an extra time.
@@ -63,6 +74,8 @@ export class RunningMachine implements StateMachine {
   readonly #queries: HandlerTable;
   /** The development checks, such as the one for determinism, if they are enabled. */
   readonly #checks: MachineChecks | undefined;
+  /** The few checks that run while the development checks are off. */
+  readonly #sampledChecks: SampledChecks | undefined;
   readonly #bundler: CallBundler;
   #state: object;
   /** The application version to which the state has been migrated. */
@@ -83,10 +96,16 @@ export class RunningMachine implements StateMachine {
    */
   #isMutatingState = false;
 
-  constructor(definition: AnyDefinition, classes: ClassTable, checks: MachineChecks | undefined) {
+  constructor(
+    definition: AnyDefinition,
+    classes: ClassTable,
+    checks: MachineChecks | undefined,
+    sampledChecks: SampledChecks | undefined,
+  ) {
     this.#definition = definition;
     this.#classes = classes;
     this.#checks = checks;
+    this.#sampledChecks = sampledChecks;
     this.version = definition.version ?? 1;
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
@@ -109,16 +128,15 @@ export class RunningMachine implements StateMachine {
     return this.#state;
   }
 
-  async #open(): Promise<Slot> {
-    const { slot = Number.NaN, version = Number.NaN } = {
-      ...(await this.#definition.open?.(this.#state)),
-    };
+  async #open(): Promise<StoredPosition> {
+    const position = { ...(await this.#definition.open?.(this.#state)) };
+    const { slot = Number.NaN, version = Number.NaN, history } = position;
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
     this.#lastBatchSlot = 0;
-    return slot;
+    return { slot, version, history };
   }
 
   // ---- commands
@@ -186,7 +204,9 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
-    checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run));
+    const result = this.#checks === undefined ? run() : runDeterministically(name, run);
+    checkSynchronous(name, result);
+    if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
     this.#isMutatingState = false;
   }
 
@@ -240,9 +260,11 @@ export class RunningMachine implements StateMachine {
    * encoding error, and the comparison would fail.
    */
   #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+    const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
     try {
       return checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
     } catch (exception) {
+      if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
       if (this.#definition.onException === 'stop') throw exception;
       pushException(exception, batch.slot, this.codec, results);
@@ -270,6 +292,16 @@ export class RunningMachine implements StateMachine {
     return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
   }
 
+  backlog(): readonly number[] {
+    const { backlog, save } = this.#definition;
+    if (backlog === undefined) {
+      // A state that needs `save` may keep any amount of work where the estimate cannot see it.
+      return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
+    }
+    const read = (): number => backlog.call(this.#definition, this.#state);
+    return [this.#checks?.runReadOnly('backlog', this.#state, read) ?? read()];
+  }
+
   sessionEnded(session: SessionId, slot: SlotContext): void {
     this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
       this.#definition.sessionEnded?.(state, session, context),
@@ -295,6 +327,9 @@ export class RunningMachine implements StateMachine {
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
+    // Any other state machine may be a wrapper around this instance.
+    const running: unknown = Reflect.get(replica, 'stateMachine');
+    if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
@@ -320,7 +355,8 @@ export class RunningMachine implements StateMachine {
   }
 
   #runQuery({ name, args }: Invocation): unknown {
-    const { run, version } = this.#queries.get(name);
+    const handler = this.#queries.get(name);
+    const { run, version } = handler;
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
@@ -333,11 +369,7 @@ export class RunningMachine implements StateMachine {
     }
     try {
       const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
-      const result =
-        this.#checks === undefined
-          ? read()
-          : this.#checks.runReadOnly(`the query ${name}`, this.#state, read);
-      return checkSynchronous(name, result);
+      return checkSynchronous(name, this.#runReadOnly(handler, read));
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
@@ -345,6 +377,13 @@ export class RunningMachine implements StateMachine {
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }
+  }
+
+  #runReadOnly(query: Handler, read: () => unknown): unknown {
+    if (this.#sampledChecks !== undefined)
+      return this.#sampledChecks.runQuery(query, this.#state, read);
+    if (this.#checks === undefined) return read();
+    return this.#checks.runReadOnly(`the query ${query.name}`, this.#state, read);
   }
 
   #copyError(fields: ErrorFields): ErrorFields {
@@ -359,9 +398,11 @@ export class RunningMachine implements StateMachine {
 
   save(): Iterable<Uint8Array> {
     const { save } = this.#definition;
-    const state =
-      save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
-    const versioned = { state, version: this.#stateVersion };
+    const version = this.#stateVersion;
+    const versioned =
+      save === undefined
+        ? { state: this.#state, version }
+        : { state: { saved: save(this.#state) }, version, slot: this.#slot };
     return this.#checks === undefined
       ? saveState(versioned, this.#classes, workBetweenPauses)
       : saveVerified(versioned, this.#classes);
@@ -370,13 +411,13 @@ export class RunningMachine implements StateMachine {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const loader = new StateLoader(this.#classes);
     for await (const chunk of chunks) loader.add(chunk);
-    const { state, version } = loader.end();
+    const { slot, state, version } = loader.end();
     const { load } = this.#definition;
-    const usedCustomSave = Object.hasOwn(state as object, slotKey);
+    const usedCustomSave = slot !== undefined;
     if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
-    if (load === undefined) this.#state = state as object;
+    if (load === undefined || slot === undefined) this.#state = state as object;
     else {
-      const { [slotKey]: slot, saved } = state as { [slotKey]: Slot; saved: never };
+      const { saved } = state as { saved: never };
       this.#isMutatingState = true;
       checkSynchronous('load', load(this.#state, saved, { slot, version }));
       this.#isMutatingState = false;
@@ -404,6 +445,13 @@ const reusedInstanceError = (slot: Slot): Error =>
   new Error(
     `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
       'has used it. Call create() for each start of each replica',
+  );
+
+const otherInstanceError = (): Error =>
+  new InvalidOptionError(
+    'replica',
+    'runs another instance of the machine, so queries would not see its commands. Call queries() ' +
+      'on the instance that was passed to startReplica',
   );
 
 const saveMismatchError = (usedCustomSave: boolean): Error =>

@@ -5,6 +5,7 @@ import type { EngineEvent } from './messages.ts';
 
 const leading = (round: number): EngineEvent => ({
   kind: 'leading',
+  initialSlot: 0,
   ballot: { configuration: 1, round, proposer: 1 },
 });
 const ended: EngineEvent = { kind: 'leadership-ended' };
