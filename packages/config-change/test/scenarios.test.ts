@@ -295,3 +295,18 @@ test('every replica reports a pending change until it ends; a second is refused'
   await until('no replica reports the change', () => [1, 2, 3].every((id) => !changeAt(id)));
   expect(group.replica(1).status().configuration).toBe(1);
 });
+
+test('a removal rejects while the new voters still need the removed member’s data', async () => {
+  group = await new Group().bootstrap([1, 2, 3]);
+  await group.proposeCommands(1, 5);
+  const caller = await group.leader([1, 2, 3]);
+  const [down, removed] = [1, 2, 3].filter((id) => id !== caller) as [number, number];
+  await group.stop(down);
+  await group.proposeCommands(caller, 5);
+  // Only one of the two remaining voters has the last commands.
+  const edit = { remove: [removed] };
+  await expect(group.layer(caller).change(edit, { force: true, timeoutMs })).rejects.toMatchObject({
+    code: 'RSL_CHANGE_UNFINISHED',
+    message: expect.stringMatching(/took effect, but members \d .* keep them running/),
+  });
+});

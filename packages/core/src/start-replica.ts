@@ -7,10 +7,12 @@ import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
 import { ReplicaEventQueue } from './events.ts';
 import { asRslError } from './errors/as-rsl-error.ts';
+import { InvalidOptionError } from './errors/errors.ts';
 import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
 import {
+  checksumAt,
   createEngine,
   type EngineResources,
   openEngineResources,
@@ -19,7 +21,6 @@ import {
 import { restoreStateMachine } from './application/restore.ts';
 import type { GroupId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
-import type { Clock } from './ports/clock.ts';
 import type { StateMachine } from './ports/state-machine.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
@@ -77,7 +78,9 @@ export async function startReplicaWith<C, R>(
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const diagnosticsSource = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(diagnosticsSource));
-  const sides = await start(options, resolved, context, events);
+  const sides = await withUnusedMachine(stateMachine, () =>
+    start(options, resolved, context, events),
+  );
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   const { policy, timings } = resolved;
   const settings = { limits, policy, timings };
@@ -90,6 +93,35 @@ export async function startReplicaWith<C, R>(
     logger,
     source: diagnosticsSource,
   });
+}
+
+const usedMachines = new WeakSet<StateMachine>();
+/** A start fails with these errors before it replays the log, and a later attempt may succeed. */
+const codesBeforeReplay: ReadonlySet<string> = new Set([
+  'RSL_DEVICE_UNAVAILABLE',
+  'RSL_INVALID_OPTION',
+  'RSL_LISTEN_FAILED',
+  'RSL_STORAGE_LOCKED',
+  'RSL_STORAGE_UNUSABLE',
+  'RSL_WRONG_STORE',
+]);
+
+/**
+ * Runs `start`, unless another replica has used `machine`: the log would then be applied on top of
+ * that replica's state. A machine with `open` is exempt, because it reports where to resume.
+ */
+async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<T>): Promise<T> {
+  if (usedMachines.has(machine) && machine.open === undefined) {
+    const advice = 'create a new one, with a new state, for each start of each replica';
+    throw new InvalidOptionError('stateMachine', `another replica uses or has used it; ${advice}`);
+  }
+  usedMachines.add(machine);
+  try {
+    return await start();
+  } catch (error) {
+    if (codesBeforeReplay.has(asRslError(error).code)) usedMachines.delete(machine);
+    throw error;
+  }
 }
 
 /** Runs both sides on this thread, where they call each other directly. */
@@ -141,9 +173,11 @@ async function startInline<C, R>(
       fail: (error) => engine.fail(asRslError(error)),
     });
     application.attachLayers(applicationLayers);
-    const slot = await restoreState(application, applicationLayers, resources, stateMachine, clock);
-    engine.onStateRestored(slot);
-    startEngine(engine, context, resources, runId);
+    engine.onStateRestored(
+      await restoreState(application, applicationLayers, resources, stateMachine, context),
+    );
+    const { isAwaitingSnapshot } = application.progress;
+    startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
     return { application, engine, store: recovered.info.store, close };
   } catch (error) {
     await close();
@@ -155,10 +189,20 @@ async function startInline<C, R>(
 function restoreState(
   { metrics, progress }: LocalApplication,
   layers: ApplicationLayers,
-  { log, recovered: { restored }, skipPlan }: EngineResources,
+  resources: EngineResources,
   stateMachine: StateMachine,
-  clock: Clock,
+  { clock, group, logger }: OpenContext,
 ): Promise<Slot> {
+  const { log, recovered, skipPlan } = resources;
+  const { info, membership } = recovered;
+  const restored = {
+    ...recovered.restored,
+    group,
+    store: info.store,
+    membership,
+    logger,
+    checksumAt: (slot: Slot) => checksumAt(resources, slot),
+  };
   const snapshots = layers.isEmpty ? undefined : layers;
   const reader = metrics.measureReads(log);
   return restoreStateMachine(reader, restored, stateMachine, progress, snapshots, skipPlan, clock);

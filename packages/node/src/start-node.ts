@@ -5,6 +5,7 @@ import { resolveUsers, checkNoDuplicateCore, resolveLogger } from '@rsl/core/int
 import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
+import { warnOfFileSystem } from './file-system-warnings.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
@@ -26,6 +27,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  * - RSL_INVALID_OPTION, before anything is created.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, or if `log` was changed without
  *   `migrateLog`.
+ * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
+ *   replace it.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
@@ -76,6 +79,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     if (dataDir !== undefined) recordLogLocation(dataDir, log);
+    if (dataDir !== undefined) warnOfFileSystem(dataDir, logger);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   logWhileWaiting(replica, logger);

@@ -4,8 +4,9 @@
  *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
  * last two items of ARGV are the script's source and a random seed. If the seed is empty, the
- * script is only compiled. The result is a flat list of reply kinds and values. For example,
- * `return {'a', 'b'}` yields `{'array', 2, 'bulk', 'a', 'bulk', 'b'}`.
+ * script is only compiled, and the next call runs it instead of its own source. The result is a
+ * flat list of reply kinds and values. For example, `return {'a', 'b'}` yields
+ * `{'array', 2, 'bulk', 'a', 'bulk', 'b'}`.
  *
  * In the code below:
  * - `protect` makes the built-in tables read-only (1) or writable (0). It calls `redis.log`, which
@@ -21,13 +22,14 @@ import { wideIntegerWrappers } from './wide-integers.ts';
 export const prelude = `
 local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
 local setresp, commandpcall, meta = redis.setresp, redis.pcall, getmetatable(_G)
+local randomseed = math.randomseed
 local function protect(flag)
-  for _, t in ipairs({_G, meta, redis, string, struct}) do redis.log(flag, tostring(t)) end
+  for _, t in ipairs({_G, meta, math, redis, string, struct}) do redis.log(flag, tostring(t)) end
 end
 protect(0)
 do ${wideIntegerWrappers} end
 
-local version, out, size = 2, {}, 0
+local version, out, size, isTooDeep = 2, {}, 0, false
 local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.0.15', 0x07000f
 redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE = 0, 1, 2
@@ -72,12 +74,14 @@ local function flatten(value, depth)
   local kind = type(value)
   if kind == 'string' then return emit('bulk', value) end
   if kind == 'number' then
-    return emit('integerString', value >= -2^63 and value < 2^63 and value or -2^63)
+    if value >= -2^63 and value < 2^63 then return emit('integerString', value) end
+    return emit('error', 'ERR the number ' .. value .. ' is not a 64-bit integer; return a string')
   end
   if kind == 'boolean' and version == 3 then return emit('boolean', value and 1 or 0) end
   if value == true then return emit('integerString', 1) end
   if kind ~= 'table' then return emit('null', 0) end
-  if depth > 128 then return emit('error', 'ERR reached lua stack limit') end
+  isTooDeep = isTooDeep or depth > 128
+  if isTooDeep then return end
   if field(value, 'err', 'string') then return emit('error', value.err) end
   if field(value, 'ok', 'string') then return emit('simple', value.ok) end
   if field(value, 'double', 'number') then return emit('double', format('%.17g', value.double)) end
@@ -106,17 +110,17 @@ local function locate(problem)
   problem = tostring(problem)
   return problem:find('__RLUA_E__:command-arg-type', 1, true) and {err = badArgument} or problem
 end
-local hasStarted = false
+local hasStarted, script, problem = false
 function meta.__call()
   if hasStarted then error('attempt to call a table value', 2) end
-  hasStarted = true
-  local seed = tonumber(table.remove(ARGV))
-  local script, problem = loadstring(table.remove(ARGV), '@user_script')
+  local seed, source = tonumber(table.remove(ARGV)), table.remove(ARGV)
+  if not script then script, problem = loadstring(source, '@user_script') end
   if not script then return {'syntaxError', problem} end
   if not seed then return out end
-  math.randomseed(seed)
+  hasStarted = true
+  randomseed(seed)
   local ok, result = xpcall(script, locate)
-  if ok then flatten(result, 1) return out end
+  if ok then flatten(result, 1) return isTooDeep and {'tooDeep', 0} or out end
   if type(result) ~= 'table' then return {'thrownText', result, 'line', line or 1} end
   return {'thrownReply', field(result, 'err', 'string') or 'ERR unknown error', 'line', line or 1}
 end

@@ -44,10 +44,19 @@ export class EntryTable {
     this.#viewsOpenedAtCopy.pop();
   }
 
-  clear(): void {
-    this.#shards = [];
-    this.#viewsOpenedAtCopy = [];
-    this.#size = 0;
+  /** Reverses the latest change, which was the removal of `entry`. */
+  undoRemove(entry: Entry): void {
+    const index = entry.tableIndex;
+    if (index === this.#size) return this.add(entry);
+    this.add(this.at(index));
+    this.#put(entry, index);
+  }
+
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = [this.#shards, this.#viewsOpenedAtCopy, this.#size] as const;
+    [this.#shards, this.#viewsOpenedAtCopy, this.#size] = [[], [], 0];
+    return () => void ([this.#shards, this.#viewsOpenedAtCopy, this.#size] = before);
   }
 
   /** Opens a view that yields the current shards, and releases each shard after yielding it. */

@@ -3,7 +3,7 @@ import type { Entry } from './entry.ts';
 
 /** Ties are broken by key, so the expiry order does not depend on the order of insertion. */
 export class ExpiryHeap {
-  readonly #entries: Entry[] = [];
+  #entries: Entry[] = [];
 
   get size(): number {
     return this.#entries.length;
@@ -40,8 +40,11 @@ export class ExpiryHeap {
     if (entry.heapIndex >= 0) this.#put(replacement, entry.heapIndex);
   }
 
-  clear(): void {
-    this.#entries.length = 0;
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = this.#entries;
+    this.#entries = [];
+    return () => void (this.#entries = before);
   }
 
   #sift(entry: Entry): void {

@@ -36,7 +36,10 @@ export class KeyIndex {
     this.#entries.delete(indexKeyOf(key));
   }
 
-  clear(): void {
+  /** Returns a function that reverses the call. */
+  clear(): () => void {
+    const before = this.#entries;
     this.#entries = new NameIndex(this.#primarySizeMax);
+    return () => void (this.#entries = before);
   }
 }

@@ -154,7 +154,7 @@ export const errorCodes = {
   RSL_CHANGE_UNFINISHED: {
     class: 'ChangeUnfinishedError',
     outcome: 'unknown',
-    meaning: 'A membership change timed out before it was decided. It may still take effect.',
+    meaning: 'A membership change timed out. It may still take effect, or may already have.',
     action:
       'Check the current members. If they are unchanged, make sure that the members named in the ' +
       'message are up and connected, then retry.',
@@ -169,7 +169,9 @@ export const errorCodes = {
     class: 'LogTruncatedError',
     outcome: 'none',
     meaning: 'The requested slot has been removed from the log by compaction.',
-    action: 'Restore the state machine from a snapshot or other state that covers that slot.',
+    action:
+      'Use a snapshot that covers that slot. A replica with a truncated log needs the snapshots ' +
+      'layer, even if its state machine keeps its state on disk.',
   },
   RSL_LOG_CORRUPT: {
     class: 'CorruptionError',
@@ -264,6 +266,17 @@ export const errorCodes = {
     outcome: 'none',
     meaning: 'The directory cannot be created, read or written.',
     action: 'Check its path, owner and permissions, and that the file system is not read-only.',
+  },
+  RSL_WRONG_STATE: {
+    class: 'StorageError',
+    outcome: 'none',
+    meaning:
+      'The state that the state machine keeps on disk (see its `open` function) does not match ' +
+      'the log, and no snapshot can replace it. It may be left over from another group, or from ' +
+      'an earlier group of the same name. Offline tools report this error for any stored state.',
+    action:
+      "Check that the data directory is the right one. If it is, move away the state machine's " +
+      'files. The replica then rebuilds the state from its log or from another member.',
   },
   RSL_WRONG_STORE: {
     class: 'StorageError',

@@ -61,6 +61,7 @@ export class ApplicationProxy implements Application {
     timeMs: 0,
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
+    timerBackoffMs: 0,
     sessions: { nextExpiryInMs: undefined },
     settings: initialGroupSettings,
     checksums: new ChecksumHistory(),
@@ -83,7 +84,8 @@ export class ApplicationProxy implements Application {
   }
 
   readonly leadership = {
-    begin: (ballot: Ballot) => this.#options.onEvent({ kind: 'leading', ballot }),
+    begin: (ballot: Ballot, initialSlot: Slot) =>
+      this.#options.onEvent({ kind: 'leading', ballot, initialSlot }),
     markRecovered: (ballot: Ballot) => this.#options.onEvent({ kind: 'recovered', ballot }),
     end: () => this.#options.onEvent({ kind: 'leadership-ended' }),
   };

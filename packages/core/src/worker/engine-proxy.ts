@@ -210,6 +210,7 @@ export class EngineProxy implements Engine {
       case 'running':
         return this.#sharedStatus.setInitialStatus(message.update);
       // `WorkerHandle` handles these kinds.
+      case 'checksum':
       case 'find-snapshot-slot':
       case 'opened':
       case 'closed':
@@ -293,7 +294,7 @@ export class EngineProxy implements Engine {
     const { application, logger } = this.#options;
     switch (event.kind) {
       case 'leading':
-        return application.leadership.begin(event.ballot);
+        return application.leadership.begin(event.ballot, event.initialSlot);
       case 'recovered':
         return application.leadership.markRecovered(event.ballot);
       case 'leadership-ended':

@@ -1,11 +1,11 @@
 /** Pushes, pops and moves items at the ends of lists. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
-import type { Entry, ListEnd, ReadonlyEntry } from '../../state/entry.ts';
+import type { Entry, ReadonlyEntry } from '../../state/entry.ts';
 import { formatWrongArity, notPositive, syntaxError } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { List } from '../../state/list.ts';
+import { List, type ListEnd } from '../../state/list.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkItemLimit, checkRoomForKeys, listOf } from '../values.ts';
@@ -98,7 +98,8 @@ function popItems(
   reply: ReplySink,
 ): void {
   const entry = keyspace.makeWritable(current);
-  for (let i = 0; i < count; i++) reply.bulk(entry.popItem(end));
+  if (count === 1) reply.bulk(entry.popItem(end));
+  else for (const item of entry.popItems(end, count)) reply.bulk(item);
   finishChange(keyspace, entry, popEvents[end]);
 }
 

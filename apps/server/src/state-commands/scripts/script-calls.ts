@@ -2,19 +2,36 @@
 import { Args } from '../../args.ts';
 import { decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
 import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
-import { outOfMemory } from '../../state/error-messages.ts';
+import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Work } from '../../state/work.ts';
-import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from '../command.ts';
+import {
+  CommandError,
+  growthBytesMaxOf,
+  LimitError,
+  matchesArity,
+  type StateCommand,
+} from '../command.ts';
 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
- * The fixed cost of each call, argument and error, in steps (the unit of a script's work limit).
- * These costs are added to each command's own estimate.
+ * The fixed cost of each call, argument, new key and error, in steps (the unit of a script's work
+ * limit). These costs include the undo, and are added to each command's own estimate.
  */
-const costs = { call: 30, argument: 6, error: 60 } as const;
+const costs = { call: 14, argument: 5, newKey: 20, error: 60 } as const;
+/**
+ * The steps of a write beyond `bulkSteps` count `bulkFactor` times, because changing many items and
+ * undoing those changes is slower than the estimates assume. Items of lists are fast enough.
+ */
+const [bulkSteps, bulkFactor] = [100, 3];
+/** New keys beyond `manyKeys` cost more, because garbage collection then dominates the time. */
+const [manyKeys, manyKeysFactor] = [20_000, 20];
+/** Commands whose work has a fixed bound, but a high one. Their estimates omit that work. */
+const extraStepsByName = new Map(Object.entries({ append: 20, hdel: 50, zrank: 40, zrevrank: 40 }));
+/** The commands for sorted sets parse and compare their arguments, which may be long. */
+const sortedSetBytesPerStep = 8;
 
 /** All scripts share these two objects. That is safe because scripts cannot be nested. */
 const args = new Args();
@@ -23,13 +40,14 @@ const work = new Work();
 export class ScriptCalls implements ScriptHost {
   /** The latest error reply of a command. */
   lastError: string | undefined;
-  /** Set if a bug in a command has stopped the script. */
+  /** Set if a LimitError, or a bug in a command, has stopped the script. */
   exception: unknown;
   readonly #reply = new LuaReplyWriter();
   readonly #keyspace: Keyspace;
   readonly #findCommand: FindCommand;
   readonly #scriptFlags: readonly string[];
   #hasWritten = false;
+  #newKeyCount = 0;
 
   constructor(keyspace: Keyspace, findCommand: FindCommand, flags: readonly string[]) {
     this.#keyspace = keyspace;
@@ -41,28 +59,31 @@ export class ScriptCalls implements ScriptHost {
     this.#reply.version = version;
   }
 
-  call(request: Buffer): Buffer {
+  call(memory: Buffer, start: number, end: number): LuaReplyWriter {
     const reply = this.#reply;
-    const name = decodeCommand(request, args);
-    LuaEngine.shared.spend(costs.call + args.count * costs.argument);
+    const name = decodeCommand(memory, start, end, args);
     reply.truncate(0);
     try {
       const command = this.#requireCommand(name);
-      this.#checkWorkAndMemory(command);
+      this.#chargeWork(command, end - start);
+      this.#checkMemory();
       this.#hasWritten ||= command.flags.includes('write');
+      const keysBefore = this.#keyspace.size;
       command.execute(this.#keyspace, args, reply);
+      const newKeys = this.#keyspace.size - keysBefore;
+      if (newKeys > 0) this.#chargeNewKeys(newKeys);
     } catch (error) {
       if (error instanceof ScriptAbort) throw error;
-      if (!(error instanceof CommandError)) {
+      if (!(error instanceof CommandError) || error instanceof LimitError) {
         this.exception = error;
         throw new ScriptAbort('fault');
       }
-      LuaEngine.shared.spend(costs.error);
+      LuaEngine.shared.spend(costs.error + args.count);
       this.lastError = error.message;
       reply.truncate(0);
       reply.error(error.message);
     }
-    return reply.bytes;
+    return reply;
   }
 
   #requireCommand(name: string | undefined): StateCommand {
@@ -92,18 +113,36 @@ export class ScriptCalls implements ScriptHost {
     return command;
   }
 
-  #checkWorkAndMemory(command: StateCommand): void {
+  /** Leaves the command's estimate in `work`. */
+  #chargeWork(command: StateCommand, requestBytes: number): void {
     const engine = LuaEngine.shared;
-    work.reset(engine.stepsLeft);
-    if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
-    if (command.estimate !== 'argument-size-only') command.estimate(this.#keyspace, args, work);
-    engine.spend(work.steps);
+    const { estimate, flags, group, kind, name } = command;
+    if (group === 'sorted-set') engine.spend(requestBytes / sortedSetBytesPerStep);
+    work.reset(estimate === 'argument-size-only' ? 0 : engine.stepsLeft);
+    if (flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
+    if (estimate !== 'argument-size-only') estimate(this.#keyspace, args, work);
+    const steps = args.count * costs.argument + work.steps;
+    const isBulk = steps > bulkSteps && kind === 'write' && group !== 'list';
+    const callSteps = costs.call + (extraStepsByName.get(name) ?? 0);
+    engine.spend(callSteps + (isBulk ? bulkSteps + bulkFactor * (steps - bulkSteps) : steps));
+  }
+
+  #chargeNewKeys(count: number): void {
+    this.#newKeyCount += count;
+    const factor = this.#newKeyCount > manyKeys ? manyKeysFactor : 1;
+    LuaEngine.shared.spend(count * costs.newKey * factor);
+  }
+
+  #checkMemory(): void {
+    const keyspace = this.#keyspace;
+    if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     if (work.growthBytes === 0) return;
-    const { memoryLimits, usedBytes } = this.#keyspace;
-    // A script that has begun to write may exceed `bytesMax`, so that it does not fail halfway.
-    const mayOvershoot = this.#hasWritten || this.#scriptFlags.includes('allow-oom');
+    const { memoryLimits, usedBytes } = keyspace;
+    // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.
+    const mayOvershoot =
+      this.#hasWritten || keyspace.hasUncommittedChanges || this.#scriptFlags.includes('allow-oom');
     const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
     if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
-      throw new CommandError(outOfMemory);
+      throw new LimitError(outOfMemory, 'memory');
   }
 }
