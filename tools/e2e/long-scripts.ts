@@ -72,6 +72,7 @@ for (const server of servers) {
 }
 const clients = servers.map((server) => server.createClient());
 try {
+  await createGroup(servers);
   for (const [name, isStopped, run] of workloads) {
     const timesMs: number[] = [];
     let elections = 0;

@@ -14,13 +14,13 @@ test.each([
     socket.on('error', () => {});
     socket.on('data', (bytes) => {
       request += String(bytes);
-      if (request.endsWith('\r\n1000\r\n')) socket.write('$2\r\n{}\r\n');
+      if (/(PING|TIMEOUT\r\n\$\d+\r\n\d+)\r\n$/.test(request)) socket.write('$2\r\n{}\r\n');
     });
   });
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const client = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await membersActions.init({ client, members: parseMemberList(list), timeoutMs: 1_000 });
+  await membersActions.init({ client, members: parseMemberList(list), timeoutMs: 60_000 });
   expect(request.split('\r\n')).toContain(list);
 });

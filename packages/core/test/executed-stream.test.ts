@@ -214,7 +214,8 @@ async function startSingleReplica<C, R>(
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
   const [group, self, log] = ['alone', 1, memoryLog({ disk })];
   const replica = await startReplica<C, R>({ group, self, stateMachine, log, transport, clock });
-  await replica.bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]);
+  if (replica.status().configuration === 0)
+    await replica.bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]);
   return replica;
 }
 

@@ -106,7 +106,7 @@ test('a replica can close and restart without affecting others on its runtime', 
   await stable.bootstrap(singleMember);
   for (let incarnation = 1; incarnation <= 3; incarnation++) {
     const restarted = await startOn(runtime, 1, 'goes');
-    await restarted.bootstrap(singleMember);
+    if (incarnation === 1) await restarted.bootstrap(singleMember);
     await restarted.propose(Buffer.from('x'));
     expect(runtime.groups).toEqual(['stays', 'goes']);
     await restarted.close();
