@@ -1,4 +1,4 @@
-/** `npm run mutants`: applies each mutant to a copy of the sources, and checks that it is killed. */
+/** `npm run mutants`: applies mutants to a copy of the sources, and expects tests to fail. */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';

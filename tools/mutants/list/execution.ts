@@ -28,8 +28,8 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P7: loads an image of a slot that has already executed',
     file: 'packages/core/src/application/replicated-state.ts',
-    find: 'if (slot <= runner.executedThrough) {',
-    replace: 'if (slot < 0) {',
+    find: 'if (slot <= runner.executedThrough &&',
+    replace: 'if (slot < 0 &&',
     killer: 'packages/core/src/application/replicated-state.test.ts',
   },
   {
@@ -56,15 +56,15 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P9: delivers results of commands from an earlier start',
     file: 'packages/core/src/application/result-dispatcher.ts',
-    find: 'header.origin === this.#self && header.runId === runId;',
+    find: 'header.origin === this.#self && header.runId === this.#proposals.runId;',
     replace: 'header.origin === this.#self;',
     killer: 'packages/core/src/application/state-machine-runner.test.ts',
   },
   {
     name: 'P9: also requeues commands that were sent in the current ballot',
     file: 'packages/core/src/proposals/proposal-queue.ts',
-    find: 'const stale = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);',
-    replace: 'const stale = this.#sentRanges;',
+    find: 'this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);',
+    replace: 'this.#sentRanges;',
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',
   },
   {

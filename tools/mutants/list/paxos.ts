@@ -118,7 +118,7 @@ export const paxosMutants: readonly Mutant[] = [
     file: 'packages/core/src/paxos/learning/log-catch-up.ts',
     find: "out.persist([{ kind: 'decided', slot, value }]);",
     replace: '',
-    killer: 'packages/core/src/paxos/learning/log-repair.test.ts',
+    killer: 'packages/core/src/paxos/learning/log-catch-up.test.ts',
   },
   {
     name: 'P2: sends messages before their append is durable',

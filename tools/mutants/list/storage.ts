@@ -51,13 +51,13 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/write/store-id-change.ts',
     find: 'const store = generateStoreId(context.random);',
     replace: 'const { store } = catalog;',
-    killer: 'packages/log-file/test/renewal.test.ts',
+    killer: 'packages/log-file/test/change-store-id.test.ts',
   },
   {
     name: 'S2a: never detects a store rollback',
     file: 'packages/core/src/engine/rollback-detector.ts',
-    find: 'const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);',
-    replace: 'const isRollback = false;',
+    find: 'lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);',
+    replace: 'false;',
     killer: 'packages/core/src/engine/rollback-detector.test.ts',
   },
   {
@@ -71,7 +71,9 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S2a: does not detect copied files',
     file: 'packages/storage/src/file-id.ts',
-    find: 'if (differ(recorded.inode, actual.inode) || birthTimesDiffer(recorded.birthNs, actual.birthNs))',
+    find:
+      'if (differ(recorded.inode, actual.inode) || ' +
+      'birthTimesDiffer(recorded.birthNs, actual.birthNs))',
     replace: 'if (differ(recorded.birthNs, recorded.birthNs))',
     killer: 'packages/log-file/test/copy-detection.test.ts',
   },
@@ -148,8 +150,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S6: starts empty when the log is truncated and no snapshot loads',
     file: 'packages/core/src/application/restore.ts',
-    find: 'if (executedThrough >= firstSlot - 1) return;',
-    replace: 'if (executedThrough >= 0) return;',
+    find: 'const hasGap = runner.executedThrough < firstSlot - 1;',
+    replace: 'const hasGap = false;',
     killer: 'packages/core/src/application/snapshot-source.test.ts',
   },
   {
@@ -184,7 +186,9 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S9: does not abandon the survivor’s old store',
     file: 'apps/server/src/recover/recover.ts',
-    find: 'lockedLog.abandon({ slot: initialState.slot, digest: initialState.digest, where: resolve(to) });',
+    find:
+      'lockedLog.abandon({ slot: initialState.slot, digest: ' +
+      'initialState.digest, where: resolve(to) });',
     replace: '',
     killer: 'apps/server/test/integration/recovered-group.test.ts',
   },
@@ -220,7 +224,9 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S10: accepts a bootstrap membership with another initial state',
     file: 'packages/core/src/engine/bootstrapper.ts',
-    find: 'if (current === undefined && !sameInitialState(membership.initialState, this.#initialState)) {',
+    find:
+      'if (current === undefined && ' +
+      '!sameInitialState(membership.initialState, this.#initialState)) {',
     replace: 'if (membership.members.length === 0) {',
     killer: 'packages/core/test/engine/bootstrapper.test.ts',
   },

@@ -36,7 +36,7 @@ test('lists a contract under the heading of its file', () => {
     previous: new Map(),
   });
   expect(text).toContain('## core: paxos/x.ts\n');
-  expect(text).toContain('| x-1 | `X.add` | a \\| b | ensures, *when* |  |  |  |\n');
+  expect(text).toContain('| x-1 | `X.add` | a \\| b | ensures, *when* |  |  |\n');
 });
 
 test('prefers a test that targets the contract over one that only reaches it', () => {
