@@ -129,6 +129,21 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     });
   });
 
+  test('is left alone if a sole member loses its log, but not its empty snapshot', async () => {
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 2);
+    await group.stop(1);
+    group.disks.set(1, new MemoryDisk());
+    await group.start(1);
+    expect(group.file(1).commands).toEqual(group.acknowledged);
+    await Promise.allSettled([
+      group.replica(1).bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]),
+    ]);
+    expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
+    await expect(group.restart(1)).rejects.toMatchObject(wrongState);
+    expect(group.file(1).commands).toEqual(group.acknowledged);
+  });
+
   test('catches up from an older copy of its own state', async () => {
     const group = await new StoredGroup(kind).bootstrap();
     await group.append('a', 2);

@@ -77,7 +77,7 @@ export class SnapshotCatalog {
   }
 
   /** Deletes the snapshots that are older than `meta`. The caller must have verified `meta`. */
-  async discardBefore(meta: SnapshotMeta): Promise<void> {
+  async discardBefore(meta: Pick<SnapshotMeta, 'slot'>): Promise<void> {
     await this.store.discardBefore(meta.slot);
     await this.refresh();
     this.#onChanged(this.loadable);

@@ -55,12 +55,14 @@ export class SnapshotLoader {
     const { catalog, logger, state } = this.#context;
     let lastError: Error | undefined;
     const candidates = [...checkSameGroup(await catalog.refresh(), log)];
-    // Once the replica has a group, also reset a state machine that reports slot 0. A crash may
-    // have interrupted its first slot, or an earlier reset.
-    const needsReset =
-      state.storedState === 'untrusted' ||
-      (state.storedState === 'empty' && log.group !== undefined);
-    if (needsReset && catalog.emptyState !== undefined) candidates.push(catalog.emptyState);
+    if (state.storedState !== undefined && catalog.emptyState !== undefined) {
+      // Also reset a state machine that reports slot 0. A crash may have interrupted its first
+      // slot, or an earlier reset.
+      if (log.group !== undefined) candidates.push(catalog.emptyState);
+      // A log without a group cannot rebuild the stored state, which may be the last copy. Delete
+      // the empty state, or it would still erase that copy once the replica is in a new group.
+      else if (state.storedState === 'untrusted') await catalog.discardBefore({ slot: 1 });
+    }
     for (const meta of candidates) {
       if (meta.slot < firstSlot - 1) break;
       try {
@@ -71,7 +73,7 @@ export class SnapshotLoader {
         lastError = toError(error);
         // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it, or
         // the next start would silently begin with an empty state.
-        if (log.group === undefined && !isEmptyState(meta)) throw lastError;
+        if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
