@@ -14,6 +14,7 @@ import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 import { imageChunkBytes } from './image-stream.ts';
+import { StoredState } from './stored-state.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
 const defaultState = { settings: initialGroupSettings, checksums: undefined };
@@ -231,6 +232,18 @@ test('loads an image with an earlier replicated time, which a time reset can cau
   standalone.executeValue(sealBatch(9_999, ballot(3), [], 70));
   await standalone.state.load(4, inPieces(await imageWith(4, 70, ballot(3))));
   expect(standalone.state.timeMs).toBe(5);
+});
+
+test('a machine whose storage was empty at the start refuses an old image later', async () => {
+  const machine = new DigestMachine();
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
+  const runner = new StateMachineRunner(machine, 1, proposals);
+  runner.stored = new StoredState('g', { slot: 0 });
+  const state = new LocalReplicatedState(runner, machine);
+  runner.execute(1, sealBatch(1, ballot(1), []), true);
+  const image = await collect(state.save());
+  runner.execute(2, sealBatch(2, ballot(1), []), true);
+  await expect(state.load(1, inPieces(image))).rejects.toThrow('has already executed');
 });
 
 test('throws RSL_LOAD_FAILED if the state machine fails to load', async () => {

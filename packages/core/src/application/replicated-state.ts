@@ -58,6 +58,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   get storedState(): ReplicatedState['storedState'] {
+    if (this.executedThrough > 0) return undefined;
     const { status } = this.#runner.stored;
     return status === 'empty' || status === 'untrusted' ? status : undefined;
   }
