@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { ClassTable } from '../values/class-table.ts';
 import { saveState, StateLoader } from '../values/state-codec.ts';
-import { compareStates, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
+import { compareStates, entriesOf, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
 import { checkSynchronous } from './synchronous.ts';
 
 const createdStates = new WeakSet<object>();
@@ -55,15 +55,32 @@ function restoredCopyOf(state: object, classes: ClassTable): object {
 
 /**
  * Throws RSL_INVALID_OPTION if a function that must change the state in place has returned a new
- * state instead, as in `(state) => ({ ...state, added: 0 })`. Its change would be ignored. Other
- * results are allowed, because an arrow function such as `(state) => (state.added = {})` has one.
+ * state instead, as in `(state) => ({ ...state, added: 0 })`. Its change would be ignored. A result
+ * counts as a new state if it has all of the state's keys, or holds one of its fields, and is not
+ * part of the state. Other results are allowed, because `(state) => (state.added = {})` has one.
  */
 export function checkChangedInPlace(name: string, state: unknown, result: unknown): void {
   if (!isObject(state) || !isObject(result) || result === state) return;
   const keys = Object.keys(state);
-  const isField = (key: string): boolean => Reflect.get(state, key) === result;
-  if (keys.length === 0 || keys.some((key) => !Object.hasOwn(result, key) || isField(key))) return;
+  const hasAllKeys = keys.length > 0 && keys.every((key) => Object.hasOwn(result, key));
+  const fields = new Set(entriesOf(state).filter(isObject));
+  const isPlain = Object.getPrototypeOf(result) === Object.prototype;
+  const hasField = isPlain && entriesOf(result).some((item) => isObject(item) && fields.has(item));
+  if (!(hasAllKeys || hasField) || contains(state, result)) return;
   throw new InvalidOptionError(name, 'returned a new state; change the given state in place');
+}
+
+/** True if `target` is reachable from `root`. */
+function contains(root: object, target: object): boolean {
+  const reached = new Set([root]);
+  for (const object of reached) {
+    if (isBinary(object)) continue;
+    for (const item of entriesOf(object)) {
+      if (item === target) return true;
+      if (isObject(item)) reached.add(item);
+    }
+  }
+  return false;
 }
 
 /** True for a frozen object, unless it is of a type whose contents can change even when frozen. */

@@ -157,6 +157,13 @@ test('a migration that returns a new state fails instead of having no effect', (
   expect(() => migrateWith((state) => ({ ...state, backup: {} }))).toThrow(/migrate.2.*in place/);
   expect(() => migrateWith((state) => Object.assign(state, { backup: {} }))).not.toThrow();
   expect(() => migrateWith((state) => (state.backup = { ...state }))).not.toThrow();
+  expect(() => migrateWith(({ items }) => ({ renamed: items }))).toThrow(/migrate.2.*in place/);
+  const addFolder = (state: State): object => {
+    const trash = { items: [] };
+    state.backup = { folders: new Map([['trash', trash]]) };
+    return trash;
+  };
+  expect(() => migrateWith(addFolder)).not.toThrow();
 });
 
 describe('without the development checks', () => {
@@ -194,6 +201,22 @@ describe('without the development checks', () => {
     for (const isBroken of [false, true, true])
       await expect(commands.take(isBroken)).rejects.toMatchObject({ code: 'sold-out' });
     expect(warnings).toEqual([expect.stringContaining('take changed state.stock and then threw')]);
+  });
+
+  test('a check does not visit the values of a large object', async () => {
+    let visits = 0;
+    const isExtensible = (): boolean => (visits += 1) > 0;
+    const ids = Array.from({ length: 5_000 }, (_, id) => id);
+    const users = Object.fromEntries(ids.map((id) => [id, new Proxy({}, { isExtensible })]));
+    const machine = defineMachine({
+      state: () => ({ users: {} }),
+      commands: { fill: (state) => void (state.users = users) },
+      queries: { one: () => 1 },
+    });
+    const { commands, queries } = new Solo(machine.create({ checks: false }));
+    await commands.fill();
+    await queries.one();
+    expect(visits).toBe(0);
   });
 
   test('a state that cannot be inspected does not fail a command', async () => {

@@ -74,10 +74,12 @@ export class StateWatch {
         this.#hasLargeMaps ||= isMap(object);
         continue;
       }
+      const size = copy.size ?? Math.max(1, Object.keys(object).length);
+      if (copy.size === undefined && size > smallObjectEntriesMax) propertyCounts.set(object, size);
+      // Counting is work too, so an object that turns out to be too large uses up the limit.
+      this.copiedEntryCount += size;
+      if (size > entriesMax) continue;
       const entries = (copy.entries = entriesOf(object));
-      const entryCount = entries.length / 2;
-      if (entryCount > smallObjectEntriesMax) propertyCounts.set(object, entryCount);
-      this.copiedEntryCount += copy.size ?? entryCount;
       for (let i = 0; i < entries.length; i += 1) this.#add(entries[i], copy, keyAt(entries, i));
     }
   }
