@@ -29,6 +29,10 @@ const retriesBeforeAlarm = 12;
  */
 const restartsMax = 4;
 
+/** True for a time near the present, given in seconds. It keeps rising, but stays due forever. */
+const isInSeconds = (wakeAtMs: number, timeMs: number): boolean =>
+  Math.abs(1_000 * wakeAtMs - timeMs) < timeMs / 100;
+
 export class TimerMonitor {
   readonly #machine: Pick<StateMachine, 'backlog' | 'wakeAtMs'>;
   /** The slots without commands that have left a timer due since the last sign of progress. */
@@ -96,6 +100,7 @@ export class TimerMonitor {
     this.#lowestCounts = undefined;
     if (this.#stalledSlots === 0) return this.reset();
     const { wakeAtMs = Infinity } = this;
+    if (isInSeconds(wakeAtMs, timeMs)) return;
     if (wakeAtMs > Math.min(timeMs, this.#highestWakeAtMs)) this.reset();
   }
 
@@ -109,7 +114,8 @@ export class TimerMonitor {
     const { wakeAtMs: afterMs = Infinity } = this;
     if (afterMs > timeMs) return this.reset();
     // A timer that merely keeps its distance from the slot's time will never stop being due.
-    const followsClock = afterMs - beforeMs === timeMs - previousTimeMs;
+    const followsClock =
+      afterMs - beforeMs === timeMs - previousTimeMs || isInSeconds(afterMs, timeMs);
     const hasAdvanced = afterMs > Math.max(beforeMs, this.#highestWakeAtMs) && !followsClock;
     this.#highestWakeAtMs = Math.max(afterMs, this.#highestWakeAtMs);
     if (hasAdvanced) this.#lowestCounts = undefined;

@@ -118,6 +118,18 @@ describe('a machine is stuck', () => {
   });
 });
 
+test.each([false, true])('a timer in seconds is stuck; with commands: %s', (hasCommands) => {
+  let timeMs = Date.UTC(2026, 0, 1);
+  const monitor = new TimerMonitor({ wakeAtMs: () => timeMs / 1_000 + 60 });
+  for (let slot = 0; slot < 3_000; slot += 1) {
+    const previousTimeMs = timeMs;
+    const nextTimeMs = timeMs + 2 + monitor.backoffMs;
+    if (hasCommands && slot % 10 === 0) monitor.onCommandsExecuted((timeMs = nextTimeMs));
+    else monitor.observeEmptySlot(previousTimeMs, nextTimeMs, () => void (timeMs = nextTimeMs));
+  }
+  expect(monitor.isStuck).toBe(true);
+});
+
 test('a stuck machine returns to full speed once its backlog falls in every slot', () => {
   let left = 1_000;
   const monitor = new TimerMonitor({ wakeAtMs: () => 1, backlog: () => [left] });
