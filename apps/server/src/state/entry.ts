@@ -60,7 +60,8 @@ export class Entry implements ReadonlyEntry {
   generation: number;
   /**
    * Receives the changes to the value's items while it is recording. It is undefined for a value
-   * that the current script or transaction has created, because a rollback discards that value.
+   * that the current script or transaction has created under this key, because a rollback discards
+   * that value.
    */
   undoLog: UndoLog | undefined;
 

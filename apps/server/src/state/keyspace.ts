@@ -218,9 +218,12 @@ export class Keyspace {
     entry.value = source.value;
     entry.fragmentCount = source.fragmentCount;
     entry.itemTextBytes = source.itemTextBytes;
-    entry.undoLog = source.undoLog;
-    // If `source` is a renamed key, the undo log is no longer the only holder of its value.
-    this.undoLog.retainedBytes -= source.countedBytes;
+    const isRenamed = source.countedBytes > 0;
+    if (isRenamed) {
+      // The undo log holds `source`. Count its value again only once this key lets go of it.
+      entry.undoLog = this.undoLog;
+      this.undoLog.retainedBytes -= source.countedBytes - source.key.length;
+    }
     this.expiries.setExpiry(entry, expireAtMs);
     this.markChanged(entry);
   }

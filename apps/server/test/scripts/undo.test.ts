@@ -317,3 +317,16 @@ test('the data that an undo log keeps is limited, apart from existing keys', () 
     "for i = 1, 9 do redis.call('rename', 'a', 'c') redis.call('rename', 'c', 'a') end";
   expect(run(`${renames} redis.call('del', 'a', 'b') return redis.call('dbsize')`)).toBe(0);
 });
+
+test.each([
+  ['value', "redis.call('setrange', 'a', 9e5, 'x') redis.call('rename', 'a', 'b')"],
+  ['name', "redis.call('rename', 'key', long) redis.call('rename', long, 'key')"],
+])('the limit of the undo log counts the old %s of a renamed key', (_, calls) => {
+  const database = new Database();
+  database.run('SET', 'key', 1);
+  database.replica.executeNow(encodeMemoryLimit(1, 4_000_000, [1]));
+  const source = `local long = ('x'):rep(1e3):rep(900) for i = 1, 27 do ${calls} end`;
+  expect(database.run('EVAL', source, 0)).toEqual({
+    text: expect.stringContaining('too much data to be undone'),
+  });
+});
