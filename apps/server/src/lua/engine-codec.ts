@@ -5,6 +5,7 @@
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { memoryPages, pageBytes } from './engine-layout.ts';
 
 const tags = {
   null: 0,
@@ -109,7 +110,7 @@ export function decodeList(bytes: Buffer): string[] {
   return items;
 }
 
-/** Encodes the reply of a command for the script that called it. */
+/** Encodes a command's reply for a script. Aborts the script if its memory could not hold it. */
 export class LuaReplyWriter implements ReplySink {
   version: 2 | 3 = 2; // The RESP version.
   length = 0;
@@ -195,6 +196,7 @@ export class LuaReplyWriter implements ReplySink {
 
   #writeHeader(tag: number, count: number, contentBytes = 0): void {
     const end = this.length + headerBytes + contentBytes;
+    if (end > memoryPages.max * pageBytes) throw new ScriptAbort('memory');
     // Grow the buffer, leaving `this.length` spare bytes. `concat` pads the copy to the given size.
     if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], end + this.length);
     this.#bytes[this.length] = tag;

@@ -10,6 +10,17 @@ export const engineLayout = {
   importCount: 21,
   /** The only caller of the import `host_redis_call`. */
   redisCallFunction: 51,
+  /** The function that turns the reply of a command into a Lua value. */
+  decodeReplyFunction: 52,
+  /** `lua_pushvalue`, `lua_createtable`, `lua_setfield` and `lua_error`. */
+  pushValueFunction: 61,
+  createTableFunction: 88,
+  setFieldFunction: 91,
+  errorFunction: 101,
+  /** The string `err`. */
+  errFieldAddress: 2668,
+  /** The placeholder that the engine raises if an argument of a command has the wrong type. */
+  badArgumentPlaceholder: { address: 4729, length: 27 },
   /** `lua_tolstring`. */
   toStringFunction: 70,
   /** The functions that convert a Lua number to a string: `luaV_tostring` and the interpreter. */
@@ -35,6 +46,12 @@ export const engineLayout = {
   stackBottomAddress: 32_768,
   /** The offset of the read-only flag in a Lua table. */
   readOnlyOffset: 8,
+} as const;
+
+/** Replaces `badArgumentPlaceholder`. The binary uses no address below 1,024. */
+export const badArgumentError = {
+  address: 512,
+  text: 'ERR Lua redis lib command arguments must be strings or integers',
 } as const;
 
 export const pageBytes = 64 * 1024;

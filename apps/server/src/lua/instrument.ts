@@ -1,16 +1,18 @@
 /**
  * Rewrites the Lua engine's WebAssembly so that it is bounded and deterministic. The rewritten code
  * traps when it exceeds its instruction budget (*fuel*) or its call depth limit. It also gives
- * every NaN result the same bit pattern, and corrects the engine's conversions of large numbers.
+ * every NaN result the same bit pattern, and corrects the engine's conversions of large numbers and
+ * its errors from commands.
  */
 import { createRequire } from 'node:module';
 import type * as WasmParser from 'wasmparser';
-import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
+import { badArgumentError, engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
 
 const op = {
   unreachable: 0x00,
   loop: 0x03,
   if: 0x04,
+  else: 0x05,
   end: 0x0b,
   return: 0x0f,
   call: 0x10,
@@ -187,7 +189,9 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
       unchargedInstructions = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
-    output.push(...(correctConversion(index, operator, bytes) ?? bytes));
+    const corrected =
+      correctConversion(index, operator, bytes) ?? correctCommandError(index, operator, bytes);
+    output.push(...(corrected ?? bytes));
   }
   return Buffer.from(output);
 }
@@ -244,6 +248,43 @@ function correctConversion(
     return [...store, ...rest, op.clampToI64 >> 8, op.clampToI64 & 0xff, op.wrapI64];
   }
   return undefined;
+}
+
+/**
+ * Returns the replacement for an instruction that raises the error of a command in function
+ * `index`, or undefined for any other instruction. The engine raises a string, which could not be
+ * told from a script's own error. As in Redis, `redis.call` must raise a table `{err = text}`, and
+ * `redis.pcall` must return that table.
+ */
+function correctCommandError(
+  index: number,
+  operator: WasmParser.IOperatorInformation,
+  bytes: number[],
+): number[] | undefined {
+  const layout = engineLayout;
+  const isArgumentCheck = index === layout.redisCallFunction;
+  if (!isArgumentCheck && index !== layout.decodeReplyFunction) return undefined;
+  const code: number = operator.code;
+  if (isArgumentCheck && code === op.i32Const) {
+    const { address, length } = layout.badArgumentPlaceholder;
+    if (operator.literal === address) return constant(badArgumentError.address);
+    if (operator.literal === length) return constant(badArgumentError.text.length);
+  }
+  if (operator.funcIndex !== layout.errorFunction) return undefined;
+  // The Lua state is the pending operand, and the text is on top of the Lua stack.
+  const state = [op.localGet, 0];
+  const belowTop = [op.i32Const, 0x7e]; // -2
+  const call = (callee: number): number[] => [op.call, ...leb(callee)];
+  const pushTable = [
+    [...constant(0), ...constant(1), ...call(layout.createTableFunction)],
+    [...state, ...belowTop, ...call(layout.pushValueFunction)],
+    [...state, ...belowTop, ...constant(layout.errFieldAddress), ...call(layout.setFieldFunction)],
+  ].flat();
+  const raise = [...state, ...bytes];
+  if (!isArgumentCheck) return [...pushTable, ...raise];
+  const shouldRaise = [op.localGet, 1];
+  const oneResult = constant(1);
+  return [...pushTable, ...shouldRaise, op.if, types.i32, ...raise, op.else, ...oneResult, op.end];
 }
 
 /** Returns code that overwrites the last digit of the engine's number format, `%.14g`. */

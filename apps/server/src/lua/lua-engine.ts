@@ -14,7 +14,7 @@ import {
   ScriptAbort,
   writeText,
 } from './engine-codec.ts';
-import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
+import { badArgumentError, engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
 import { prelude } from './prelude.ts';
 
 type WasmFunction = (...values: number[]) => number;
@@ -106,6 +106,7 @@ export class LuaEngine {
     // limits scripts instead.
     wasm.set_limits(/* instructions */ 2 ** 32 - 1, 0, 0);
     wasm.init();
+    writeText(this.#memory, badArgumentError.address, badArgumentError.text);
     // Run the setup code in prelude.ts, and save the resulting memory.
     this.#evaluate(
       "assert(loadstring(ARGV[1], '=redis'))() collectgarbage() return {}",

@@ -21,7 +21,7 @@ import { wideIntegerWrappers } from './wide-integers.ts';
 
 export const prelude = `
 local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
-local setresp, commandpcall, meta = redis.setresp, redis.pcall, getmetatable(_G)
+local setresp, meta = redis.setresp, getmetatable(_G)
 local randomseed = math.randomseed
 local function protect(flag)
   for _, t in ipairs({_G, meta, math, redis, string, struct}) do redis.log(flag, tostring(t)) end
@@ -30,7 +30,6 @@ protect(0)
 do ${wideIntegerWrappers} end
 
 local version, out, size, isTooDeep = 2, {}, 0, false
-local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.0.15', 0x07000f
 redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE = 0, 1, 2
 redis.REPL_REPLICA, redis.REPL_ALL = 2, 3
@@ -41,11 +40,6 @@ function redis.set_repl(mode)
   if mode ~= 3 then error({err = 'ERR all writes are replicated; use redis.REPL_ALL'}) end
 end
 function redis.setresp(value) setresp(value) version = tonumber(value) end
-function redis.pcall(...)
-  local ok, result = rawpcall(commandpcall, ...)
-  if ok then return result end
-  return {err = badArgument}
-end
 function redis.error_reply(text)
   if type(text) ~= 'string' then return {err = 'ERR wrong number or type of arguments'} end
   text = text:gsub('^%-', '')
@@ -106,9 +100,7 @@ local function locate(problem)
     line = select(2, rawpcall(error, '', level)):match('^user_script:(%d+)')
     if line then break end
   end
-  if type(problem) == 'table' then return problem end
-  problem = tostring(problem)
-  return problem:find('__RLUA_E__:command-arg-type', 1, true) and {err = badArgument} or problem
+  return type(problem) == 'table' and problem or tostring(problem)
 end
 local hasStarted, script, problem = false
 function meta.__call()

@@ -33,6 +33,7 @@ local function formatInteger(value, flags, width, precision, kind)
     if flags:find('#') then prefix = base == 16 and '0' .. kind or base == 8 and '0' or '' end
   end
   digits = ('0'):rep((parse(precision:sub(2)) or 0) - #digits) .. digits
+  if prefix == '0' and digits:find('^0') then prefix = '' end
   local gap = (parse(width) or 0) - #prefix - #digits
   if flags:find('%-') then return prefix .. digits .. (' '):rep(gap) end
   if flags:find('0') and precision == '' then return prefix .. ('0'):rep(gap) .. digits end

@@ -29,6 +29,13 @@ return redis.call('none')
 return redis.call('get')
 return redis.call('get', {})
 return redis.pcall('get', true)
+return {pcall(redis.call, 'get', {})}
+return {xpcall(redis.call, type)}
+return {xpcall(function() redis.call('get', {}) end, function(problem) return problem.err end)}
+return coroutine.wrap(function() redis.call('incrby', 'k', 'x') end)()
+error(redis.pcall('incrby', 'k', 'x').err, 0)
+error('__RLUA_E__:command-arg-type', 0)
+return _G['__RLUA_E__:command-arg-type']
 return redis.call('eval', 'return', 0)
 return redis.call('blpop', 'k', 0)
 return redis.call('publish', 'a', 'b')
@@ -48,6 +55,7 @@ return {bit.tohex(bit.bxor(5, -1)), struct.pack('>Hd', 1, 0.5), struct.unpack('<
 return string.format('%d %5.2f %x', 1700000000000, 1/3, 2^40)
 return string.format('%%d %015d %-6d| %+i %.3d %d %X', -2^40, 5, 2^33, 7.9, '12', -1)
 return {tonumber('ffffffffff', 16), tonumber('0x1ffffffff'), tonumber('1700000000000')}
+return ('%#o %#.12o'):format(2^32, 2^32)
 return ('%#x %o %u %20d %s'):format(2^40, 2^40, -2, 2^53, '%d')`;
 /** Each expression is evaluated for numbers around the limits of all integer types. */
 const numberScripts = [
@@ -71,7 +79,6 @@ const numberScripts = [
 const shebangs = ['lua', 'lua flags=no-writes', 'lua flags=x', 'lua x', 'js'];
 const scripts = [
   ...oneLineScripts.split('\n'),
-  ...numberScripts,
   ...shebangs.map((line) => `#!${line}\n\nreturn redis.call('set', 'k', 1)`),
 ];
 const sha = sha1Of(Buffer.from('return(1)'));
@@ -81,13 +88,19 @@ const cacheCommands = `script flush; evalsha ${sha} 0; script load return(1); sc
   script load; script exists; script flush x; script flush sync; script kill; script x; time x
   multi; eval return(redis.call('incr','k')) 0; eval ( 0; get k; exec`;
 
+const trialOf = (source: string): Trial => [
+  ...['eval_ro', 'eval'].map((name) => [name, source, '1', 'k', 'a', '']),
+  ['del', 'k'],
+];
+
 test.for([2, 3])('scripts behave as in Redis in RESP%i', async (version) => {
-  const trials = scripts.map(
-    (source): Trial => [
-      ...['eval_ro', 'eval'].map((name) => [name, source, '1', 'k', 'a', '']),
-      ['del', 'k'],
-    ],
-  );
+  const trials = scripts.map(trialOf);
   trials.push(cacheCommands.split(/[;\n]/).map((line) => line.trim().split(' ')));
+  expect((await compare(reference.port, version, trials)).differences).toEqual([]);
+});
+
+// The server's clock stands still, so together with the scripts above these would be throttled.
+test.for([2, 3])('large numbers are converted as in Redis in RESP%i', async (version) => {
+  const trials = numberScripts.map(trialOf);
   expect((await compare(reference.port, version, trials)).differences).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /** Checks that scripts are bounded, deterministic and part of the replicated state. */
 import { IncompatibleError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { LuaReplyWriter } from '../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../src/lua/lua-engine.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { ScriptCalls } from '../../src/state-commands/scripts/script-calls.ts';
@@ -65,9 +66,9 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     [
       [
         "bulk",
-        "628354179 table: 0x21e68 1 51 0.33333333333333 -nan",
+        "926347185 table: 0x233d0 1 50 0.33333333333333 -nan",
       ],
-      48799,
+      48797,
     ]
   `);
   for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {
@@ -162,6 +163,17 @@ test('a script cannot catch the failure to allocate more than 2 GiB', () => {
   const grow = `s = s${'..s'.repeat(180)}`;
   const source = `local s = redis.call('get', 'long') pcall(function() ${grow} end)`;
   expect(evaluate(database, source)).toContain('bytes of memory');
+});
+
+test('a script is stopped as soon as the reply of a call outgrows its memory', () => {
+  const database = new Database();
+  database.run('SETRANGE', 'long', 20_000_000, 'x');
+  const bulk = vi.spyOn(LuaReplyWriter.prototype, 'bulk');
+  onTestFinished(() => bulk.mockRestore());
+  const source = `redis.call('set', 'a', 1) redis.pcall('mget'${", 'long'".repeat(7)})`;
+  expect(evaluate(database, source)).toContain('bytes of memory');
+  expect(bulk).toHaveBeenCalledTimes(2);
+  expect(database.run('EXISTS', 'a')).toBe(0);
 });
 
 test('a script can delete but not add keys when memory is full', () => {

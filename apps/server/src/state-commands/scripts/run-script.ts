@@ -59,7 +59,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, source);
   const [kind, text = '', , line] = result; // For example, ['thrownText', 'oops', 'line', '3'].
   if (kind === 'thrownText' || kind === 'thrownReply') {
-    const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';
+    const code = kind === 'thrownReply' ? '' : 'ERR ';
     return writeError(reply, `${code}${toLine(text)} script: ${sha}, on @user_script:${line}.`);
   }
   for (let i = 0; i < result.length; i += 2)

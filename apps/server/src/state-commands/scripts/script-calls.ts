@@ -38,8 +38,6 @@ const args = new Args();
 const work = new Work();
 
 export class ScriptCalls implements ScriptHost {
-  /** The latest error reply of a command. */
-  lastError: string | undefined;
   /** Set if a LimitError, or a bug in a command, has stopped the script. */
   exception: unknown;
   readonly #reply = new LuaReplyWriter();
@@ -79,7 +77,6 @@ export class ScriptCalls implements ScriptHost {
         throw new ScriptAbort('fault');
       }
       LuaEngine.shared.spend(costs.error + args.count);
-      this.lastError = error.message;
       reply.truncate(0);
       reply.error(error.message);
     }
