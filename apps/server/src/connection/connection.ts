@@ -475,7 +475,7 @@ export class Connection implements ClientContext {
     switch (command.kind) {
       case 'write':
         if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
-        this.#sentScripts.note(command, args, this.server.machine.keyspace);
+        this.#sentScripts.note(command, args);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       // TTL and PTTL need the current time. At the linearizable level, they go through the log like
       // writes, which gives them a timestamp.
@@ -537,8 +537,7 @@ export class Connection implements ClientContext {
   }
 
   #addToTransaction(command: StateCommand, queued: BundleWriter): void {
-    const { keyspace } = this.server.machine;
-    const [id, args] = this.#sentScripts.resolve(command, this.#parser.args, keyspace, queued);
+    const [id, args] = this.#sentScripts.resolve(command, this.#parser.args, queued);
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
     const { commandBytesMax } = this.server.limits;

@@ -25,6 +25,23 @@ test('a transaction can use EVALSHA for a script whose EVAL was undone', async (
   expect((await client.pipeline(['MULTI'], run, run, ['EXEC'])).at(-1)).toEqual(['1', '2']);
 });
 
+test('a transaction can use EVALSHA for a script that another client has evicted', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const [client, other] = [await server.client(), await server.client()];
+  const run = ['EVALSHA', sha, 0, 1];
+  await client.call('EVAL', source, 0, 1);
+  await client.pipeline(['MULTI'], run);
+  for (let i = 0; i < 11; i++) {
+    server.replica.advanceTime(1_000);
+    await other.call('EVAL', `return ${i} --${'x'.repeat(400_000)}`, 0);
+  }
+  expect(await other.call('SCRIPT', 'EXISTS', sha)).toEqual([0]);
+  expect(await client.call('EXEC')).toEqual(['2']);
+  const afterFlush = await client.pipeline(['SCRIPT', 'FLUSH'], ['MULTI'], run, ['EXEC']);
+  expect(afterFlush.at(-1)).toEqual([errorWith('NOSCRIPT')]);
+});
+
 test.each(['script', 'transaction'])('a throttled %s is retried, and runs once', async (kind) => {
   const { client, replica } = await startAndStop();
   const run = ['EVAL', source, 0, 1e6];
