@@ -615,7 +615,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    *
    * Waits until all `members` are up and have agreed on the configuration, and resolves with
    * `bootstrapped` once a quorum has stored it durably. Rejects with RSL_BOOTSTRAP_INCOMPLETE on
-   * timeout, after which the call may be repeated.
+   * timeout, after which the call may be repeated, and with RSL_INVALID_OPTION if `members` omits
+   * a replica of the `peers` option.
    *
    * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
    * replica was already in the group when it started, or if the group still has its first

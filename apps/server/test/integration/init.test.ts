@@ -37,6 +37,13 @@ test('a wiped server that lists only itself waits until its grown group is back'
   expect(await call(group, 1, 'GET', 'lock')).toBe('a');
 });
 
+test('init refuses a list that omits members which the server was started with', async () => {
+  const group = await setUp(1, 2, 3);
+  group.start(1, '--members', group.formatMembers(1, 2, 3));
+  const { stderr } = await group.runCli(1, 'init', '--members', group.formatMembers(1));
+  expect(stderr).toMatch(/^rsl-server: RSL_INVALID_OPTION: members: omits 2, 3, /);
+});
+
 test('init waits for a server that is not listening yet, even behind a proxy', async () => {
   const group = await setUp(1);
   const port = await freePort();

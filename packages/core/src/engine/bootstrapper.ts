@@ -14,7 +14,7 @@ import type {
   NotAdmittedMessage,
 } from '../codec/engine-codec.ts';
 import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
-import { BootstrapError } from '../errors/errors.ts';
+import { BootstrapError, InvalidOptionError } from '../errors/errors.ts';
 import {
   type InitialState,
   type Member,
@@ -178,6 +178,14 @@ export class Bootstrapper {
       const outcome = outcomeIn(this.#membership, addresses);
       return typeof outcome === 'string' ? Promise.resolve(outcome) : Promise.reject(outcome);
     }
+    // An omitted peer never sees the proposal, so it could not object if it had a group.
+    const omitted = this.#configuredPeers.filter(({ id }) => !includes(addresses, id));
+    if (omitted.length > 0 && includes(addresses, this.#context.self.id)) {
+      const reason =
+        `omits ${idsOf(omitted)}, which this replica was started with and which may have a group ` +
+        'already; list them too, or restart this replica without them';
+      return Promise.reject(new InvalidOptionError('members', reason));
+    }
     const attempt = this.#attempt ?? this.#beginAttempt(addresses);
     if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
       const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
@@ -269,7 +277,7 @@ export class Bootstrapper {
     const attempt = this.#attempt;
     if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
     const { id } = this.#context.self;
-    if (reason !== 'not-initial-member' || !attempt.addresses.some((member) => member.id === id))
+    if (reason !== 'not-initial-member' || !includes(attempt.addresses, id))
       return this.#finish('already-bootstrapped');
     attempt.conflict ??= { message: `replica ${from.id} has a group without replica ${id}` };
   }
@@ -415,7 +423,7 @@ export class Bootstrapper {
   }
 
   #mayPropose({ addresses }: Attempt): boolean {
-    const isListed = addresses.some(({ id }) => id === this.#context.self.id);
+    const isListed = includes(addresses, this.#context.self.id);
     if (!isListed || this.#membership !== undefined) return false;
     // If a peer's messages suggest that the group exists, do not risk creating a second one.
     return !this.#context.mayGroupAlreadyExist();
@@ -477,7 +485,7 @@ export class Bootstrapper {
     const members = addresses.map((member) => this.#context.peerStatus(member));
     const missing = members.filter(({ connected }) => !connected);
     let problem = 'not every member responded in time; bootstrap again with the same members';
-    if (!addresses.some(({ id }) => id === self)) {
+    if (!includes(addresses, self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
       problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
     } else if (this.#context.mayGroupAlreadyExist()) {
@@ -488,6 +496,9 @@ export class Bootstrapper {
     return new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message);
   }
 }
+
+const includes = (list: readonly PeerAddress[], id: number): boolean =>
+  list.some((member) => member.id === id);
 
 const idsOf = (list: readonly { readonly id: number }[]): string =>
   list
