@@ -26,7 +26,12 @@ env = {
 };
 
 const filter = installFilterFor(process.argv[2]).map((selector) => `--filter=${selector}`);
-await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile', ...filter]);
+const install = ['pnpm', 'install', '--frozen-lockfile'];
+// Only a full install can replace a node_modules folder that was laid out with other settings.
+const isLayoutOutdated = ({ stderr, stdout }) => /ERR_PNPM_\w+_DIFF/.test(stdout + stderr);
+await setUp('Installing dependencies', [...install, ...filter], (failure) =>
+  isLayoutOutdated(failure) ? install : undefined,
+);
 for (const { setup, command, env: extraEnv } of steps) {
   if (setup !== undefined) await setUp(setup, command);
   else exitOnFailure(await run(command, 'inherit', extraEnv));
@@ -53,9 +58,10 @@ async function pathWithPnpm() {
 
 /**
  * Runs a setup step and returns its stdout. Progress goes to stderr, so that stdout contains only
- * the script's output. The step's own output is shown only if it fails.
+ * the script's output. The step's own output is shown only if it fails. `fallbackFor` may return
+ * another command to run after a failure.
  */
-async function setUp(title, command) {
+async function setUp(title, command, fallbackFor = () => undefined) {
   console.error(`${title}...`);
   const startedMs = performance.now();
   const progress = setInterval(() => {
@@ -63,6 +69,8 @@ async function setUp(title, command) {
   }, progressIntervalMs);
   const result = await run(command, 'pipe');
   clearInterval(progress);
+  const fallback = result.code === 0 ? undefined : fallbackFor(result);
+  if (fallback !== undefined) return setUp(title, fallback);
   if (result.code !== 0 && !result.wasInterrupted) {
     console.error(`${result.stdout}${result.stderr}`);
     console.error(`${title} failed: "${command.join(' ')}" exited with code ${result.code}.`);
