@@ -394,6 +394,9 @@ importers:
       '@keyv/redis':
         specifier: 'catalog:'
         version: 5.1.6(@opentelemetry/api@1.10.0)(keyv@5.6.0)
+      '@rsl/server':
+        specifier: workspace:*
+        version: link:..
       '@socket.io/redis-adapter':
         specifier: 'catalog:'
         version: 8.3.0(socket.io-adapter@2.5.9(supports-color@7.2.0))(supports-color@7.2.0)
