@@ -103,7 +103,10 @@ function createEval(
       if (sha.length !== sha1HexLength) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
       const source = isBySha ? keyspace.scripts.find(sha) : args.text(0);
-      if (source === undefined) throw new CommandError(noScript);
+      // Redis 7.0 never evicts a script, so some clients ignore this error inside a transaction. If
+      // an eviction may be the cause, treat it as a limit, which discards the whole transaction.
+      if (source === undefined)
+        throw keyspace.scripts.hasEvicted ? new LimitError(noScript) : new CommandError(noScript);
       const words = args.texts(2);
       runScript(keyspace, { sha, source, words, keyCount, isReadOnly, findCommand }, reply);
     },

@@ -31,7 +31,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *              decimal score for a sorted set)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
- *     scripts  the records of `ScriptState`, which have the kinds 16 and 17
+ *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
  *     end      kind 0, key count
  */
 export const saveKeyspace = (keyspace: Keyspace, appVersion: number): Iterable<Uint8Array> =>

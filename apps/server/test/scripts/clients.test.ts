@@ -42,6 +42,22 @@ test('a transaction can use EVALSHA for a script that another client has evicted
   expect(afterFlush.at(-1)).toEqual([errorWith('NOSCRIPT')]);
 });
 
+test('a transaction is discarded if the cache and the connection lack its script', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  await client.call('EVAL', source, 0, 1);
+  for (let i = 0; i < 11; i++) {
+    server.replica.advanceTime(1_000);
+    await client.call('EVAL', `return ${i} --${'x'.repeat(400_000)}`, 0);
+  }
+  const transaction = [['MULTI'], ['INCR', 'n'], ['EVALSHA', sha, 0, 1], ['EXEC']];
+  expect((await client.pipeline(...transaction)).at(-1)).toEqual(errorWith('EXECABORT'));
+  expect(await client.call('GET', 'n')).toBe('1');
+  await client.call('SCRIPT', 'FLUSH');
+  expect((await client.pipeline(...transaction)).at(-1)).toEqual([2, errorWith('NOSCRIPT')]);
+});
+
 test.each(['script', 'transaction'])('a throttled %s is retried, and runs once', async (kind) => {
   const { client, replica } = await startAndStop();
   const run = ['EVAL', source, 0, 1e6];

@@ -11,11 +11,12 @@ export const scriptLimits = {
   cachedBytesMax: 4 * 1024 * 1024,
 } as const;
 
-const recordKinds = { meter: 16, script: 17 } as const;
+const recordKinds = { meter: 16, script: 17, hasEvicted: 18 } as const;
 
 class ScriptCache {
   /** The sources by SHA-1 hash, oldest first. */
   readonly sources = new Map<string, string>();
+  hasEvicted = false;
   #bytes = 0;
 
   hasRoomFor(source: string): boolean {
@@ -39,6 +40,7 @@ class ScriptCache {
     for (const oldest of this.sources.keys()) {
       if (this.hasRoomFor(source)) break;
       this.remove(oldest);
+      this.hasEvicted = true;
     }
     this.add(sha, source);
   }
@@ -60,6 +62,11 @@ export class ScriptState {
 
   constructor(undoLog: UndoLog) {
     this.#undoLog = undoLog;
+  }
+
+  /** True if a script has been evicted since the last `flush`. */
+  get hasEvicted(): boolean {
+    return this.#evalCache.hasEvicted;
   }
 
   /** Returns the source of a cached script. */
@@ -100,6 +107,7 @@ export class ScriptState {
     const { burst, costly, reserve } = this.meter.levels;
     const records: (number | string)[][] = [];
     if (burst + reserve + costly > 0) records.push([recordKinds.meter, burst, reserve, costly]);
+    if (this.hasEvicted) records.push([recordKinds.hasEvicted]);
     for (const [index, { sources }] of [this.#loadCache, this.#evalCache].entries()) {
       for (const [sha, source] of sources) records.push([recordKinds.script, index, sha, source]);
     }
@@ -117,7 +125,8 @@ export class ScriptState {
       const cache = [this.#loadCache, this.#evalCache][cursor.readVarint()];
       if (cache === undefined) throw new MalformedError('unknown kind of script in snapshot');
       cache.add(cursor.readString(), cursor.readString());
-    } else return false;
+    } else if (kind === recordKinds.hasEvicted) this.#evalCache.hasEvicted = true;
+    else return false;
     return true;
   }
 
