@@ -99,8 +99,9 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       expect(group.file(1).loads).toBe(0);
     });
 
-    // The snapshot holds 3 commands, and the log 6.
-    describe.each([1, 3, 5, 6, 9])("replaces another group's state of %i commands", (count) => {
+    // The snapshot holds 3 commands, and the log 6. A sole member refuses a state beyond its log.
+    const counts = size === 1 ? [1, 3, 5, 6] : [1, 3, 5, 6, 9];
+    describe.each(counts)("replaces another group's state of %i commands", (count) => {
       test.each([false, true])('has a snapshot: %s', async (hasSnapshot) => {
         const foreign = await foreignFile(kind, count);
         const group = await new StoredGroup(kind, { size }).bootstrap();
@@ -144,6 +145,36 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     expect(group.file(1).commands).toEqual(group.acknowledged);
   });
 
+  test('is left alone if all members lose their logs, but not their empty snapshots', async () => {
+    const group = await new StoredGroup(kind).bootstrap();
+    await group.append('a', 2);
+    for (const id of group.ids) await group.stop(id);
+    for (const id of group.ids) group.disks.set(id, new MemoryDisk());
+    for (const id of [...group.ids, ...group.ids]) await group.restart(id);
+    const members = group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
+    await Promise.allSettled([group.replica(1).bootstrap(members)]);
+    expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
+    await expect(group.restart(1)).rejects.toMatchObject(wrongState);
+    for (const id of group.ids) expect(group.file(id).commands).toEqual(group.acknowledged);
+  });
+
+  test.each(['rolled back', 'damaged'])("is kept if a sole member's log is %s", async (fault) => {
+    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    await group.append('a', 2);
+    await group.stop(1);
+    const olderLog = group.disks.get(1)?.copy() as MemoryDisk;
+    await group.start(1);
+    await group.append('b', 3);
+    await group.stop(1);
+    // A state with a history is rebuilt only if the damage hides the slot that would confirm it.
+    const damagedSlot = group.file(1).position.slot - (kind.storesHistory ? 0 : 1);
+    if (fault === 'rolled back') group.disks.set(1, olderLog);
+    else group.disks.get(1)?.damage(damagedSlot);
+    const outcome = await group.start(1).catch((error: unknown) => error);
+    expect(group.file(1).commands).toEqual(group.acknowledged);
+    expect(outcome).toMatchObject(wrongState);
+  });
+
   test('catches up from an older copy of its own state', async () => {
     const group = await new StoredGroup(kind).bootstrap();
     await group.append('a', 2);
@@ -176,7 +207,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     await group.expectCurrent(1);
   });
 
-  test.each([0, 6])('follows a log that was rolled back and grew by %i slots', async (count) => {
+  test.each([3, 6])('follows a log that was rolled back and grew by %i slots', async (count) => {
     const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
     await group.append('a', 2);
     await group.stop(1);
@@ -187,7 +218,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     const abandoned = group.file(1).copy();
     group.disks.set(1, olderLog);
     group.acknowledged.length = 2;
-    await group.start(1);
+    await group.restart(1, new StateFile());
     await group.append('b', count);
     await group.restart(1, abandoned);
     await group.append('c', 2);

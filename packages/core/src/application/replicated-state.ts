@@ -101,6 +101,7 @@ export class LocalReplicatedState implements ReplicatedState {
     try {
       const header = await image.readHeader();
       this.#checkHeader(slot, header);
+      this.#runner.stored.checkReplaceableBy(slot);
       // A state machine that persists its own state may already be at or past `slot`.
       if (slot === 0 || !this.#runner.hasApplied(slot)) await this.#loadMachine(header, image);
       // Slot 0 is loaded only at startup, when the rest of the state is still at that slot.

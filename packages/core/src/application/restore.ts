@@ -59,6 +59,8 @@ export async function openStateMachine(
   const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
   if (checksum !== undefined && stored.matches(checksum)) stored.status = 'trusted';
   const wasUntrusted = stored.status === 'untrusted';
+  if (wasUntrusted && membership?.members.length === 1)
+    stored.lastLostSlot = await findLastMissingSlot(log, position.slot);
   const willFetch = (await snapshots?.startAndLoadSnapshot(firstSlot)) === 'awaiting-snapshot';
   // A snapshot must include every truncated slot, even if the state machine persists its own state,
   // because only the snapshot has the library's state, such as the client sessions.
@@ -74,6 +76,13 @@ export async function openStateMachine(
   if (!wasUntrusted) return;
   const reason = position.history === undefined ? 'has no history' : 'does not match the log';
   logger.warn({ ...position }, `the stored state ${reason}; rebuilding it from a snapshot`);
+}
+
+/** Returns the last slot up to `through` that is corrupt or beyond the log's end, or else 0. */
+async function findLastMissingSlot(log: StartupLog, through: Slot): Promise<Slot> {
+  for (let slot = through; slot > log.decidedThrough; slot -= 1)
+    if ((await log.checksumAt(slot)) === undefined) return slot;
+  return 0;
 }
 
 /**

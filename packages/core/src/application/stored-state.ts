@@ -46,6 +46,8 @@ export class StoredState {
   /** The position that the machine reported at startup. Slot 0 once that state is replaced. */
   position: OpenedPosition;
   status: StoredStateStatus;
+  /** The last slot that the state includes, but that neither the log nor a peer has. 0 if none. */
+  lastLostSlot: Slot = 0;
 
   /** `group` is the group's name. `position` is undefined for a machine without `open`. */
   constructor(group = '', position?: OpenedPosition) {
@@ -61,6 +63,13 @@ export class StoredState {
    */
   get appliedThrough(): Slot {
     return this.status === 'trusted' || this.status === 'provisional' ? this.position.slot : 0;
+  }
+
+  /** Throws RSL_WRONG_STATE if a snapshot of `slot` could erase the last copy of a later slot. */
+  checkReplaceableBy(slot: Slot): void {
+    if (slot >= this.lastLostSlot) return;
+    const problem = `includes slot ${this.lastLostSlot}, which the only member's log lacks`;
+    throw this.error(`${problem}, so it may be the last copy of that data`);
   }
 
   /** Records that the machine has loaded a snapshot in place of the state that it reported. */

@@ -48,6 +48,7 @@ export class SnapshotLoader {
    * Loads the newest snapshot that passes verification. `firstSlot` is the log's first slot.
    * Rejects:
    * - With RSL_WRONG_STORE if a snapshot and the log belong to different groups.
+   * - With RSL_WRONG_STATE if the snapshot would erase the last copy of a stored state.
    * - With RSL_INCOMPATIBLE if the snapshot needs newer software.
    * - With the last attempt's I/O error if no snapshot loads, and the log alone is not enough.
    */
@@ -136,12 +137,12 @@ export class SnapshotLoader {
 export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RSL_SNAPSHOT_CORRUPT';
 
 /**
- * Returns true if a failed load must stop the replica. Either the state machine is partially
- * loaded, or the snapshot is intact but needs newer software. In the second case, loading an older
- * snapshot would not help, because the slots after it would also need the newer software.
+ * Returns true if a failed load must stop the replica: the state machine is partially loaded, its
+ * stored state must not be replaced, or the snapshot needs newer software. In the last case, an
+ * older snapshot would not help, because the slots after it would also need the newer software.
  */
 export const isFatal = (error: unknown): boolean =>
-  errorCodeOf(error) === 'RSL_LOAD_FAILED' || errorCodeOf(error) === 'RSL_INCOMPATIBLE';
+  ['RSL_LOAD_FAILED', 'RSL_WRONG_STATE', 'RSL_INCOMPATIBLE'].includes(errorCodeOf(error) ?? '');
 
 const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
   new FrameError(
