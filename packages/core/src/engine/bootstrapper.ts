@@ -407,8 +407,11 @@ export class Bootstrapper {
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
     if (this.#accepted !== undefined && this.#accepted.group !== membership.group) {
-      const { group } = this.#accepted;
-      const message = `this store already accepted group ${group}, with other members`;
+      const { group, members } = this.#accepted;
+      const message =
+        `this store already accepted group ${group} of members ${idsOf(members)}, but the list ` +
+        "or a member's data directory has changed since; if all members are running and none " +
+        'has a group, empty all of their data directories, and create the group again';
       attempt.conflict ??= { message };
       return;
     }

@@ -137,7 +137,9 @@ export const errorCodes = {
       "because the group or one member's log was already bootstrapped with different members.",
     action:
       'Create a group only once, not at every start. Compare your member list with ' +
-      '`status().members`. Never delete a log to bypass this.',
+      '`status().members`. Never delete the log of a replica that has a group. If an attempt ' +
+      'failed halfway, and all members are running but none has a group, empty all of their ' +
+      'data directories, and start over.',
   },
   RSL_BOOTSTRAP_INCOMPLETE: {
     class: 'BootstrapError',

@@ -169,7 +169,8 @@ test('rejects a bootstrap call after accepting a different membership (S10)', as
   void bootstrapper.bootstrap(addresses, 10_000).then(settle, settle);
   for (const nowMs of [0, 100, 2_100]) bootstrapper.onTick(nowMs, 100);
   await new Promise((resolve) => setImmediate(resolve));
-  expect(outcome).toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
+  const message = expect.stringMatching(/members 1, 2, 4.*create the group again/);
+  expect(outcome).toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED', message });
 });
 
 test('a group bootstrapped from a backup starts after its slot and records it', async () => {
