@@ -79,7 +79,7 @@ export class Cluster {
     return this.ids.map(peerAddressOf);
   }
 
-  async start(id: number): Promise<Replica> {
+  async start(id: number, peers = this.members.filter((m) => m.id !== id)): Promise<Replica> {
     const disk = this.disks.get(id) ?? new MemoryDisk();
     this.disks.set(id, disk);
     const stateMachine = this.#options.machine?.(id) ?? new DigestMachine();
@@ -93,7 +93,7 @@ export class Cluster {
       random,
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
-      peers: this.members.filter((m) => m.id !== id),
+      peers,
       limits: overrideLimits(this.#options.limits ?? {}),
       timings: this.#options.timings ?? {},
       ...this.#options.election?.(id),

@@ -72,7 +72,7 @@ test.each([false, true])(
     onTestFinished(() => cluster.close());
     await Promise.all([cluster.stop(1), cluster.stop(2)]);
     cluster.disks.delete(1);
-    await (await cluster.start(1)).bootstrap([peerAddressOf(1)]);
+    await (await cluster.start(1, /* peers */ [])).bootstrap([peerAddressOf(1)]);
     await cluster.start(2);
     await until('the alarm', () => messages.length === 1);
     // To the group that replica 1 has created, replica 2 is a stranger, which cannot raise alarms.

@@ -126,8 +126,10 @@ test('the new group rejects replicas of the old group, even a majority of them',
   // Despite the warning, the other two are restarted. As a majority, they revive the old group.
   const old1 = await start(dataDirectory('old', 1), 1);
   const old2 = await start(dataDirectory('old', 2), 2);
+  const recovered = await start(dataDirectory('new', 3), 3, []);
+  expect(await recovered.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
+  await stop(dataDirectory('new', 3));
   const new3 = await start(dataDirectory('new', 3), 3, [1, 2]);
-  expect(await new3.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
   await setKey(new3, 'new');
   await setKey(old1, 'old');
   await setKey(old2, 'older');

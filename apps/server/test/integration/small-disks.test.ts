@@ -35,7 +35,7 @@ async function overwrite(
   const members = { 1: options.listen as string };
   const node = await startNode({ ...common, ...options, members, machine });
   onTestFinished(() => node.close());
-  await node.createGroup();
+  if (node.status().configuration === 0) await node.createGroup();
   const value = new Uint8Array(400_000);
   for (let written = 0; written < bytes; ) {
     try {

@@ -14,7 +14,8 @@ type DurableSend = PersistEffect['then'][number];
 
 export class EffectChecker {
   readonly oracle: PaxosOracle;
-  readonly #bases = new Map<string, Slot>();
+  /** For each ballot, its first base, and the higher ones that were sent to single followers. */
+  readonly #bases = new Map<string, { first: Slot; raised: { to: ReplicaId; base: Slot }[] }>();
   readonly #rejected: Value[] = [];
 
   constructor(ids: readonly ReplicaId[]) {
@@ -23,7 +24,7 @@ export class EffectChecker {
 
   /** Checks an effect as it is emitted. The records of a `persist` are not yet durable. */
   onEffect(id: ReplicaId, effect: Effect, dispatchedThrough: Slot): void {
-    if (effect.kind === 'send') this.#onSend(id, effect.message);
+    if (effect.kind === 'send') this.#onSend(id, effect.to, effect.message);
     if (effect.kind === 'persist') this.#onPersist(id, effect, dispatchedThrough);
     if (effect.kind === 'reject') {
       const { value } = effect;
@@ -63,11 +64,11 @@ export class EffectChecker {
     check(foreign === undefined, () => `replica ${id} sent a 1a with another replica's ballot`);
   }
 
-  #onSend(id: ReplicaId, message: Message): void {
+  #onSend(id: ReplicaId, to: ReplicaId, message: Message): void {
     const description = `replica ${id} sent a ${message.kind}`;
     if (message.kind === '2a' || message.kind === 'heartbeat' || message.kind === 'decided') {
       check(message.ballot.proposer === id, () => `${description} with another replica's ballot`);
-      this.#onBase(message.ballot, message.base);
+      this.#onBase(to, message.ballot, message.base);
     }
     if (message.kind === '2a') {
       check(message.slot >= message.base, () => `${description} below its base`);
@@ -100,14 +101,17 @@ export class EffectChecker {
     this.oracle.onProposed(ballot, slot, value);
   }
 
-  #onBase(ballot: Ballot, base: Slot): void {
+  /** A leader may raise the base of a follower that lags, but only past decided slots. */
+  #onBase(to: ReplicaId, ballot: Ballot, base: Slot): void {
     const name = formatBallot(ballot);
-    const previous = this.#bases.get(name);
+    const bases = this.#bases.get(name) ?? { first: base, raised: [] };
+    this.#bases.set(name, bases);
+    if (base === bases.first) return;
     check(
-      previous === undefined || previous === base,
-      () => `P6: ballot ${name} has a second base`,
+      base > bases.first && this.oracle.isDecidedThrough(base - 1),
+      () => `P6: ballot ${name} moved its base from ${bases.first} to ${base}`,
     );
-    this.#bases.set(name, base);
+    bases.raised.push({ to, base });
   }
 
   #on1a(id: ReplicaId, ballot: Ballot): void {
@@ -120,8 +124,11 @@ export class EffectChecker {
 
   #on2b(id: ReplicaId, { ballot, through }: Phase2b): void {
     const name = `the 2b of replica ${id} for ${formatBallot(ballot)}`;
-    const base = this.#bases.get(formatBallot(ballot));
-    if (base === undefined) throw new Error(`${name} was sent before that ballot had a base`);
+    const bases = this.#bases.get(formatBallot(ballot));
+    if (bases === undefined) throw new Error(`${name} was sent before that ballot had a base`);
+    // A 2b does not say where its range starts, so use the highest base that is possible.
+    const possible = bases.raised.filter((sent) => sent.to === id && sent.base <= through + 1);
+    const base = Math.max(bases.first, ...possible.map((sent) => sent.base));
     for (let slot = base; slot <= through; slot += 1) {
       const stored = this.oracle.stored(id, slot);
       const isStoredDecision = stored !== undefined && this.oracle.isDecided(slot, stored);

@@ -74,6 +74,7 @@ test('a server with both transports can be given an RDMA address to migrate from
   ];
   // With thread isolation, both transports are recreated on the engine's thread.
   const server = await startWithScheme('', ...transportArgs, '--isolation', 'thread');
+  await server.createGroup();
   const port = await server.clientPort();
   const request = (...words: string[]): Promise<string> =>
     withAdminClient({ host: '127.0.0.1', port }, async (client) =>
