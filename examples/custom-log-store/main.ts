@@ -16,19 +16,19 @@ const notebook = defineMachine({
   commands: { append: ({ notes }, note: string) => notes.push(note) },
 });
 
-/** Starts a single-member group. `append` returns the number of notes. */
+/** Starts the only member of a group. `append` returns the number of notes. */
 async function start(directory: string) {
   const stateMachine = notebook.create();
   const transport = memoryTransport(new MemoryNetwork(), 'replica-1');
   const log = sqliteLog(directory);
   const replica = await startReplica({ group: 'notes', self: 1, stateMachine, log, transport });
-  await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
   return { replica, commands: stateMachine.commands(replica) };
 }
 
-/** Runs in the child process, and reports every acknowledged command to the parent. */
+/** Runs in the child process. Creates the group, and reports every acknowledged command. */
 async function writeUntilKilled(directory: string): Promise<never> {
-  const { commands } = await start(directory);
+  const { commands, replica } = await start(directory);
+  await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
   for (;;) process.send?.(await commands.append('remember me'));
 }
 
