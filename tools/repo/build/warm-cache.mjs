@@ -7,7 +7,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { load } from './strip-types.mjs';
 
-for (const folder of process.argv.slice(2)) {
-  const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.ts'));
-  for (const file of files) await load(pathToFileURL(join(folder, file)).href);
+for (const folder of process.argv.slice(2)) await loadAll(folder);
+
+async function loadAll(folder) {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory() && entry.name !== 'node_modules') await loadAll(path);
+    else if (entry.name.endsWith('.ts')) await load(pathToFileURL(path).href);
+  }
 }
