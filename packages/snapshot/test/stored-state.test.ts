@@ -153,8 +153,16 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     for (const id of [...group.ids, ...group.ids]) await group.restart(id);
     const members = group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
     await Promise.allSettled([group.replica(1).bootstrap(members)]);
-    expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
-    await expect(group.restart(1)).rejects.toMatchObject(wrongState);
+    // A member stops once it reaches a quorum, so the last one may be left waiting for the others.
+    const idsIn = (state: string): number[] =>
+      group.ids.filter((id) => group.replica(id).status().state === state);
+    await group.until('a majority stops', () => idsIn('stopped').length >= 2);
+    const stopped = idsIn('stopped');
+    expect([...stopped, ...idsIn('waiting')]).toHaveLength(3);
+    for (const id of stopped) {
+      expect(await group.stopReasonOf(id)).toMatchObject(wrongState);
+      await expect(group.restart(id)).rejects.toMatchObject(wrongState);
+    }
     for (const id of group.ids) expect(group.file(id).commands).toEqual(group.acknowledged);
   });
 
