@@ -10,6 +10,8 @@ export default {
       'packages/core/{src,test}/paxos/**/*.test.ts',
       'packages/{config-change,snapshot}/{src,test}/protocol/**/*.test.ts',
     ],
+    // Loading the modules again for each file would take longer than the tests.
+    isolate: false,
     setupFiles: ['tools/mutants/setup.ts'],
   },
 };
