@@ -1,5 +1,5 @@
 /**
- * Runs the longest scripts and transactions that the limits admit on three servers with default
+ * Runs the longest scripts and transactions that the limits allow on three servers with default
  * settings. Prints the time that each one takes, and how many of them cause an election.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';

@@ -127,7 +127,7 @@ export class RdmaListener implements PeerListener {
     const socket = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
     laneManager.register(socket, lane);
     this.#context.counters.increment('accepts');
-    const connection = this.#handshakes.admit(socket, remote);
+    const connection = this.#handshakes.accept(socket, remote);
     this.#keepLanesFree();
     socket.reader = connection;
     try {

@@ -111,7 +111,7 @@ export class SharedPort {
     const relay = new StreamRelay(this.relayName(listenerId), (stream, remote, client) => {
       // The transport has already checked that the listener has room. A refusal here means that the
       // listener has closed or become full since that check.
-      const refusal = listener.admit({ stream, remote, waitedMs: 0, client });
+      const refusal = listener.accept({ stream, remote, waitedMs: 0, client });
       if (refusal !== undefined) stream.destroy();
       else listener.context.counters.increment('accepts');
     });
@@ -161,10 +161,10 @@ export class SharedPortRoute implements ClientRoute {
     this.#port.address = address;
   }
 
-  admit(inbound: Inbound): Refusal | undefined {
+  accept(inbound: Inbound): Refusal | undefined {
     const listener = this.#port.localListener;
     listener?.context.counters.increment('accepts');
-    const reason = listener === undefined ? this.#forward(inbound) : listener.admit(inbound);
+    const reason = listener === undefined ? this.#forward(inbound) : listener.accept(inbound);
     if (reason !== undefined) return createClientRefusal(reason);
     const { stream } = inbound;
     const { sockets } = this.#context;

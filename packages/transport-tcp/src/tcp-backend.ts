@@ -35,7 +35,7 @@ export interface ClientRoute {
   readonly group: string;
   onListening(address: string): void;
   /** Takes over a client's connection, or returns a refusal. */
-  admit(inbound: Inbound): Refusal | undefined;
+  accept(inbound: Inbound): Refusal | undefined;
   tick(): void;
   /** Closes the route. `connectionsClosed` resolves once the port has no connections left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
@@ -70,7 +70,7 @@ function createPeerListener(
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client')
-      return clients ? clients.admit(inbound) : createClientRefusal('peer-port');
+      return clients ? clients.accept(inbound) : createClientRefusal('peer-port');
     const connection = startHandshake(pending, inbound);
     // Once a group accepts the peer, keep its socket open even if file descriptors run short.
     descriptorBudget.protect(inbound.stream, () => connection.isAdmitted);
@@ -101,7 +101,7 @@ export function startHandshake<Hello>(
   { stream, remote, waitedMs }: Inbound,
   readOptions?: { readonly bytesMax: number; onRead(): void },
 ): Connection<Hello> {
-  const connection = pending.admit(stream, remote, waitedMs);
+  const connection = pending.accept(stream, remote, waitedMs);
   const onBytes = (bytes: Uint8Array): void => {
     connection.receive(bytes);
     readOptions?.onRead();

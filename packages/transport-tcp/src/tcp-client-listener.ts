@@ -56,7 +56,7 @@ export async function openClientPort(
   const portSecurity = { security, clientGroup: () => group };
   const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
     if (protocol === 'peer') return createPeerRefusal('client-port');
-    const reason = clients.admit(inbound);
+    const reason = clients.accept(inbound);
     return reason === undefined ? undefined : createClientRefusal(reason);
   });
   return {
@@ -122,7 +122,7 @@ export class TcpClientListener
   }
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
-  admit(inbound: Inbound): ClientRefusalReason | undefined {
+  accept(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
     // Refuse a client whose certificate was not checked for our group.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';

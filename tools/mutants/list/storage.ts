@@ -61,7 +61,7 @@ export const storageMutants: readonly Mutant[] = [
     killer: 'packages/core/src/engine/rollback-detector.test.ts',
   },
   {
-    name: 'S2a: admits a store before a quorum has confirmed its version',
+    name: 'S2a: passes the rollback check before a quorum has confirmed',
     file: 'packages/core/src/engine/rollback-detector.ts',
     find: `if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id])))
       this.#passCheck();`,

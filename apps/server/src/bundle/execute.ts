@@ -202,9 +202,9 @@ export class BundleExecutor {
     readArguments(cursor, args);
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
-    if (isInTransaction) this.#admitInTransaction(command);
+    if (isInTransaction) this.#chargeEstimateInTransaction(command);
     else if (!this.#fastCommandsSkipCostCheck || isFastCommandById[id] !== true)
-      this.#admit(command);
+      this.#chargeEstimate(command);
     this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
     this.#isWriting = command.kind === 'write';
@@ -223,7 +223,7 @@ export class BundleExecutor {
   }
 
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */
-  #admit(command: StateCommand): void {
+  #chargeEstimate(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
@@ -232,10 +232,10 @@ export class BundleExecutor {
   }
 
   /**
-   * Like `#admit`, for a command inside a transaction. The whole transaction was estimated before
+   * Like `#chargeEstimate`, for a command inside a transaction. The whole transaction was estimated before
    * it started, but its writes can make its later commands costlier.
    */
-  #admitInTransaction(command: StateCommand): void {
+  #chargeEstimateInTransaction(command: StateCommand): void {
     const { keyspace } = this;
     if (isInternalById[command.id] === true)
       throw new CommandError('ERR Command not allowed inside a transaction');

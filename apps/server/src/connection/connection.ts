@@ -58,16 +58,16 @@ const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
  * authenticated. A *surplus* connection is one that the server has no room for; it is served only
  * so that an operator can manage a full server.
  */
-export interface Admission {
+export interface ConnectionLimiter {
   /** Who the client is before it sends a password. */
   readonly principal: Principal;
   /**
    * Counts the connection towards the server's connection limit. Returns false if there is no room
    * for it.
    */
-  admit(): boolean;
+  tryCount(): boolean;
   /** Keeps a surplus connection open because an operator is using it, and restarts its timeout. */
-  admitOperator(): void;
+  countAsOperator(): void;
   /** Counts and logs that the connection was refused for lack of room. */
   onRefused(): void;
   /** Counts the connection as a guest again, after its client has logged out. */
@@ -100,7 +100,7 @@ export class Connection implements ClientContext {
   isSurplus = false;
 
   readonly #socket: Socket;
-  readonly #admission: Admission;
+  readonly #limiter: ConnectionLimiter;
   readonly #access: ClientAccess;
   readonly #parser: RequestParser;
   readonly #output: OutputBuffer;
@@ -136,15 +136,15 @@ export class Connection implements ClientContext {
     socket: Socket,
     shared: SharedResources,
     server: ServerContext,
-    admission: Admission,
+    limiter: ConnectionLimiter,
   ) {
     const { budget, slab, workShare } = shared;
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
     this.#socket = socket;
-    this.#admission = admission;
-    this.#access = new ClientAccess(admission.principal, this.address, server, () => {
+    this.#limiter = limiter;
+    this.#access = new ClientAccess(limiter.principal, this.address, server, () => {
       server.refusals.add('revoked', { remote: this.address, user: this.principal.name });
       this.closeAfterReplies();
     });
@@ -223,7 +223,7 @@ export class Connection implements ClientContext {
     this.respVersion = 2;
     this.readLevel = 'linearizable';
     this.#access.logOut();
-    if (isGuest(this.principal)) this.#admission.countAsGuest();
+    if (isGuest(this.principal)) this.#limiter.countAsGuest();
     this.#updateGuestLimits();
   }
 
@@ -235,7 +235,7 @@ export class Connection implements ClientContext {
   /** Tells a surplus client, after its pending replies, that there is no room for it. */
   refuse(): void {
     if (this.#isEnding || this.#isClosed) return;
-    this.#admission.onRefused();
+    this.#limiter.onRefused();
     this.#replyError(serverFullMessage);
     this.closeAfterReplies();
   }
@@ -430,7 +430,7 @@ export class Connection implements ClientContext {
    * becomes a regular connection.
    */
   #allowsSurplusCommand(command: RedisCommand | undefined): boolean {
-    if (this.#admission.admit()) {
+    if (this.#limiter.tryCount()) {
       this.isSurplus = false;
       return true;
     }
@@ -444,7 +444,7 @@ export class Connection implements ClientContext {
     // libraries send these commands when they connect.
     if (!needsAdminRole && !name.startsWith('rsl.'))
       return ['auth', 'hello', 'info'].includes(name);
-    this.#admission.admitOperator();
+    this.#limiter.countAsOperator();
     return true;
   }
 
@@ -601,9 +601,9 @@ export class Connection implements ClientContext {
   }
 
   #completeLogin({ complete }: Login, user: User): void {
-    this.isSurplus = !this.#admission.admit();
+    this.isSurplus = !this.#limiter.tryCount();
     if (this.isSurplus && user.role !== 'admin') return this.refuse();
-    if (this.isSurplus) this.#admission.admitOperator();
+    if (this.isSurplus) this.#limiter.countAsOperator();
     this.#access.logIn(user);
     this.#updateGuestLimits();
     this.#reply(complete);

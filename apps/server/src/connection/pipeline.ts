@@ -464,7 +464,7 @@ export class Pipeline implements ResultListener {
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
       const steps = this.#machine.estimateRead(cursor);
-      if (!allowance.admit(steps)) return this.#deferReads(run, cursor.offset);
+      if (!allowance.tryCharge(steps)) return this.#deferReads(run, cursor.offset);
       const replyStart = reply.length;
       this.#machine.read(cursor, reply);
       allowance.chargeReply(reply.length - replyStart);

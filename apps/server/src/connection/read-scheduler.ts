@@ -17,7 +17,7 @@ const pauseMsMax = 1_000;
 
 export interface ReadAllowance {
   /** Charges for a read with an estimated cost of `steps`, or returns false if it must wait. */
-  admit(steps: number): boolean;
+  tryCharge(steps: number): boolean;
   chargeReply(bytes: number): void;
 }
 
@@ -25,7 +25,7 @@ export interface ReadAllowance {
 class QueuedReadAllowance implements ReadAllowance {
   spentSteps = 0;
 
-  admit(steps: number): boolean {
+  tryCharge(steps: number): boolean {
     if (this.spentSteps >= stepsPerTurn) return false;
     this.spentSteps += stepsPerRead + steps;
     return true;
@@ -38,7 +38,7 @@ class QueuedReadAllowance implements ReadAllowance {
 
 type Resume = (allowance: ReadAllowance) => Promise<void>;
 
-/** Admits new reads, and queues those that do not fit. Queued reads have a separate allowance. */
+/** Runs new reads, and queues those that do not fit. Queued reads have a separate allowance. */
 class ReadScheduler implements ReadAllowance {
   #spentSteps = 0;
   #isResetScheduled = false;
@@ -46,11 +46,11 @@ class ReadScheduler implements ReadAllowance {
   readonly #queue: Resume[] = [];
   #isServing = false;
 
-  admit(steps: number): boolean {
+  tryCharge(steps: number): boolean {
     const stepsMax = steps <= cheapStepsMax ? stepsPerTurn : stepsPerTurn / 2;
-    const isAdmitted = this.#spentSteps + steps <= stepsMax;
-    if (isAdmitted) this.#spend(stepsPerRead + steps);
-    return isAdmitted;
+    const fits = this.#spentSteps + steps <= stepsMax;
+    if (fits) this.#spend(stepsPerRead + steps);
+    return fits;
   }
 
   chargeReply(bytes: number): void {

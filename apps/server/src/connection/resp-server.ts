@@ -53,7 +53,7 @@ export class RespServer {
    * - `#surplus`: clients beyond the limit. They get a short time to qualify for `#operators`.
    * - `#operators`: clients beyond the limit that logged in as an admin or sent an admin command.
    */
-  readonly #admitted = new Set<Socket>();
+  readonly #counted = new Set<Socket>();
   readonly #guests: SocketPool;
   readonly #surplus: SocketPool;
   readonly #operators: SocketPool;
@@ -187,15 +187,15 @@ export class RespServer {
       this.#context,
       {
         principal,
-        admit: () => this.#admit(socket),
-        admitOperator: () => {
+        tryCount: () => this.#tryCount(socket),
+        countAsOperator: () => {
           this.#leavePools(socket);
           this.#operators.add(socket);
           descriptorBudget.protect(socket);
         },
         onRefused: () => this.#onRefused(socket, connection.address),
         countAsGuest: () => {
-          this.#removeFromAdmitted(socket);
+          this.#uncount(socket);
           this.#guests.add(socket);
         },
       },
@@ -204,26 +204,26 @@ export class RespServer {
     socket.on('close', () => {
       this.#connections.delete(socket);
       this.#leavePools(socket);
-      this.#removeFromAdmitted(socket);
+      this.#uncount(socket);
       connection.onSocketClosed();
     });
     if (isGuest(principal)) this.#guests.add(socket);
-    else if (!this.#admit(socket)) {
+    else if (!this.#tryCount(socket)) {
       connection.isSurplus = true;
       this.#surplus.add(socket);
     }
   }
 
-  /** Moves `socket` from its pool to `#admitted`. Returns false if there is no room. */
-  #admit(socket: Socket): boolean {
+  /** Moves `socket` from its pool to `#counted`. Returns false if there is no room. */
+  #tryCount(socket: Socket): boolean {
     const { counters, limits } = this.#context;
     // The server is also full if only the file descriptors reserved for the replica are left.
     const isFull =
-      this.#admitted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
-    if (isFull && !this.#admitted.has(socket)) return false;
+      this.#counted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
+    if (isFull && !this.#counted.has(socket)) return false;
     this.#leavePools(socket);
     descriptorBudget.protect(socket); // Never close this socket to free a file descriptor.
-    counters.connections = this.#admitted.add(socket).size;
+    counters.connections = this.#counted.add(socket).size;
     return true;
   }
 
@@ -239,9 +239,9 @@ export class RespServer {
     for (const pool of [this.#guests, this.#surplus, this.#operators]) pool.delete(socket);
   }
 
-  #removeFromAdmitted(socket: Socket): void {
-    this.#admitted.delete(socket);
-    this.#context.counters.connections = this.#admitted.size;
+  #uncount(socket: Socket): void {
+    this.#counted.delete(socket);
+    this.#context.counters.connections = this.#counted.size;
   }
 
   #closeStalled(): void {

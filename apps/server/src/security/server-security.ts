@@ -44,7 +44,7 @@ export class ServerSecurity {
     }
   }
 
-  /** Returns an acceptor that also admits clients without a certificate. Undefined without TLS. */
+  /** Returns an acceptor that also accepts clients without a certificate. Undefined without TLS. */
   createAcceptorWithOptionalCerts(
     options: Pick<TlsAcceptorOptions, 'formatRefusal' | 'handshakesMax'>,
   ): TlsAcceptor | undefined {

@@ -48,7 +48,7 @@ test('every command stays within its estimate, and counts memory as a load does'
     const [command, [, args]] = [stateCommandNamed(words[0] ?? ''), parseStateCommand(words)];
     estimateCommand(command, keyspace, args, work);
     const usedBefore = keyspace.usedBytes;
-    // The shortcuts admit only what the estimate admits.
+    // The shortcuts allow only what the estimate allows.
     expect(needsWorkEstimate(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
     expect(!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args), title).toBe(

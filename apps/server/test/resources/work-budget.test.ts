@@ -180,5 +180,5 @@ test('costly reads of many clients execute in separate turns of the event loop',
   const calls = clients.map((client) => client.pipeline(['SMEMBERS', 'a'], ['SMEMBERS', 'a']));
   expect((await Promise.all(calls)).flat()).toHaveLength(6);
   expect(events.join()).not.toContain('read,read');
-  expect(readScheduler.admit(1)).toBe(true);
+  expect(readScheduler.tryCharge(1)).toBe(true);
 });

@@ -25,7 +25,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   }
 
   /** Wraps an accepted socket. `waitedMs` is the time since the socket was accepted. */
-  admit(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> {
+  accept(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> {
     this.evictConnectionIfMoreThan(this.#pendingMax - 1);
     const connection = new Connection<Hello>(socket, remote, this.#handler, this.#context, this);
     connection.openedAtMs -= waitedMs;

@@ -171,7 +171,7 @@ test('serves at most bytesPerSecondMax across all peers', () => {
   expect(fixture.readIds.length * 1_000).toBeGreaterThanOrEqual(3 * 10_000);
 });
 
-test('the token bucket admits a request larger than its burst size, then delays the next', () => {
+test('the token bucket allows a request larger than its burst size, then delays the next', () => {
   const bucket = new TokenBucket(1_000);
   expect(bucket.tryConsume(5_000, 0)).toBe(true);
   expect(bucket.tryConsume(1, 4_000)).toBe(false);
