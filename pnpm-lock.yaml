@@ -242,6 +242,18 @@ importers:
 
   .:
     devDependencies:
+      '@rsl/client':
+        specifier: workspace:*
+        version: link:packages/client
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:packages/machine
+      '@rsl/simulator':
+        specifier: workspace:*
+        version: link:packages/simulator
+      '@rsl/testing':
+        specifier: workspace:*
+        version: link:packages/testing
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -260,6 +272,9 @@ importers:
 
   apps/bench:
     dependencies:
+      '@rsl/client':
+        specifier: workspace:0.x
+        version: link:../../packages/client
       '@rsl/core':
         specifier: workspace:0.x
         version: link:../../packages/core
@@ -269,6 +284,9 @@ importers:
       '@rsl/log-nvm':
         specifier: workspace:0.x
         version: link:../../packages/log-nvm
+      '@rsl/machine':
+        specifier: workspace:0.x
+        version: link:../../packages/machine
       '@rsl/node':
         specifier: workspace:0.x
         version: link:../../packages/node
@@ -278,6 +296,9 @@ importers:
       '@rsl/snapshot':
         specifier: workspace:0.x
         version: link:../../packages/snapshot
+      '@rsl/testing':
+        specifier: workspace:0.x
+        version: link:../../packages/testing
       '@rsl/transport-rdma':
         specifier: workspace:0.x
         version: link:../../packages/transport-rdma
@@ -318,6 +339,9 @@ importers:
       '@rsl/admin':
         specifier: workspace:0.x
         version: link:../../packages/admin
+      '@rsl/client':
+        specifier: workspace:0.x
+        version: link:../../packages/client
       '@rsl/config-change':
         specifier: workspace:0.x
         version: link:../../packages/config-change
@@ -330,6 +354,9 @@ importers:
       '@rsl/log-nvm':
         specifier: workspace:0.x
         version: link:../../packages/log-nvm
+      '@rsl/machine':
+        specifier: workspace:0.x
+        version: link:../../packages/machine
       '@rsl/node':
         specifier: workspace:0.x
         version: link:../../packages/node
@@ -490,6 +517,21 @@ importers:
         specifier: 'catalog:'
         version: 0.2.2
 
+  packages/client:
+    devDependencies:
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/config-change:
     devDependencies:
       '@rsl/contracts':
@@ -512,9 +554,6 @@ importers:
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
-      valibot:
-        specifier: 'catalog:'
-        version: 1.6.0(typescript@6.0.3)
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -553,14 +592,41 @@ importers:
         specifier: workspace:*
         version: link:../storage
 
+  packages/machine:
+    devDependencies:
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
+      valibot:
+        specifier: 'catalog:'
+        version: 1.6.0(typescript@6.0.3)
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/node:
     dependencies:
+      '@rsl/client':
+        specifier: workspace:0.x
+        version: link:../client
       '@rsl/config-change':
         specifier: workspace:0.x
         version: link:../config-change
+      '@rsl/core':
+        specifier: workspace:0.x
+        version: link:../core
       '@rsl/log-file':
         specifier: workspace:0.x
         version: link:../log-file
+      '@rsl/machine':
+        specifier: workspace:0.x
+        version: link:../machine
       '@rsl/snapshot':
         specifier: workspace:0.x
         version: link:../snapshot
@@ -571,9 +637,6 @@ importers:
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../certificates
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -591,6 +654,28 @@ importers:
         specifier: workspace:*
         version: link:../contracts
 
+  packages/simulator:
+    dependencies:
+      '@rsl/client':
+        specifier: workspace:0.x
+        version: link:../client
+      '@rsl/snapshot':
+        specifier: workspace:0.x
+        version: link:../snapshot
+      '@rsl/testing':
+        specifier: workspace:0.x
+        version: link:../testing
+    devDependencies:
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
+
   packages/snapshot:
     devDependencies:
       '@rsl/contracts':
@@ -607,6 +692,15 @@ importers:
     dependencies:
       '@rsl/core':
         specifier: workspace:^
+        version: link:../core
+
+  packages/testing:
+    devDependencies:
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
         version: link:../core
 
   packages/transport-rdma:

@@ -1,5 +1,6 @@
 /** The machine. Servers share this file, and clients need only its type. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 class Account {
   balance = 0n;

@@ -6,9 +6,15 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultLimits, defineMachine, migrateLog, silentLogger, startReplica } from '@rsl/core';
-import { logStoreCases } from '@rsl/core/conformance';
-import { MemoryNetwork, memoryTransport, SeededRandom, SimulatedClock } from '@rsl/core/testing';
+import { defaultLimits, migrateLog, silentLogger, startReplica } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import {
+  logStoreCases,
+  MemoryNetwork,
+  memoryTransport,
+  SeededRandom,
+  SimulatedClock,
+} from '@rsl/testing';
 import { sqliteLog } from './sqlite-log.ts';
 
 const notebook = defineMachine({

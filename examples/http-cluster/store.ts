@@ -1,5 +1,6 @@
 /** A key-value store. */
-import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine, SnapshotMap } from '@rsl/machine';
 import { z } from 'zod';
 
 export const store = defineMachine({

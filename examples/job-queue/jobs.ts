@@ -1,5 +1,6 @@
 /** A job queue that assigns each job to one worker at a time, until it is acknowledged. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 export interface Job {
   readonly id: number;

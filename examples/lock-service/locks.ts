@@ -1,5 +1,6 @@
 /** A lock service in which each lock belongs to a session. */
-import { ApplicationError, defineMachine, type SessionId } from '@rsl/core';
+import { ApplicationError, type SessionId } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 export const lockService = defineMachine({
   state: () => ({ lastToken: 0, locks: new Map<string, { session: SessionId; token: number }>() }),

@@ -1,7 +1,8 @@
 // Twenty counters, each a group of three replicas, share three runtimes and their connections.
 import assert from 'node:assert/strict';
-import { defineMachine, openRuntime, startReplica } from '@rsl/core';
-import { memoryLog } from '@rsl/core/testing';
+import { openRuntime, startReplica } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { memoryLog } from '@rsl/testing';
 import { tcp } from '@rsl/transport-tcp';
 
 const counter = defineMachine({

@@ -9,7 +9,8 @@ import {
   NodeTracerProvider,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node';
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { connect, startNode } from '@rsl/node';
 import getPort from 'get-port';
 import { traceRsl } from './tracing.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { startReplica } from '@rsl/core';
-import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 
 let total = 0;
 const stateMachine = {

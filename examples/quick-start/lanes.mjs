@@ -1,7 +1,8 @@
 // Sends votes over RDMA if this machine supports it, and everything else over TCP.
 import assert from 'node:assert/strict';
-import { defineMachine, lanes, startReplica } from '@rsl/core';
-import { memoryLog } from '@rsl/core/testing';
+import { lanes, startReplica } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { memoryLog } from '@rsl/testing';
 import { probeRdma, rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
 

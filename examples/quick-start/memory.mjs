@@ -1,7 +1,8 @@
 // A counter on three replicas in one process. Everything is in memory, so nothing is durable.
 import assert from 'node:assert/strict';
-import { defineMachine, startReplica } from '@rsl/core';
-import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { startReplica } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 
 const counter = defineMachine({
   state: () => ({ total: 0 }),

@@ -1,7 +1,7 @@
 // stock-test.mjs: runs the machine under simulated crashes, partitions and disk faults.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulateMachine } from '@rsl/node/testing';
+import { simulateMachine } from '@rsl/simulator';
 import { stock } from './stock.mjs';
 
 await test('no count becomes negative', async () => {

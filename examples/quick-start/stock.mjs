@@ -1,5 +1,6 @@
 // stock.mjs: the state, and the functions that change and read it.
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 export const stock = defineMachine({
   state: () => ({ counts: new Map() }),

@@ -1,5 +1,5 @@
 /** Tests the bank in simulated time, under crashes, partitions, message loss and disk faults. */
-import { simulateMachine } from '@rsl/node/testing';
+import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 import { accounts, bank } from './bank.ts';
 

@@ -1,5 +1,6 @@
 /** The machine under test: a bank whose total balance must never change. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 export const accounts = ['anna', 'ben', 'cora'];
 

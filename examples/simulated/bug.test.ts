@@ -1,6 +1,6 @@
 /** Shows what the simulator reports for a machine that keeps data outside its state. */
-import { defineMachine } from '@rsl/core';
-import { simulateMachine } from '@rsl/node/testing';
+import { defineMachine } from '@rsl/machine';
+import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 
 // The bug: this counter is in no snapshot, and starts again at 0 when a process restarts.

@@ -1,6 +1,4 @@
 import { defineConfig } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
-export default defineConfig(
-  createBuildConfig({ entry: { index: 'src/index.ts', testing: 'src/testing.ts' } }),
-);
+export default defineConfig(createBuildConfig({ entry: { index: 'src/index.ts' } }));

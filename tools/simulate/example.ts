@@ -1,7 +1,7 @@
 /** Tests a custom counter under simulated faults: no two callers may get the same total. */
 import assert from 'node:assert/strict';
-import { defineMachine } from '@rsl/core';
-import { Simulation } from '@rsl/core/simulator';
+import { defineMachine } from '@rsl/machine';
+import { Simulation } from '@rsl/simulator';
 
 const counter = defineMachine({
   state: () => ({ total: 0 }),

@@ -2,11 +2,11 @@
 import {
   CheckFailedError,
   checkLinearizability,
-  type Workload,
   type ClientTurn,
   explainViolation,
   type Operation,
-} from '@rsl/core/simulator';
+  type Workload,
+} from '@rsl/simulator';
 import { Args } from '../../apps/server/src/args.ts';
 import { BundleWriter } from '../../apps/server/src/bundle/bundle-writer.ts';
 import { Cursor } from '../../apps/server/src/encoding.ts';

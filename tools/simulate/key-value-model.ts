@@ -1,5 +1,5 @@
 /** A sequential model of one Redis key, for the linearizability checker. */
-import type { SequentialModel } from '@rsl/core/simulator';
+import type { SequentialModel } from '@rsl/simulator';
 
 /** One Redis command on one key. */
 export interface KeyInput {

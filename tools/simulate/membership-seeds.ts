@@ -2,7 +2,7 @@
  * Seeds with constant membership changes, frame loss and replica loss, which
  * `npm run mutants -- --simulated` runs. Which seed catches a mutant depends on the traces.
  */
-import type { FaultProfile } from '@rsl/core/simulator';
+import type { FaultProfile } from '@rsl/simulator';
 import { test } from 'vitest';
 import { runSeed } from './run-seed.ts';
 

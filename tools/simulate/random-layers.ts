@@ -1,7 +1,7 @@
 /** Configures the snapshot and membership layers of simulated replicas from the seed. */
 import { configChange } from '@rsl/config-change';
-import { type SimLayerFactory } from '@rsl/core/simulator';
-import { memorySnapshots, SeededRandom } from '@rsl/core/testing';
+import type { SimLayerFactory } from '@rsl/simulator';
+import { memorySnapshots, SeededRandom } from '@rsl/testing';
 import { type SnapshotsOptions, snapshots } from '@rsl/snapshot';
 
 const KiB = 1024;

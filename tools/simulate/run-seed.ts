@@ -4,7 +4,7 @@ import {
   type FaultProfile,
   Simulation,
   type SimulationReport,
-} from '@rsl/core/simulator';
+} from '@rsl/simulator';
 import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { createRandomLayers } from './random-layers.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';

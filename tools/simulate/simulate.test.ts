@@ -14,7 +14,7 @@ test('docs/guide/simulation.md quotes the example exactly, and the example runs'
 });
 
 test('docs/guide/simulation.md names every kind of fault', async () => {
-  const { faultKinds } = await import('@rsl/core/simulator');
+  const { faultKinds } = await import('@rsl/simulator');
   const document = source.read('docs/guide/simulation.md');
   expect(Object.keys(faultKinds).filter((kind) => !document.includes(`\`${kind}\``))).toEqual([]);
 });

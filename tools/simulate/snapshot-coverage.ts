@@ -1,5 +1,5 @@
 /** Implements `--cover-snapshots`, which makes every seed exercise the snapshot life cycle. */
-import type { FaultProfile, SimulationOptions, SimulationReport } from '@rsl/core/simulator';
+import type { FaultProfile, SimulationOptions, SimulationReport } from '@rsl/simulator';
 
 /** The seed still chooses the levels of all other faults. */
 const faults = {

@@ -1,6 +1,6 @@
 /** Aggregates the reports of many seeds. */
 import { crc32 } from 'node:zlib';
-import { frameFaultKinds, type SimulationReport } from '@rsl/core/simulator';
+import { frameFaultKinds, type SimulationReport } from '@rsl/simulator';
 import type { SeedResult } from './run-seed.ts';
 
 export interface MinAndMedian {

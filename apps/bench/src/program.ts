@@ -1,7 +1,7 @@
 /** Defines the command line of `rsl-bench`, and validates its options before anything starts. */
 import { isIPv4 } from 'node:net';
 import { sessionLimits } from '@rsl/core';
-import { defaultClientLimits } from '@rsl/core/client';
+import { defaultClientLimits } from '@rsl/client';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { CompareOptions } from './compare.ts';
 import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';

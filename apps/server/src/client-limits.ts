@@ -1,5 +1,5 @@
 /** Limits on the memory and time that this process spends on Redis clients. */
-import { defaultBufferBytesMax } from '@rsl/core/internal';
+import { defaultBufferBytesMax } from '@rsl/client/internal';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;

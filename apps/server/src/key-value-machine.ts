@@ -154,7 +154,7 @@ export class KeyValueMachine implements StateMachine {
     this.#executor.executeOneRead(cursor, reply, this.#readMeter);
   }
 
-  /** Executes a read-only bundle from @rsl/core/client, and returns its RESP-encoded replies. */
+  /** Executes a read-only bundle from @rsl/client, and returns its RESP-encoded replies. */
   query(bundle: Uint8Array): Uint8Array {
     const cursor = new Cursor().reset(bundle, 0, bundle.length);
     const version = cursor.readByte() === 3 ? 3 : 2;

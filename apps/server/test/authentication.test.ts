@@ -1,5 +1,5 @@
 /** Passwords and roles on the Redis port, and the limits on clients that have not authenticated. */
-import { createUsers, hashPassword } from '@rsl/core/client';
+import { createUsers, hashPassword } from '@rsl/client';
 import { textCodec } from '@rsl/server/codec';
 import { afterEach, expect, test } from 'vitest';
 import { Args } from '../src/args.ts';

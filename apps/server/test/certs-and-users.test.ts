@@ -4,7 +4,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createUsers } from '@rsl/core/client';
+import { createUsers } from '@rsl/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runOffline } from './offline-commands.ts';
 

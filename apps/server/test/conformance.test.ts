@@ -1,5 +1,5 @@
 /** Runs the state machine conformance suite on `KeyValueMachine`. */
-import { stateMachineCases } from '@rsl/core/conformance';
+import { stateMachineCases } from '@rsl/testing';
 import { test } from 'vitest';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';

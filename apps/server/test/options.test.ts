@@ -5,7 +5,7 @@ import {
   startReplica,
   StateMachineFailedError,
 } from '@rsl/core';
-import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { NotLeaderError, type Replica, silentLogger } from '@rsl/core';
-import { BufferBudget, WorkShare } from '@rsl/core/internal';
+import { BufferBudget, WorkShare } from '@rsl/client/internal';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';

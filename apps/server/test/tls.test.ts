@@ -9,7 +9,7 @@ import {
   issueClientCertificate,
   issueMemberCertificate,
 } from '@rsl/certificates';
-import { hashPassword } from '@rsl/core/client';
+import { hashPassword } from '@rsl/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { SecuritySettings } from '../src/security/security-options.ts';
 import { ServerSecurity } from '../src/security/server-security.ts';

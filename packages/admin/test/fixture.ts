@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { defineMachine, silentLogger } from '@rsl/core';
-import * as memory from '@rsl/core/testing';
+import { silentLogger } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import * as memory from '@rsl/testing';
 import { type NodeOptions, startNode } from '@rsl/node';
 import { onTestFinished } from 'vitest';
 

@@ -1,5 +1,5 @@
 /** Tests groups whose replicas differ in their layers, limits or versions. */
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Group, memberAt, type Overrides, until } from './group.ts';
 

@@ -16,7 +16,7 @@ import {
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import { afterAll } from 'vitest';
 import { type ConfigChangeOptions, type ConfigChange, configChange } from '../src/index.ts';
 

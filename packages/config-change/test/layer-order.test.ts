@@ -1,6 +1,6 @@
 /** Tests that `startReplica` rejects invalid combinations of layers. */
 import { startReplica } from '@rsl/core';
-import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
 

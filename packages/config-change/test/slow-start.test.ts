@@ -1,6 +1,6 @@
 /** Tests a replica that learns of a new configuration while its first write is still pending. */
 import { silentLogger, startReplica } from '@rsl/core';
-import { memoryLog, memoryTransport, DigestMachine } from '@rsl/core/testing';
+import { DigestMachine, memoryLog, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
 import { clock, Group, memberAt, until } from './group.ts';

@@ -1,5 +1,5 @@
 /** Tests how leadership transfers and membership changes combine. */
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { Group, memberAt, until } from './group.ts';
 

@@ -78,6 +78,11 @@ export function old<T>(expression: () => T): T {
   return undefined as T;
 }
 
+/** Makes a switch exhaustive: an unhandled case becomes a compile error. Stays in production. */
+export function unreachable(value: never): never {
+  throw new TypeError(`unreachable: ${JSON.stringify(value)}`);
+}
+
 /** Returns true if the clause holds or does not apply. Used in tests of clause tables. */
 export function clauseHolds<T>(clause: Clause<T>, subject: T): boolean {
   if (typeof clause === 'function') return clause(subject);

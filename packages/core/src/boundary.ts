@@ -4,12 +4,12 @@
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
  * *layer* is a plug-in (e.g. snapshots) with a part on each side, identified by a `channel` number.
  */
-import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api.ts';
+import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
 import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
-import type { EmitEvent } from './events.ts';
+import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionPolicy } from './paxos/election/policy.ts';
 import type { ReadId } from './paxos/input.ts';

@@ -3,9 +3,9 @@
  *
  * @module @rsl/core
  */
-export type { ElectionControls, ElectionOptions, LeaderCandidate } from './election-api.ts';
+export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/election-api.ts';
 export type { ElectionStatus } from './paxos/election/policy.ts';
-export * from './api.ts';
+export * from './api/api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export type {
   AlarmMessage,
@@ -16,7 +16,7 @@ export type {
   ReadMessage,
   SlotMessage,
   StopMessage,
-} from './diagnostics.ts';
+} from './api/diagnostics.ts';
 export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
@@ -29,7 +29,7 @@ export {
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
-export { resolveLimits } from './options.ts';
+export { resolveLimits } from './options/options.ts';
 export { migrateLog } from './migration/migrate-log.ts';
 export type {
   MigrateLogOptions,
@@ -74,37 +74,7 @@ export {
   openRuntime,
   type Runtime,
   type RuntimeOptions,
-} from './runtime.ts';
+} from './assembly/runtime.ts';
 export { sessionLimits } from './sessions/session-limits.ts';
 export type { SessionId } from './sessions/session-key.ts';
-export { startReplica } from './start-replica.ts';
-export {
-  type Commands,
-  type CreateMachineOptions,
-  defineMachine,
-  type Machine,
-  type MachineInstance,
-  type Queries,
-  type State,
-} from './machine/define-machine.ts';
-export type {
-  ArgumentOf,
-  Call,
-  CommandCalls,
-  CommandContext,
-  CommandHandlers,
-  MachineContext,
-  MachineDefinition,
-  MachineWarning,
-  NotPromise,
-  QueryCallOptions,
-  QueryCalls,
-  QueryHandlers,
-  ResultOf,
-  Schema,
-  SchemaResult,
-  Synchronous,
-} from './machine/definition.ts';
-export type { Invocation } from './machine/machine-codec.ts';
-export type { Classes } from './values/class-table.ts';
-export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
+export { startReplica } from './assembly/start-replica.ts';

@@ -9,7 +9,7 @@ import {
   payloadBytesMaxOf,
   type PrimaryLimits,
 } from './limits.ts';
-import { resolveLimits } from './options.ts';
+import { resolveLimits } from './options/options.ts';
 
 const MiB = 1024 * 1024;
 const primaryNames = Object.keys(highestLimits) as (keyof PrimaryLimits)[];

@@ -3,7 +3,7 @@
  *
  * @module @rsl/core/protocol
  */
-export type { Frame, FrameWriter } from './codec/frame.ts';
+export { type Envelope, type Frame, FrameWriter, readFrame } from './codec/frame.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export { decodeMembership, encodeMembership } from './codec/membership-codec.ts';
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';

@@ -1,14 +1,7 @@
 /** Tests how calls on a replica fail: timeouts, aborts, limits, crashes and invalid options. */
-import {
-  defineMachine,
-  type Invocation,
-  type Logger,
-  type Replica,
-  silentLogger,
-  StorageError,
-  startReplica,
-} from '@rsl/core';
-import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { type Logger, type Replica, silentLogger, startReplica, StorageError } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
+import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 

@@ -17,7 +17,7 @@ import {
   type ClientServer,
   connectClient,
   serveClients,
-} from '@rsl/core/client';
+} from '@rsl/client';
 import type { Layer } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -30,7 +30,7 @@ import {
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 
 export interface ClusterOptions {
   readonly replicas?: number;

@@ -1,8 +1,8 @@
 /** A program without a logger that runs one replica. Its argument selects what goes wrong. */
 import { once } from 'node:events';
 import { startReplica, stderrLogger } from '@rsl/core';
-import { serveClients } from '@rsl/core/client';
-import { DigestMachine, MemoryClientNetwork } from '@rsl/core/testing';
+import { serveClients } from '@rsl/client';
+import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { singleNodeLog, singleNodeTransport } from './worker/single-node-ports.ts';
 
 const scenario = process.argv[2];

@@ -1,8 +1,8 @@
 /** Tests the messages on the diagnostics channels, with the engine inline and on a worker. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { expect, onTestFinished, test } from 'vitest';
-import { ReplicaDiagnostics } from '../src/diagnostics.ts';
-import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
+import { MemoryClientNetwork } from '@rsl/testing';
+import { ReplicaDiagnostics } from '../src/api/diagnostics.ts';
 import { bytesOf, Cluster, clusterMode, peerAddressOf, until } from './cluster.ts';
 
 function record(name: string): object[] {

@@ -1,8 +1,13 @@
 /** Tests `Symbol.asyncDispose`, which `await using` calls, and aborting `bootstrap`. */
 import { openRuntime, startReplica } from '@rsl/core';
-import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import {
+  DigestMachine,
+  MemoryClientNetwork,
+  memoryLog,
+  MemoryNetwork,
+  memoryTransport,
+} from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
 import { bytesOf, Cluster, until } from './cluster.ts';
 
 function createCluster(replicas: number): Cluster {

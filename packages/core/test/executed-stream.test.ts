@@ -1,13 +1,7 @@
 /** End-to-end tests of `Replica.executed`. */
-import type { ExecutedSlot, Invocation, Replica } from '@rsl/core';
-import { defineMachine, startReplica } from '@rsl/core';
-import {
-  DigestMachine,
-  MemoryDisk,
-  MemoryNetwork,
-  memoryLog,
-  memoryTransport,
-} from '@rsl/core/testing';
+import { type ExecutedSlot, type Replica, startReplica } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
+import { DigestMachine, MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, clock, Cluster, proposeAll, textOf, until } from './cluster.ts';
 

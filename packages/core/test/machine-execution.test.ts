@@ -1,12 +1,6 @@
 /** Tests how a defined machine executes slots: application errors, slot hooks and persistence. */
-import {
-  ApplicationError,
-  defineMachine,
-  type Invocation,
-  type MachineInstance,
-  type Replica,
-  type StateMachine,
-} from '@rsl/core';
+import { ApplicationError, type Replica, type StateMachine } from '@rsl/core';
+import { defineMachine, type Invocation, type MachineInstance } from '@rsl/machine';
 import { afterEach, expect, test } from 'vitest';
 import { Cluster, until } from './cluster.ts';
 

@@ -6,7 +6,7 @@ import {
   type ReplicaMetrics,
   silentLogger,
 } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, clock, Cluster, proposeAll, until } from './cluster.ts';
 

@@ -1,6 +1,6 @@
 /** End-to-end tests of how an idle group quiesces and wakes. */
 import { expect, test } from 'vitest';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { bytesOf, clock, Cluster, until } from './cluster.ts';
 
 const timings = { quiesceAfterMs: 300 };

@@ -1,5 +1,5 @@
 /** End-to-end tests of `atLeast` reads, and of linearizable reads with leases. */
-import { type DigestMachine, MemoryDisk } from '@rsl/core/testing';
+import { type DigestMachine, MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 

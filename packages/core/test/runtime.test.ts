@@ -9,13 +9,7 @@ import {
   startReplica,
 } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
-import {
-  DigestMachine,
-  MemoryDisk,
-  MemoryNetwork,
-  memoryLog,
-  memoryTransport,
-} from '@rsl/core/testing';
+import { DigestMachine, MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 
 const opened: Runtime[] = [];

@@ -7,7 +7,7 @@ import type {
   BatchResults,
   SlotContext,
 } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { bytesOf, Cluster, type ClusterOptions, textOf } from './cluster.ts';
 
 /** Records each executed command, its session, and the slot and time of each session end. */

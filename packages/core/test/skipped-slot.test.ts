@@ -1,7 +1,7 @@
 /** End-to-end tests of the `skip` option, which recovers a group from a poison command. */
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { bytesOf, Cluster, clusterMode, proposeAll, until } from './cluster.ts';
 

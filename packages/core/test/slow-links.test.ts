@@ -1,6 +1,6 @@
 /** Runs groups on links with little bandwidth, where a value takes longer than any timeout. */
 import { type Logger, type Replica, silentLogger } from '@rsl/core';
-import { SimulatedLinks } from '@rsl/core/testing';
+import { SimulatedLinks } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Cluster, type ClusterOptions, until } from './cluster.ts';
 

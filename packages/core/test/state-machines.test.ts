@@ -1,7 +1,7 @@
 /** Runs the state machine conformance suite, and checks that it detects faulty machines. */
-import { defineMachine, type StateMachine } from '@rsl/core';
-import { stateMachineCases } from '@rsl/core/conformance';
-import { DigestMachine } from '@rsl/core/testing';
+import type { StateMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { DigestMachine, stateMachineCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);

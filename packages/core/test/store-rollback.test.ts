@@ -1,5 +1,5 @@
 /** A store restored from an older copy has forgotten its promises, so it must not vote (S2a). */
-import type { MemoryDisk } from '@rsl/core/testing';
+import type { MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, until } from './cluster.ts';
 

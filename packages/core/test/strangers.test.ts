@@ -1,5 +1,6 @@
 /** Tests what a peer that is not a member achieves by sending well-formed frames. */
 import { expect, onTestFinished, test } from 'vitest';
+import { MemoryTransport } from '@rsl/testing/internal';
 import {
   type EngineMessage,
   engineMessageKinds,
@@ -12,7 +13,6 @@ import { fingerprintOf } from '../src/codec/membership-codec.ts';
 import { defaultLimits } from '../src/limits.ts';
 import { type Membership, noGroup } from '../src/paxos/membership.ts';
 import type { Message } from '../src/paxos/messages.ts';
-import { MemoryTransport } from '../src/testing/memory-transport.ts';
 import { clock, Cluster, peerAddressOf, until } from './cluster.ts';
 import { batch, engineMessages, messages } from './frame-samples.ts';
 

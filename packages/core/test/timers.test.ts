@@ -1,9 +1,10 @@
 /** A due timer fires without the help of commands. A stuck timer gets a backoff and an alarm. */
-import { defineMachine, type Replica, type StateMachine } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import type { Replica, StateMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { DigestMachine } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { bytesOf, clock, Cluster, type ClusterOptions, until } from './cluster.ts';
-import { MachineGroup } from './machine/fixture.ts';
+import { MachineGroup } from '../../machine/test/fixture.ts';
 
 const alarmsOf = (replica: Replica): string[] => replica.status().alarms.map(({ kind }) => kind);
 

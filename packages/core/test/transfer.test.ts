@@ -1,6 +1,6 @@
 /** Tests `transferLeadership`, `campaign`, the handover on `close`, and exclusive commands. */
 import type { Replica } from '@rsl/core';
-import { MemoryClientNetwork } from '@rsl/core/testing';
+import { MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   bytesOf,

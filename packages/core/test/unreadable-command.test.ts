@@ -1,10 +1,10 @@
 /** Tests that a client cannot crash the group with a command that the codec cannot decode. */
-import { defineMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { MemoryClientNetwork } from '@rsl/testing';
 import { LocalSessionRelay } from '../src/application/session-relay.ts';
 import type { SessionTag } from '../src/proposals/proposal-api.ts';
 import { sessionIdOf } from '../src/sessions/session-key.ts';
-import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
 import { Cluster, until } from './cluster.ts';
 
 test('rejects only the undecodable command of a call, and no replica stops', async () => {

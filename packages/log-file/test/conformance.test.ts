@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite with writes on the calling thread. */
-import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
 import type { FileLogOptions } from '../src/options.ts';

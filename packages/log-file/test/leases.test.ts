@@ -1,5 +1,5 @@
 /** Runs only the lease cases of the conformance suite, as a quick check for lease mutants. */
-import { logStoreCases } from '@rsl/core/conformance';
+import { logStoreCases } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
 import { createContext, smallOptions, createTempDirectory } from './fixture.ts';

@@ -1,7 +1,7 @@
 /** Tests a log whose newest records are zeroed, truncated, deleted or replaced with stale data. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { lostTailLogCases } from '@rsl/core/conformance';
+import { lostTailLogCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { listDirectory, segmentFile } from '../src/format/directory.ts';
 import { endMarkerFiles, readEndMarkers } from '../src/format/end-marker.ts';

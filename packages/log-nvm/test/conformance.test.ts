@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite in both commit modes. */
-import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
 import { type NativeLog, openNativeLog } from '../src/native-log.ts';

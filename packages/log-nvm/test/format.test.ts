@@ -1,6 +1,6 @@
 /** Checks the on-device format against golden bytes. */
 import fs from 'node:fs';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { layout } from '../src/layout.ts';
 import {

@@ -1,6 +1,6 @@
 /** Tests an NVM log whose newest records are zeroed or overwritten. */
 import fs from 'node:fs';
-import { lostTailLogCases } from '@rsl/core/conformance';
+import { lostTailLogCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { growNvmLog, verifyNvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';

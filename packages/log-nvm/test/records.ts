@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { nvmLog, type NvmLogOptions } from '../src/index.ts';
 
 export const MiB = 1024 * 1024;

@@ -5,14 +5,10 @@ import type {
   ClientListener,
   CloseOptions,
   CommandCodec,
-  Commands,
   ElectionControls,
   ExecutedSlot,
   ExecutedStreamOptions,
   Factory,
-  Invocation,
-  Machine,
-  Queries,
   Replica,
   ReplicaEvents,
   ReplicaId,
@@ -23,7 +19,8 @@ import type {
   SessionOptions,
   StateMachine,
 } from '@rsl/core';
-import type { ClientServer, Users } from '@rsl/core/client';
+import type { Commands, Invocation, Machine, Queries } from '@rsl/machine';
+import type { ClientServer, Users } from '@rsl/client';
 import type { LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';

@@ -1,22 +1,19 @@
 /** `connect`: calls the commands and queries of a group from a process that is not a member. */
 import {
   type CallOptions,
-  type Classes,
   type ClientConnector,
-  type Commands,
   InvalidOptionError,
-  type Invocation,
-  type Machine,
-  type Queries,
   type ReplicaStatus,
 } from '@rsl/core';
 import {
-  type Client,
-  type ClientOptions,
-  connectClient,
-  machineCalls,
+  type Classes,
+  type Commands,
+  type Invocation,
+  type Machine,
   machineCodec,
-} from '@rsl/core/client';
+  type Queries,
+} from '@rsl/machine';
+import { type Client, type ClientOptions, connectClient, machineCalls } from '@rsl/client';
 import { checkNoDuplicateCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   type AddressResolver,

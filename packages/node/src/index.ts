@@ -4,7 +4,7 @@
  *
  * @module @rsl/node
  */
-export { type Credentials, createUsers, hashPassword, type Users } from '@rsl/core/client';
+export { createUsers, type Credentials, hashPassword, type Users } from '@rsl/client';
 export type {
   AddressResolver,
   AuthorizeRequest,

@@ -3,11 +3,10 @@ import {
   defaultLimits,
   InvalidOptionError,
   type Logger,
-  type Machine,
-  type MachineInstance,
   type PeerAddress,
   type StateMachine,
 } from '@rsl/core';
+import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';

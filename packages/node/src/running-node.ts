@@ -8,9 +8,7 @@ import type {
   CloseOptions,
   ExecutedSlot,
   ExecutedStreamOptions,
-  Invocation,
   Logger,
-  MachineInstance,
   PeerAddress,
   Replica,
   ReplicaId,
@@ -19,8 +17,9 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
+import type { Invocation, MachineInstance } from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
-import type { ClientServer, Users } from '@rsl/core/client';
+import type { ClientServer, Users } from '@rsl/client';
 import type { Snapshots } from '@rsl/snapshot';
 import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';

@@ -1,8 +1,10 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Invocation, type Logger, RslError, startReplica } from '@rsl/core';
-import { resolveUsers, checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
-import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
+import { type Logger, RslError, startReplica } from '@rsl/core';
+import type { Invocation } from '@rsl/machine';
+import { resolveUsers } from '@rsl/client/internal';
+import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
+import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { warnOfFileSystem } from './file-system-warnings.ts';

@@ -1,5 +1,6 @@
 /** The machine that the tests run. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 export class Account {
   balance = 0n;

@@ -1,6 +1,6 @@
 /** Tests the alarms about the size of snapshots and the space for them. */
 import { silentLogger } from '@rsl/core';
-import { MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
+import { MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { afterEach, expect, test, vi } from 'vitest';
 import { snapshots } from '../src/index.ts';
 import { Group } from './group.ts';

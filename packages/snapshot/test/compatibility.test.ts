@@ -1,6 +1,6 @@
 /** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
 import type { Clock } from '@rsl/core/protocol';
-import { DigestMachine, overrideLimits } from '@rsl/core/testing';
+import { DigestMachine, overrideLimits } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Group, type GroupOptions, type Overrides, until } from './group.ts';
 import { KeyValueMachine } from './key-value-machine.ts';

@@ -1,5 +1,6 @@
 /** Tests snapshots of a machine from `defineMachine` in a group. */
-import { defineMachine, type MachineInstance, silentLogger, type State } from '@rsl/core';
+import { silentLogger } from '@rsl/core';
+import { defineMachine, type MachineInstance, type State } from '@rsl/machine';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Group } from './group.ts';
 

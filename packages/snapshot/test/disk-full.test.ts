@@ -1,6 +1,6 @@
 /** A group whose logs and snapshot stores are small, or are filled by other programs. */
 import type { Replica } from '@rsl/core';
-import type { MemoryDisk } from '@rsl/core/testing';
+import type { MemoryDisk } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { clock, Group, type GroupOptions, mode } from './group.ts';
 

@@ -1,6 +1,6 @@
 /** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import type { SnapshotProgress } from '../src/index.ts';
 import { clock, Group, until } from './group.ts';

@@ -1,6 +1,6 @@
 /** Tests state transfer on complete replicas, with partitions, restarts and a failing source. */
 import type { Limits } from '@rsl/core';
-import { SimulatedLinks } from '@rsl/core/testing';
+import { SimulatedLinks } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { defaultProtocolOptions } from '../src/index.ts';
 import { clock, Group, until } from './group.ts';

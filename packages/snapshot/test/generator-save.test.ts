@@ -1,12 +1,11 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
-import { stateMachineCases } from '@rsl/core/conformance';
+import { StandaloneMachine, stateMachineCases } from '@rsl/testing';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
-import { StandaloneMachine } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';
 import { writeSnapshot } from '../src/offline/write-snapshot.ts';
-import { SnapshotMap } from '@rsl/core';
+import { SnapshotMap } from '@rsl/machine';
 import { membershipOf } from './offline/decided-log.ts';
 import { createTempDirectory } from './store-fixture.ts';
 

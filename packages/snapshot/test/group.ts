@@ -19,7 +19,7 @@ import {
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import { afterAll, assert, vi } from 'vitest';
 import {
   type SnapshotProgress,

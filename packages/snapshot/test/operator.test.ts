@@ -1,11 +1,11 @@
 /** Tests the administrative API and the option validation of `snapshots()`. */
 import { createHash } from 'node:crypto';
 import {
+  DigestMachine,
   MemorySnapshotDisk,
   memorySnapshots,
   StandaloneMachine,
-  DigestMachine,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { snapshots, type SnapshotsOptions } from '../src/snapshots.ts';
 import { membershipOf, TestClock, nextTurn } from './service-fixture.ts';

@@ -1,13 +1,8 @@
 /** Tests snapshots that a command requests (`requestSnapshot`), and `fetchNow`. */
-import {
-  type Batch,
-  type BatchResults,
-  defineMachine,
-  DivergedError,
-  SnapshotMap,
-} from '@rsl/core';
+import { type Batch, type BatchResults, DivergedError } from '@rsl/core';
+import { defineMachine, SnapshotMap } from '@rsl/machine';
 import type { Membership } from '@rsl/core/protocol';
-import { MemorySnapshotDisk } from '@rsl/core/testing';
+import { MemorySnapshotDisk } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { RequestedSaves } from '../src/service/requested-saves.ts';
 import { clock, Group, type GroupOptions, mode } from './group.ts';

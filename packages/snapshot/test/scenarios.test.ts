@@ -1,5 +1,5 @@
 /** Tests restart, log truncation and state transfer on complete replicas. */
-import type { MemoryDisk } from '@rsl/core/testing';
+import type { MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Group, until } from './group.ts';
 

@@ -13,11 +13,11 @@ import type {
   Value,
 } from '@rsl/core/protocol';
 import {
-  StandaloneLog,
-  StandaloneMachine,
   type MemorySnapshotDisk,
   memorySnapshots,
-} from '@rsl/core/testing';
+  StandaloneLog,
+  StandaloneMachine,
+} from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';
 import { resolveSaveOptions, type SaveOptions } from '../src/service/save-options.ts';
 import type { SnapshotProgress } from '../src/service/progress.ts';

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { defaultLimits, silentLogger } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { afterAll } from 'vitest';
 import { FileSnapshotStore } from '../src/store/file-snapshot-store.ts';
 import type { FileSystem } from '../src/store/file-system.ts';

@@ -1,5 +1,6 @@
 /** State machines that keep a list of their commands in a simulated file. */
-import { defineMachine, type StoredPosition } from '@rsl/core';
+import type { StoredPosition } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import type { StateMachine } from '@rsl/core/protocol';
 
 /** The content of a machine's storage. It survives restarts. */

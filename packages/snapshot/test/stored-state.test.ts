@@ -1,5 +1,5 @@
 /** Tests that a state machine's state on disk is used only with the log that it came from. */
-import { MemoryDisk, MemorySnapshotDisk, SeededRandom } from '@rsl/core/testing';
+import { MemoryDisk, MemorySnapshotDisk, SeededRandom } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { clock, Group } from './group.ts';
 import { StateFile, type StoredMachineKind, storedMachineKinds } from './stored-machines.ts';

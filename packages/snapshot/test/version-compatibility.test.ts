@@ -1,6 +1,6 @@
 /** Tests a downgrade, after which the store contains snapshots written by a newer version. */
 import { crc32 } from 'node:zlib';
-import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
+import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';

@@ -1,6 +1,6 @@
 /** Tests that a majority keeps working while one of its members copies or loads a snapshot. */
 import type { Replica } from '@rsl/core';
-import { DigestMachine, type MemoryDisk } from '@rsl/core/testing';
+import { DigestMachine, type MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Group, until } from './group.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { lanes, type Factory, type ProcessContext, type Replica, startReplica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
-import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/core/testing';
+import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { tcp } from '@rsl/transport-tcp';
 import { type RdmaOptions, rdma } from '../src/index.ts';
 import { until } from './until.ts';

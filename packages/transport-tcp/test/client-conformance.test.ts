@@ -1,5 +1,5 @@
 /** Runs the client transport conformance suite over TCP. */
-import { clientTransportCases } from '@rsl/core/conformance';
+import { clientTransportCases } from '@rsl/testing';
 import { test } from 'vitest';
 import { tcpConnector, tcpListener } from '../src/index.ts';
 import { createPortContext } from './context.ts';

@@ -1,7 +1,8 @@
 /** A session client and a real replica over an unreliable TCP connection. */
-import { defineMachine, startReplica } from '@rsl/core';
-import { connectClient, serveClients } from '@rsl/core/client';
-import { memoryLog } from '@rsl/core/testing';
+import { startReplica } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { connectClient, serveClients } from '@rsl/client';
+import { memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { tcp, tcpConnector, tcpListener } from '../src/index.ts';
 import { closeAll, FaultyProxy } from './peer-helpers.ts';

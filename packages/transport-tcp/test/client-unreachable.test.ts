@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
-import { connectClient } from '@rsl/core/client';
+import { connectClient } from '@rsl/client';
 import { afterEach, expect, test } from 'vitest';
 import { ManualClock } from './client-helpers.ts';
 import { tcpConnector } from '../src/index.ts';

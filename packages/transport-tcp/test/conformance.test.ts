@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite over TCP, with and without traffic from other groups. */
-import { transportCases } from '@rsl/core/conformance';
+import { transportCases } from '@rsl/testing';
 import type { Endpoint } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
 import { type TcpTransport, tcp } from '../src/index.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { silentLogger, startReplica } from '@rsl/core';
-import { DigestMachine, memoryLog } from '@rsl/core/testing';
+import { DigestMachine, memoryLog } from '@rsl/testing';
 import { describeDialError } from '@rsl/peering';
 import { afterEach, expect, test } from 'vitest';
 import { type TcpEndpoint, tcp, tcpEndpoint } from '../src/index.ts';

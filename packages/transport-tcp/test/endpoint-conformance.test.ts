@@ -1,5 +1,5 @@
 /** Runs the conformance suites of both transports on a port that peers and clients share. */
-import { clientTransportCases, transportCases } from '@rsl/core/conformance';
+import { clientTransportCases, transportCases } from '@rsl/testing';
 import { afterEach, describe, test } from 'vitest';
 import { tcpConnector, tcpEndpoint } from '../src/index.ts';
 import { createPortContext } from './context.ts';

@@ -1,7 +1,6 @@
 /** Runs the transport conformance suite on `lanes`, with a different transport for each lane. */
 import { lanes } from '@rsl/core';
-import { transportCases } from '@rsl/core/conformance';
-import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { MemoryNetwork, memoryTransport, transportCases } from '@rsl/testing';
 import type { Transport } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
 import { tcp } from '../src/index.ts';

@@ -1,7 +1,7 @@
 /** Real replicas of many groups that share a TCP transport through a runtime. */
 import { openRuntime, type Replica, type Runtime, startReplica } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
-import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/core/testing';
+import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { type TcpTransport, tcp } from '../src/index.ts';
 import { until } from './peer-helpers.ts';

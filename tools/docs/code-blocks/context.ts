@@ -1,5 +1,6 @@
 /** Names that many excerpts use without defining them. A context imports them from `#context`. */
-import type { Machine, ReplicaOptions, StateMachine } from '@rsl/core';
+import type { ReplicaOptions, StateMachine } from '@rsl/core';
+import type { Machine } from '@rsl/machine';
 import type { NodeOptions, RslNode } from '@rsl/node';
 
 export { readFileSync } from 'node:fs';

@@ -4,22 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import {
-  type Commands,
-  defineMachine,
   type Factory,
   lanes,
   openRuntime,
   type PeerAddress,
   type ProcessContext,
-  type Queries,
   type Replica,
   silentLogger,
   startReplica,
   type Timings,
 } from '@rsl/core';
-import { serveClients } from '@rsl/core/client';
+import { type Commands, defineMachine, type Queries } from '@rsl/machine';
+import { serveClients } from '@rsl/client';
 import type { LogStore, Transport } from '@rsl/core/protocol';
-import { MemoryNetwork, memoryLog, memorySnapshots, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memorySnapshots, memoryTransport } from '@rsl/testing';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { startNode } from '@rsl/node';

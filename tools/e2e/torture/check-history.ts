@@ -1,5 +1,5 @@
 /** Checks the recorded history of a torture run for linearizability and lost writes. */
-import { checkLinearizability, explainViolation } from '@rsl/core/simulator';
+import { checkLinearizability, explainViolation } from '@rsl/simulator';
 import type { RedisOperation } from './history.ts';
 import { redisModel } from './redis-model.ts';
 import { keyFamilyOf } from './workload.ts';

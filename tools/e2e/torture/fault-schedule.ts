@@ -1,6 +1,6 @@
 /** Generates the fault schedule of a torture run from a seed, and runs it. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { SeededRandom } from '@rsl/core/testing';
+import type { SeededRandom } from '@rsl/testing';
 
 export type FaultKind =
   | 'kill'

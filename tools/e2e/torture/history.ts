@@ -1,6 +1,6 @@
 /** Records the commands of the torture clients and their outcomes, for the checker. */
 import { errorCodes } from '@rsl/core';
-import type { Operation } from '@rsl/core/simulator';
+import type { Operation } from '@rsl/simulator';
 import { ErrorReply, NotSentError, ReplyLostError, type Reply } from '../../cluster/connection.ts';
 import { isRead, type RedisInput, type RedisOutput } from './redis-model.ts';
 

@@ -1,5 +1,5 @@
 /** Tests the exactly-once check for session clients against a simulated lossy server. */
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import {
   type Increment,

@@ -1,6 +1,6 @@
 /** A Redis client of the torture suite. It records every command in the history. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { SeededRandom } from '@rsl/core/testing';
+import type { SeededRandom } from '@rsl/testing';
 import type { Redis } from 'ioredis';
 import { connect, type Endpoint, isOpen, send } from '../../cluster/connection.ts';
 import type { History } from './history.ts';

@@ -1,5 +1,5 @@
 /** Tests the Redis model, in particular that its pruning never changes a verdict. */
-import { checkLinearizability, type Operation } from '@rsl/core/simulator';
+import { checkLinearizability, type Operation } from '@rsl/simulator';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {

@@ -1,5 +1,5 @@
 /** A sequential model of one Redis key, for the linearizability checker. */
-import type { RemainingOperations, SequentialModel } from '@rsl/core/simulator';
+import type { RemainingOperations, SequentialModel } from '@rsl/simulator';
 
 /** One command on one key. */
 export interface RedisInput {

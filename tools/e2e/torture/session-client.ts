@@ -1,9 +1,9 @@
-/** A torture client that sends increments through an @rsl/core/client session. */
+/** A torture client that sends increments through an @rsl/client session. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Credentials } from '@rsl/certificates';
 import { RslError } from '@rsl/core';
-import { type Client, connectClient } from '@rsl/core/client';
-import type { SeededRandom } from '@rsl/core/testing';
+import { type Client, connectClient } from '@rsl/client';
+import type { SeededRandom } from '@rsl/testing';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import type { Increment, IncrementLog, IncrementOutcome } from './increments.ts';

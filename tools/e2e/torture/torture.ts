@@ -1,6 +1,6 @@
 /** One torture run: applies load during the faults, then runs every check. */
 import { crc32 } from 'node:zlib';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { RedisClient } from './redis-client.ts';
 import { assertEqualStates, assertServing, fetchValues } from './final-checks.ts';
@@ -17,7 +17,7 @@ export interface TortureOptions {
   /** Distinguishes this run's clients when several runs share one history. */
   readonly name?: string;
   readonly clientsPerReplica: number;
-  /** The number of @rsl/core/client clients. Ignored if the cluster has no session addresses. */
+  /** The number of @rsl/client clients. Ignored if the cluster has no session addresses. */
   readonly sessionClients: number;
   /** Makes the increment check fail on purpose; see `SessionClientOptions`. */
   readonly retriesAsNew: boolean;

@@ -1,5 +1,5 @@
 /** Generates the commands that the torture clients send. */
-import type { SeededRandom } from '@rsl/core/testing';
+import type { SeededRandom } from '@rsl/testing';
 import type { RedisCommand, RedisInput } from './redis-model.ts';
 
 /** The commands for each family of keys. Repeating a command makes it more likely. */

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { type PeerAddress, type ReplicaStatus, silentLogger, startReplica } from '@rsl/core';
-import { serveClients } from '@rsl/core/client';
+import { serveClients } from '@rsl/client';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp, tcpListener } from '@rsl/transport-tcp';

@@ -1,5 +1,5 @@
 /** Two releases of a small application that holds account balances, for the upgrade test. */
-import { defineMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 
 interface Ledger {
   readonly balances: Map<string, number>;

@@ -103,10 +103,10 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P9: treats commands resent after reconnecting as never sent',
-    file: 'packages/core/src/client/request-dispatcher.ts',
+    file: 'packages/client/src/request-dispatcher.ts',
     find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
     replace: 'this.#proposals.abandonOlderBallots(this.#connectionBallot);',
-    killer: 'packages/core/src/client/request-dispatcher.test.ts',
+    killer: 'packages/client/src/request-dispatcher.test.ts',
   },
   {
     name: 'P9: does not restore sessions from a snapshot',

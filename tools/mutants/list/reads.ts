@@ -32,10 +32,10 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'Q1: runs a query without waiting for its read level',
-    file: 'packages/core/src/client/gateway-connection.ts',
+    file: 'packages/client/src/gateway-connection.ts',
     find: 'await replica.barrier(consistency, barrierOptions);',
     replace: "await replica.barrier('local', options);",
-    killer: 'packages/core/src/client/gateway-connection.test.ts',
+    killer: 'packages/client/src/gateway-connection.test.ts',
   },
   {
     name: 'Q2: ignores clock drift in the lease duration',

@@ -15,19 +15,32 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'prom-client',
     'valibot',
   ],
+  'packages/client': ['@rsl/contracts', '@rsl/core', '@rsl/machine'],
   'packages/contracts': [],
   'packages/core': ['@rsl/contracts', 'fastest-levenshtein', 'msgpackr'],
   'packages/config-change': ['@rsl/contracts', '@rsl/core'],
   'packages/log-file': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/log-nvm': ['@rsl/addon', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
+  'packages/machine': ['@rsl/contracts', '@rsl/core', 'msgpackr'],
   'packages/node': [
+    '@rsl/client',
     '@rsl/config-change',
     '@rsl/core',
     '@rsl/log-file',
+    '@rsl/machine',
     '@rsl/snapshot',
     '@rsl/transport-tcp',
   ],
   'packages/certificates': ['@peculiar/x509', 'reflect-metadata'],
+  'packages/simulator': [
+    '@rsl/client',
+    '@rsl/contracts',
+    '@rsl/core',
+    '@rsl/machine',
+    '@rsl/snapshot',
+    '@rsl/testing',
+  ],
+  'packages/testing': ['@rsl/contracts', '@rsl/core'],
   'packages/storage': ['@rsl/core'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],
@@ -36,12 +49,15 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'apps/bench': [
     '@rsl/addon',
     '@rsl/certificates',
+    '@rsl/client',
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
+    '@rsl/machine',
     '@rsl/node',
     '@rsl/server',
     '@rsl/snapshot',
+    '@rsl/testing',
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
     'birpc',
@@ -54,11 +70,13 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'apps/server': [
     '@rsl/admin',
     '@rsl/certificates',
+    '@rsl/client',
     '@rsl/config-change',
     '@rsl/contracts',
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
+    '@rsl/machine',
     '@rsl/node',
     '@rsl/snapshot',
     '@rsl/transport-rdma',
@@ -74,16 +92,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'yaml',
   ],
 };
-
-/** Only tests, `benchmarkPackages` and `testOnlyFiles` may import these entry points. */
-export const testOnlyEntries = [
-  '@rsl/core/conformance',
-  '@rsl/core/simulator',
-  '@rsl/core/testing',
-  '@rsl/node/testing',
-];
-export const testOnlyFiles: readonly string[] = ['packages/node/src/testing.ts'];
-export const benchmarkPackages: readonly string[] = ['apps/bench'];
 
 /** These folders and their imports must be pure: time and randomness are passed as arguments. */
 export const pureFolders = [
@@ -112,22 +120,7 @@ export const impureNames: readonly string[] = [
 ];
 
 /** The foundations of packages/core, which every folder above `ports` may import. */
-const coreBase = [
-  'codec',
-  'errors',
-  'paxos',
-  'ports',
-  'sessions',
-  'api.ts',
-  'diagnostics.ts',
-  'election-api.ts',
-  'election-options.ts',
-  'events.ts',
-  'limits.ts',
-  'options.ts',
-  'suggest.ts',
-  'unreachable.ts',
-];
+const coreBase = ['api', 'codec', 'errors', 'limits.ts', 'options', 'paxos', 'ports', 'sessions'];
 
 /**
  * For each folder under a package's src/, the other folders and top-level files that it may import,
@@ -137,39 +130,31 @@ const coreBase = [
 export const allowedFolderImports: Readonly<Record<string, Record<string, readonly string[]>>> = {
   'packages/core': {
     'limits.ts': [],
-    paxos: ['limits.ts', 'unreachable.ts'],
+    paxos: ['limits.ts'],
     errors: ['paxos'],
-    codec: ['errors', 'paxos', 'unreachable.ts'],
+    codec: ['errors', 'paxos'],
     sessions: ['codec', 'errors', 'paxos'],
     ports: ['codec', 'errors', 'limits.ts', 'paxos', 'sessions'],
-    'api.ts': coreBase,
-    'diagnostics.ts': coreBase,
-    'election-api.ts': coreBase,
-    'election-options.ts': coreBase,
-    'events.ts': coreBase,
-    'options.ts': coreBase,
+    api: ['codec', 'errors', 'limits.ts', 'paxos', 'ports', 'sessions'],
+    options: coreBase,
     'boundary.ts': coreBase,
     metrics: coreBase,
     proposals: coreBase,
     lanes: coreBase,
     migration: coreBase,
-    values: ['codec', 'errors'],
-    machine: [...coreBase, 'values'],
-    client: [...coreBase, 'machine', 'proposals', 'raw-codec.ts'],
     // The engine and the application know each other only through boundary.ts.
     engine: [...coreBase, 'boundary.ts', 'metrics', 'migration'],
-    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals', 'values'],
-    worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics', 'running-replica.ts'],
-    conformance: [...coreBase, 'application'],
-    testing: [
+    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
+    worker: [...coreBase, 'application', 'assembly', 'boundary.ts', 'engine', 'metrics'],
+    assembly: [
       ...coreBase,
       'application',
+      'boundary.ts',
+      'engine',
+      'metrics',
       'proposals',
-      'running-replica.ts',
-      'start-replica.ts',
       'worker',
     ],
-    simulator: [...coreBase, 'client', 'machine', 'start-replica.ts', 'testing', 'values'],
   },
   'packages/admin': {
     'overview.ts': [],

@@ -83,14 +83,10 @@ test('packages import only what the architecture allows', () => {
   const forbidden = shipped.flatMap((path) => {
     const packagePath = source.packageOf(path);
     const allowed = rules.allowedImports[packagePath] ?? [];
-    const forbiddenEntries =
-      rules.benchmarkPackages.includes(packagePath) || rules.testOnlyFiles.includes(path)
-        ? []
-        : rules.testOnlyEntries;
     return source
       .importsOf(path)
       .filter((name) => source.resolveImport(path, name) === undefined && !name.startsWith('node:'))
-      .filter((name) => !allowed.includes(packageNameOf(name)) || forbiddenEntries.includes(name))
+      .filter((name) => !allowed.includes(packageNameOf(name)))
       .map((name) => `${path} imports ${name}`);
   });
   expect(forbidden).toEqual([]);
@@ -104,16 +100,14 @@ function packageNameOf(name: string): string {
 }
 
 test('relative imports name an existing file in the same package, with its extension', () => {
-  // Build configurations share presets and plugins.
+  // Build configurations share presets and plugins, and tests share fixtures.
   const modules = inPackages.filter((path) => !path.endsWith('/tsup.config.ts'));
   const wrong = modules.flatMap((path) =>
     source.importsOf(path).flatMap((name) => {
       const target = source.resolveImport(path, name);
       if (target === undefined) return [];
-      const isSamePackage = source.packageOf(target) === source.packageOf(path);
-      return isSamePackage && existsSync(join(source.root, target))
-        ? []
-        : [`${path} imports ${name}`];
+      const isAllowed = source.isTest(path) || source.packageOf(target) === source.packageOf(path);
+      return isAllowed && existsSync(join(source.root, target)) ? [] : [`${path} imports ${name}`];
     }),
   );
   expect(wrong).toEqual([]);

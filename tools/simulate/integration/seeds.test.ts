@@ -1,5 +1,5 @@
 /** Tests of the simulator tool that need several long seeds. */
-import type { FaultProfile } from '@rsl/core/simulator';
+import type { FaultProfile } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 import { runSeed } from '../run-seed.ts';
 
@@ -31,7 +31,7 @@ test('a coverSnapshots seed fails if a required event never happens', async () =
 });
 
 test('a seed continues until canStop returns true', async () => {
-  const { Simulation } = await import('@rsl/core/simulator');
+  const { Simulation } = await import('@rsl/simulator');
   const calls: number[] = [];
   const canStop = ({ rounds }: { readonly rounds: number }): boolean => calls.push(rounds) === 3;
   const { rounds } = await new Simulation({ seed: 1, safetyOnly: false, canStop }).run();

@@ -3,7 +3,7 @@
  * to avoid collisions with other data. They also have a TTL, in case the benchmark is killed.
  */
 import { randomBytes } from 'node:crypto';
-import type { Client } from '@rsl/core/client';
+import type { Client } from '@rsl/client';
 import { bytesCodec, type CommandArgs } from '@rsl/server/codec';
 import type { Workload } from '../workload.ts';
 import type { CommandSource } from './load-generator.ts';

@@ -8,9 +8,9 @@ import {
   silentLogger,
   startReplica,
 } from '@rsl/core';
-import { serveClients } from '@rsl/core/client';
+import { serveClients } from '@rsl/client';
 import type { LogStore, Transport } from '@rsl/core/protocol';
-import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';

@@ -1,5 +1,5 @@
 /** A child process that opens client sessions to the group and generates load on them. */
-import { type Client, connectClient } from '@rsl/core/client';
+import { type Client, connectClient } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { type FixedRateSchedule, startFixedRate } from '../load/fixed-rate.ts';
 import type { KeyValueCommands } from '../load/key-value-commands.ts';

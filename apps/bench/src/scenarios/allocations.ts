@@ -8,8 +8,8 @@ import {
   silentLogger,
   startReplica,
 } from '@rsl/core';
-import { type Client, connectClient, serveClients } from '@rsl/core/client';
-import { MemoryClientNetwork, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { type Client, connectClient, serveClients } from '@rsl/client';
+import { MemoryClientNetwork, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { roundTo, sum } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 

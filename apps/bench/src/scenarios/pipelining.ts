@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Replica, silentLogger, startReplica } from '@rsl/core';
-import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 import { waitFor } from '../wait-for.ts';

@@ -1,5 +1,5 @@
 /** The state machine for `rsl-bench --api typed`, and the callers that generate its load. */
-import { type Commands, defineMachine, type Queries } from '@rsl/core';
+import { type Commands, defineMachine, type Queries } from '@rsl/machine';
 import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';
 

@@ -1,5 +1,5 @@
 /** Tests `--group` against a running rsl-server that already holds other data. */
-import { type Client, connectClient } from '@rsl/core/client';
+import { type Client, connectClient } from '@rsl/client';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,9 +1,9 @@
 /**
- * Finds the role that a client of @rsl/core/client needs in order to run a bundle (a list of
+ * Finds the role that a client of @rsl/client needs in order to run a bundle (a list of
  * encoded Redis commands).
  */
 import type { Role } from '@rsl/core';
-import { hasRole } from '@rsl/core/client';
+import { hasRole } from '@rsl/client';
 import type { Cursor } from '../encoding.ts';
 import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';

@@ -10,7 +10,7 @@ export interface IgnoredFlag {
 
 export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[] {
   const { id, logBytes, members, sessionListen, sharedKeyFile, transport } = settings;
-  // `addresses.client` is for session clients (`@rsl/core/client`), not for Redis clients.
+  // `addresses.client` is for session clients (`@rsl/client`), not for Redis clients.
   const sessionAddress = members.find((member) => member.id === id)?.addresses.client;
   const usesNvmLog = settings.log !== undefined;
   const checks = [

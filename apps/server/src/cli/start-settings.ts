@@ -13,7 +13,7 @@ export interface StartSettings extends SecuritySettings {
   readonly members: readonly PeerAddress[];
   /** The listen address for Redis clients. */
   readonly client: HostPort;
-  /** The listen address for the library's own client, @rsl/core/client. Disabled if unset. */
+  /** The listen address for the library's own client, @rsl/client. Disabled if unset. */
   readonly sessionListen?: HostPort;
   /** The listen address for metrics, health checks and the dashboard. Disabled if unset. */
   readonly admin?: HostPort;

@@ -176,7 +176,7 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   bytesPerSecondMax: settings.snapshotBytesPerSecond,
 });
 
-/** Returns the listener for clients of @rsl/core/client, or false without `--session-listen`. */
+/** Returns the listener for clients of @rsl/client, or false without `--session-listen`. */
 function createSessionListener(
   settings: StartSettings,
   security: ServerSecurity,

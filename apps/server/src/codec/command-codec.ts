@@ -1,4 +1,4 @@
-/** Codecs that let clients of `@rsl/core/client` send Redis commands to `rsl-server`. */
+/** Codecs that let clients of `@rsl/client` send Redis commands to `rsl-server`. */
 import { type CommandCodec, InvalidOptionError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';

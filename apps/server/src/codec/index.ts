@@ -1,5 +1,5 @@
 /**
- * Codecs for connecting to `rsl-server` with `connectClient` from `@rsl/core/client`.
+ * Codecs for connecting to `rsl-server` with `connectClient` from `@rsl/client`.
  *
  * @module @rsl/server/codec
  */

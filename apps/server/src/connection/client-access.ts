@@ -1,5 +1,5 @@
 /** Tracks who the client of one connection is, and decides which commands it may run. */
-import type { User } from '@rsl/core/client';
+import type { User } from '@rsl/client';
 import type { Args } from '../args.ts';
 import { isRslError } from '../is-rsl-error.ts';
 import { isLevelAtLeast, type Principal } from '../security/access-level.ts';

@@ -1,8 +1,8 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import type { ReadLevel } from '@rsl/core';
-import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/core/internal';
-import type { User } from '@rsl/core/client';
+import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/client/internal';
+import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
 import { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';

@@ -1,6 +1,6 @@
 /** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
-import type { BufferBudget } from '@rsl/core/internal';
+import type { BufferBudget } from '@rsl/client/internal';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';

@@ -10,7 +10,7 @@ import {
   type ResultListener,
   type RslError,
 } from '@rsl/core';
-import type { WorkShare } from '@rsl/core/internal';
+import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
 import type { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';

@@ -1,8 +1,8 @@
 /** The TCP server for Redis clients. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { ListenError, type Logger, type Replica } from '@rsl/core';
-import { BufferBudget, WorkShare } from '@rsl/core/internal';
-import type { Users } from '@rsl/core/client';
+import { BufferBudget, WorkShare } from '@rsl/client/internal';
+import type { Users } from '@rsl/client';
 import {
   type AcceptedConnection,
   descriptorBudget,

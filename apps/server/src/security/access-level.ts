@@ -1,6 +1,6 @@
 /** Defines the access levels that commands require, and determines a client's initial level. */
 import type { Role } from '@rsl/core';
-import type { Users } from '@rsl/core/client';
+import type { Users } from '@rsl/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**

@@ -1,6 +1,6 @@
 /** Loads a server's certificates and users, and reloads them on SIGHUP. */
 import type { Logger } from '@rsl/core';
-import { createUsers, type Users } from '@rsl/core/client';
+import { createUsers, type Users } from '@rsl/client';
 import {
   type TlsAcceptor,
   type TlsAcceptorOptions,

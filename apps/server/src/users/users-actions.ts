@@ -1,7 +1,7 @@
 /** Implements `rsl-server users`. An edit keeps the comments and the other lines of the file. */
 import { existsSync, statSync } from 'node:fs';
 import { InvalidOptionError, type Role } from '@rsl/core';
-import { createUsers, hashPassword } from '@rsl/core/client';
+import { createUsers, hashPassword } from '@rsl/client';
 import { printJson, printLine } from '../cli-common/output.ts';
 import { readOptionFile, readPasswordFile } from '../cli-common/read-secret.ts';
 import { replaceFile } from '../cli-common/replace-file.ts';

@@ -1,5 +1,5 @@
 /** Tests SENTINEL and CLUSTER. `npm run e2e -- client-failover` tests the failover itself. */
-import { createUsers, hashPassword } from '@rsl/core/client';
+import { createUsers, hashPassword } from '@rsl/client';
 import { Redis } from 'ioredis';
 import { createCluster, createSentinel } from 'redis';
 import { expect, onTestFinished, test } from 'vitest';

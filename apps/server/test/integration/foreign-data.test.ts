@@ -2,7 +2,8 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineMachine, silentLogger } from '@rsl/core';
+import { silentLogger } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { connect, startNode } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { connectClient } from '@rsl/core/client';
+import { connectClient } from '@rsl/client';
 import { textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';

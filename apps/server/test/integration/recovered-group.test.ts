@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Replica, type SessionId, silentLogger, startReplica } from '@rsl/core';
-import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';

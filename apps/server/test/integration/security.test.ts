@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { connectClient } from '@rsl/core/client';
+import { connectClient } from '@rsl/client';
 import { textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { Redis } from 'ioredis';

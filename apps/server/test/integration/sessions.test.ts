@@ -1,8 +1,8 @@
-/** A session client (@rsl/core/client) against three server processes. */
+/** A session client (@rsl/client) against three server processes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Client, connectClient } from '@rsl/core/client';
+import { type Client, connectClient } from '@rsl/client';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, assert, beforeEach, expect, test, vi } from 'vitest';

@@ -16,7 +16,7 @@ import {
   type Slot,
   type StoreId,
 } from '@rsl/core/protocol';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { ConfigurationChain } from '../../src/protocol/configuration-chain.ts';
 import type { ChangeNotification, ConfigMessage } from '../../src/messages.ts';
 import { storeOf, textOf } from './fixture.ts';

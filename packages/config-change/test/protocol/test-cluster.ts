@@ -3,14 +3,15 @@ import { defaultTimings, type Timings } from '@rsl/core';
 import { fingerprintOf, Quorum } from '@rsl/core/internal';
 import {
   compareBallots,
+  FrameWriter,
   type Input,
   memberOf,
   type Message,
+  readFrame,
   type ReadId,
   type ReplicaId,
   type Slot,
 } from '@rsl/core/protocol';
-import { FrameWriter, readFrame } from '@rsl/core/testing';
 import { changeCodec as codec } from '../../src/protocol/change-codec.ts';
 import type { MembersEdit } from '../../src/api.ts';
 import {

@@ -2,16 +2,16 @@
  * Holds a replica's election settings, and polls the `canLead` and `acceptLeader` hooks. The
  * engine, which runs Paxos, receives only the resulting policy, so it never waits for user code.
  */
-import type { LeaseOptions } from '../api.ts';
+import type { LeaseOptions } from '../api/api.ts';
 import type { Engine } from '../boundary.ts';
-import type { ElectionControls, ElectionOptions, LeaderCandidate } from '../election-api.ts';
+import type { ElectionControls, ElectionOptions, LeaderCandidate } from '../api/election-api.ts';
 import {
   checkElectionTimeout,
   checkPriority,
   checkWithholdVotesFrom,
-} from '../election-options.ts';
+} from '../options/election-options.ts';
 import type { Timings } from '../limits.ts';
-import { checkBoolean } from '../options.ts';
+import { checkBoolean } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';

@@ -1,6 +1,6 @@
 /** Implements `Replica.executed`, which streams executed slots at the pace of its consumer. */
 import { requires } from '@rsl/contracts';
-import type { ExecutedSlot } from '../api.ts';
+import type { ExecutedSlot } from '../api/api.ts';
 import { BatchReader } from '../codec/batch.ts';
 import { AbortedError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';

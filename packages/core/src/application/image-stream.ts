@@ -1,5 +1,5 @@
 /** Streams an image (a snapshot's bytes): the library's header, then the state machine's data. */
-import { withFreezeCheck } from '../values/late-freeze.ts';
+import { withFreezeCheck } from './late-freeze.ts';
 
 /** The size limit of a yielded chunk. Larger chunks from the state machine are split. */
 export const imageChunkBytes = 256 * 1024;

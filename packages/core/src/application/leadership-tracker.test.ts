@@ -1,8 +1,8 @@
 /** Tests leadership events, signals and fencing tokens. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Leadership } from '../api.ts';
-import type { EmitEvent } from '../events.ts';
+import type { Leadership } from '../api/api.ts';
+import type { EmitEvent } from '../api/events.ts';
 import { type Ballot, compareBallots } from '../paxos/ballot.ts';
 import { fencingTokenOf, LeadershipTracker } from './leadership-tracker.ts';
 

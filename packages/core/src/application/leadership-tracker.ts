@@ -3,9 +3,9 @@
  * IDs such as (P2) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import type { Leadership } from '../api.ts';
+import type { Leadership } from '../api/api.ts';
 import type { LeadershipListener } from '../boundary.ts';
-import type { EmitEvent } from '../events.ts';
+import type { EmitEvent } from '../api/events.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');

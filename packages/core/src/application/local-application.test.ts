@@ -1,10 +1,10 @@
 /** Tests reads, proposals and shutdown in `LocalApplication`. */
 import { expect, test } from 'vitest';
+import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../codec/batch.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../ports/logger.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
 import { LocalApplication } from './local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 

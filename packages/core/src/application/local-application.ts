@@ -5,10 +5,10 @@
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
+import type { Alarm, CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import type { Placement } from '../codec/segment.ts';
-import { slotDiagnostics, type SlotMessage } from '../diagnostics.ts';
+import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
   ClosedError,
   CommandUnreadableError,
@@ -17,7 +17,7 @@ import {
   type RslError,
 } from '../errors/errors.ts';
 import { logFullError } from '../errors/log-full.ts';
-import type { EmitEvent } from '../events.ts';
+import type { EmitEvent } from '../api/events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { RecordedDivergence } from '../paxos/log-record.ts';

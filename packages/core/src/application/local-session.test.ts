@@ -1,6 +1,6 @@
 /** Tests sequence numbering, acknowledgement, keep-alives and closing in `LocalSession`. */
 import { expect, test } from 'vitest';
-import type { ResultListener, SessionRelay } from '../api.ts';
+import type { ResultListener, SessionRelay } from '../api/api.ts';
 import {
   ClosedError,
   OutcomeUnknownError,

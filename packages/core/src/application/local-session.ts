@@ -3,14 +3,20 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
-import type { CallOptions, ProposeOptions, ResultListener, SessionRelay, Session } from '../api.ts';
+import type {
+  CallOptions,
+  ProposeOptions,
+  ResultListener,
+  SessionRelay,
+  Session,
+} from '../api/api.ts';
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
 import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
 import type { SessionRef } from '../proposals/proposal-ring.ts';
-import { noOptions } from '../options.ts';
+import { noOptions } from '../options/options.ts';
 
 const { sessionWindowMax } = sessionLimits;
 

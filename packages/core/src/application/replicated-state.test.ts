@@ -1,15 +1,14 @@
 /** Tests saving and loading snapshot images. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ResultListener } from '../api.ts';
+import { DigestMachine, StandaloneMachine } from '@rsl/testing';
+import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
 import { encodeSegment } from '../codec/segment.ts';
 import { defaultLimits as limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
-import { StandaloneMachine } from '../testing/standalone-machine.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';

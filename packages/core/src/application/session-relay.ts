@@ -6,7 +6,7 @@ import type {
   SessionLookup,
   SessionRelay,
   SessionCommandRange,
-} from '../api.ts';
+} from '../api/api.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
   CommandUnreadableError,
@@ -14,7 +14,7 @@ import {
   PermissionDeniedError,
   RslError,
 } from '../errors/errors.ts';
-import { checkInteger } from '../options.ts';
+import { checkInteger } from '../options/options.ts';
 import type { Role } from '../ports/client-transport.ts';
 import { checkRole } from '../ports/roles.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';

@@ -1,9 +1,8 @@
 /** Tests restoring a state machine from a snapshot and the log. */
 import { expect, test } from 'vitest';
+import { DigestMachine, type StandaloneLog, StandaloneMachine } from '@rsl/testing';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
-import { type StandaloneLog, StandaloneMachine } from '../testing/standalone-machine.ts';
 import type { SnapshotSource } from './restore.ts';
 import type { OpenedPosition } from './stored-state.ts';
 

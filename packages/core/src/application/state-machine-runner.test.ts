@@ -1,13 +1,13 @@
 /** Tests void batches, replicated time and result delivery in `StateMachineRunner`. */
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../api.ts';
+import { DigestMachine, type ExecutedDigest } from '@rsl/testing';
+import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { encodeSegment } from '../codec/segment.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { noOp, type Value } from '../paxos/value.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';
-import { DigestMachine, type ExecutedDigest } from '../testing/digest-machine.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 

@@ -1,11 +1,11 @@
 /** Implements `transferLeadership` and `campaign`: checks arguments and builds errors. */
-import type { CallOptions } from '../api.ts';
+import { unreachable } from '@rsl/contracts';
+import type { CallOptions } from '../api/api.ts';
 import type { Engine, TransferCall } from '../boundary.ts';
 import { AbortedError, TransferError, type TransferErrorReason } from '../errors/errors.ts';
-import { checkCallOptions, checkInteger } from '../options.ts';
+import { checkCallOptions, checkInteger } from '../options/options.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { timeoutOf } from '../proposals/proposal-api.ts';
-import { unreachable } from '../unreachable.ts';
 import type { LocalApplication } from './local-application.ts';
 
 export class TransferApi {

@@ -1,10 +1,10 @@
 /** Encodes the non-Paxos messages: forwarding, idling, probes, bootstrap and rollback checks. */
+import { unreachable } from '@rsl/contracts';
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import {
   channels,

@@ -1,4 +1,5 @@
 /** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
+import { unreachable } from '@rsl/contracts';
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type {
@@ -13,7 +14,6 @@ import type {
 } from '../paxos/messages.ts';
 import { lastSlotOf } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import {
   channels,

@@ -4,6 +4,7 @@
  * membership in its lifetime, and no member votes until all members have accepted. A replica that
  * has no configuration yet requests one from its peers with `discover` messages.
  */
+import { unreachable } from '@rsl/contracts';
 import type {
   BootstrapAccepted,
   BootstrapRequest,
@@ -25,7 +26,6 @@ import {
 import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
-import { unreachable } from '../unreachable.ts';
 import type { EngineContext } from './engine-context.ts';
 import { listConnections } from './members/connection-report.ts';
 

@@ -2,13 +2,12 @@
  * Performs the *effects* that the pure protocol returns: log writes, messages, and calls to the
  * application. Effects named `layer-…` come from *layers*, which are protocol plug-ins.
  */
-import { requires } from '@rsl/contracts';
+import { requires, unreachable } from '@rsl/contracts';
 import { IncompatibleError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { unreachable } from '../unreachable.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 

@@ -5,7 +5,7 @@
  * Peers remember this version. In the *rollback check* at each start, they use it to confirm that
  * the replica's log was not replaced by an older copy, such as a backup.
  */
-import type { PeerStatus } from '../api.ts';
+import type { PeerStatus } from '../api/api.ts';
 import type { EngineMessage, RefusalReason } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Input } from '../paxos/input.ts';

@@ -2,7 +2,7 @@
 import type { Application } from '../boundary.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
-import type { Support } from '../options.ts';
+import type { Support } from '../options/options.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { Clock } from '../ports/clock.ts';

@@ -1,6 +1,7 @@
 /** Tests `LocalEngine` with a scripted protocol and a log whose writes can be held. */
 import { expect, test } from 'vitest';
-import type { Leadership } from '../api.ts';
+import { DigestMachine } from '@rsl/testing';
+import type { Leadership } from '../api/api.ts';
 import { sealValue } from '../codec/checksum.ts';
 import { FrameWriter } from '../codec/frame.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
@@ -15,9 +16,8 @@ import type { Message } from '../paxos/messages.ts';
 import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/protocol.ts';
 import { silentLogger } from '../ports/logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
-import { HostClock, ProcessClock, SimWorld } from '../simulator/world.ts';
-import { resolveElectionPolicy } from '../election-options.ts';
+import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
+import { resolveElectionPolicy } from '../options/election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';

@@ -19,7 +19,7 @@ import {
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
-import { logStopReason } from '../events.ts';
+import { logStopReason } from '../api/events.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import type { LogRecord } from '../paxos/log-record.ts';

@@ -1,10 +1,10 @@
 /** Opens the log, transport and layers (protocol plug-ins), then starts the engine (event loop). */
-import type { LeaseOptions } from '../api.ts';
+import type { LeaseOptions } from '../api/api.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
 import { claimLog, withMigration } from '../migration/migrated-log.ts';
-import type { SkipOptions, Support } from '../options.ts';
+import type { SkipOptions, Support } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { mayPeersReplaceState, type StoreId } from '../paxos/membership.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';

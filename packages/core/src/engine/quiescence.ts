@@ -11,7 +11,7 @@
  *
  * IDs such as (L1) refer to rules in docs/internals/protocol.md.
  */
-import { requires } from '@rsl/contracts';
+import { requires, unreachable } from '@rsl/contracts';
 import type {
   QuiesceAck,
   WakeMessage,
@@ -25,7 +25,6 @@ import type { MessageKind } from '../paxos/messages.ts';
 import type { Protocol } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
-import { unreachable } from '../unreachable.ts';
 import type { EngineContext } from './engine-context.ts';
 
 export type QuiescenceContext = Pick<

@@ -1,4 +1,5 @@
 /** Scans the log at startup and rebuilds the state that the protocol resumes from. */
+import { unreachable } from '@rsl/contracts';
 import { copyBytes } from '../codec/bytes.ts';
 import { CorruptionError } from '../errors/errors.ts';
 import { applyMigration } from '../migration/migrated-log.ts';
@@ -16,7 +17,6 @@ import type { Slot } from '../paxos/slot.ts';
 import { type Value, valueKindOf } from '../paxos/value.ts';
 import type { Vote } from '../paxos/vote.ts';
 import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
-import { unreachable } from '../unreachable.ts';
 
 export interface RecoveredState {
   readonly info: LogInfo;

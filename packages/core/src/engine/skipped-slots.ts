@@ -4,7 +4,7 @@
  * docs/decisions/0017-skipped-slots.md.
  */
 import { InvalidOptionError } from '../errors/errors.ts';
-import { type SkipOptions, skippedSlotsMax } from '../options.ts';
+import { type SkipOptions, skippedSlotsMax } from '../options/options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { LogStore } from '../ports/log-store.ts';

@@ -1,5 +1,5 @@
 /** Builds the engine's status and counters from the protocol and the engine's components. */
-import type { MemberStatus, PeerStatus } from '../api.ts';
+import type { MemberStatus, PeerStatus } from '../api/api.ts';
 import type { EngineStatus } from '../boundary.ts';
 import type { RslError } from '../errors/errors.ts';
 import { zeroBallot } from '../paxos/ballot.ts';

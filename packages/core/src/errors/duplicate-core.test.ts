@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { defineMachine } from '@rsl/machine';
 import { lanes } from '../lanes/lanes.ts';
-import { defineMachine } from '../machine/define-machine.ts';
 import { factoryFromSpec } from '../ports/factory-spec.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import { openRuntime } from '../runtime.ts';
-import { startReplica } from '../start-replica.ts';
+import { openRuntime } from '../assembly/runtime.ts';
+import { startReplica } from '../assembly/start-replica.ts';
 import { checkNoDuplicateCore } from './duplicate-core.ts';
 import { ApplicationError, FrameError, NotLeaderError, RslError } from './errors.ts';
 import type * as detection from './duplicate-core.ts';

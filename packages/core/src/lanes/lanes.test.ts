@@ -1,11 +1,11 @@
 /** Tests routing, failover and shutdown of the `lanes` transport on two in-memory networks. */
 import { expect, test } from 'vitest';
+import { MemoryNetwork, memoryTransport, SeededRandom } from '@rsl/testing';
 import { InvalidOptionError, ListenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { silentLogger } from '../ports/logger.ts';
 import type { Endpoint, Lane, Transport } from '../ports/transport.ts';
-import { MemoryNetwork, memoryTransport, SeededRandom } from '../testing/index.ts';
 import { lanes } from './lanes.ts';
 
 /** Ticks fire only when `tick` is called. Deferred work runs during `settle`. */

@@ -5,7 +5,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
-import { checkOptionNames } from '../suggest.ts';
+import { checkOptionNames } from '../options/suggest.ts';
 import { resolveWorkerModule } from '../ports/worker-entry.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { PrimaryLimits } from '../limits.ts';
-import { resolveLimits } from '../options.ts';
+import { resolveLimits } from '../options/options.ts';
 import type { ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
@@ -12,7 +12,7 @@ import type { Logger } from '../ports/logger.ts';
 import { resolveLogger } from '../ports/stderr-logger.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
-import { checkOptionNames, type OptionNames } from '../suggest.ts';
+import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
 /** Options for `migrateLog`. */
 export interface MigrateLogOptions {

@@ -4,8 +4,7 @@
  * `base` is the first slot that it proposes in, and its `barrier` is the last slot that it adopted
  * in phase 1. A *stop* is the value that ends the configuration.
  */
-import { old } from '@rsl/contracts';
-import { unreachable } from '../unreachable.ts';
+import { old, unreachable } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, compareBallots, type LeaderView, sameBallot, zeroBallot } from './ballot.ts';
 import { capturePaxosState } from './contracts/invariants.ts';

@@ -79,7 +79,7 @@ export interface StoredValue {
  * Never restore a lost `decided-through` record. Suppose that the replica voted for A and later for
  * B in slot 7, and B was decided. If the vote for B is lost, "decided through 7" would select A.
  *
- * `@rsl/core/conformance` tests these requirements, but does not simulate a crash between writes.
+ * `@rsl/testing` tests these requirements, but does not simulate a crash between writes.
  */
 export interface LogStore {
   /**

@@ -28,7 +28,7 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
  * The store's factory must refuse to open another group's store, and must delete the files of an
- * interrupted `create`. `@rsl/core/conformance` tests these requirements.
+ * interrupted `create`. `@rsl/testing` tests these requirements.
  */
 export interface SnapshotStore {
   /**

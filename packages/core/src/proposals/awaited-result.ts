@@ -1,5 +1,5 @@
 /** Settles the promise of one proposed command. */
-import type { ResultListener } from '../api.ts';
+import type { ResultListener } from '../api/api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import type { LatencySampler } from './guarded-results.ts';

@@ -1,6 +1,6 @@
 /** Accessors for both forms of `CommandList`: an array of commands, or one packed buffer. */
 import { isUint8Array, isUint32Array } from 'node:util/types';
-import type { CommandList, PackedCommands } from '../api.ts';
+import type { CommandList, PackedCommands } from '../api/api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 
 export const commandCountOf = (commands: CommandList): number =>

@@ -1,14 +1,14 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
-import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api.ts';
+import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api/api.ts';
 import type { Placement } from '../codec/segment.ts';
-import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../diagnostics.ts';
+import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../api/diagnostics.ts';
 import { AbortedError } from '../errors/errors.ts';
 import {
   checkCallOptions,
   checkInteger,
   placementFromOptions,
   proposeManyOptionNames,
-} from '../options.ts';
+} from '../options/options.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';

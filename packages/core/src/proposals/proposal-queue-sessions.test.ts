@@ -1,6 +1,6 @@
 /** Tests how `ProposalQueue` builds segments for session commands. */
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../api.ts';
+import type { ResultListener } from '../api/api.ts';
 import { checkSegment, iterateCommands } from '../codec/segment.ts';
 import { OverloadedError, ResultGoneError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';

@@ -1,6 +1,6 @@
 /** Tests ordering, requeueing, deadlines and limits in `ProposalQueue`. */
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../api.ts';
+import type { ResultListener } from '../api/api.ts';
 import { checkSegment } from '../codec/segment.ts';
 import type { RslError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';

@@ -2,7 +2,7 @@
  * A ring buffer of pending commands, indexed by sequence number. Commands that were added together
  * share one `Call` object. Per-command data is in parallel arrays, so no command needs an object.
  */
-import type { CommandList, ResultListener } from '../api.ts';
+import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';

@@ -7,7 +7,7 @@ import { ByteReader } from '../codec/bytes.ts';
 import { ChecksumHistory } from '../codec/checksum-history.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
 import type { RslError } from '../errors/errors.ts';
-import type { EmitEvent } from '../events.ts';
+import type { EmitEvent } from '../api/events.ts';
 import type { Application, ExecutionProgress } from '../boundary.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReadId } from '../paxos/input.ts';

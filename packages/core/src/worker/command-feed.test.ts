@@ -1,5 +1,6 @@
 /** Tests what CommandFeed writes to the ring, and when it holds commands back. */
 import { expect, test } from 'vitest';
+import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../codec/batch.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -7,7 +8,6 @@ import { defaultLimits, defaultSlowThresholds, defaultTimings, type Limits } fro
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../ports/logger.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
 import { SharedStatusReader, allocateSharedStatus, SharedStatusWriter } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { decodeNumber, decodeProgress, decodeSegmentRecord } from './ring-records.ts';

@@ -1,5 +1,6 @@
 /** Tests EngineProxy on a simulated clock, with the test acting as the engine thread. */
 import { expect, test } from 'vitest';
+import { DigestMachine } from '@rsl/testing';
 import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { EngineStatus } from '../boundary.ts';
 import { LocalApplication } from '../application/local-application.ts';
@@ -8,8 +9,7 @@ import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.
 import { noOp } from '../paxos/value.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { silentLogger } from '../ports/logger.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
-import { HostClock, ProcessClock, SimWorld } from '../simulator/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
 import { serializeError } from './serialized-error.ts';
 import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { encodeSlotRecord } from './ring-records.ts';

@@ -2,6 +2,7 @@
  * The main thread's proxy for an engine (protocol, log and transport) on a worker thread. The
  * *application* is the main thread's part of the replica, which runs the state machine.
  */
+import { unreachable } from '@rsl/contracts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type {
@@ -13,7 +14,7 @@ import type {
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
-import { logStopReason } from '../events.ts';
+import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -21,7 +22,6 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import { unreachable } from '../unreachable.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { deserializeError } from './serialized-error.ts';

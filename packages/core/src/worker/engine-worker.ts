@@ -2,6 +2,7 @@
  * Hosts the engine (protocol, log and transport) on a worker thread. On the main thread's `start`
  * request, the log is replayed into the state machine. The engine starts when that replay ends.
  */
+import { unreachable } from '@rsl/contracts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
@@ -20,7 +21,6 @@ import type { Clock } from '../ports/clock.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
 import type { RslError } from '../errors/errors.ts';
-import { unreachable } from '../unreachable.ts';
 import {
   emptyMetrics,
   engineMetricsOf,

@@ -5,11 +5,11 @@
  */
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
-import type { LeaseOptions, ReplicaEvents } from '../api.ts';
+import type { LeaseOptions, ReplicaEvents } from '../api/api.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { SkipPlan } from '../engine/skipped-slots.ts';
-import type { SkipOptions, Support } from '../options.ts';
+import type { SkipOptions, Support } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { RecordedDivergence } from '../paxos/log-record.ts';
@@ -20,7 +20,7 @@ import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
-import type { EventPayload } from '../events.ts';
+import type { EventPayload } from '../api/events.ts';
 
 /** The only record kind in the `slots` ring buffer: a decided slot. */
 export const slotRecordKind = 1;

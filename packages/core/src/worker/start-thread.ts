@@ -1,13 +1,13 @@
 /** Creates the worker thread that runs a replica's engine (the protocol, log and transport). */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import type { ReplicaOptions } from '../api.ts';
+import type { ReplicaOptions } from '../api/api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { ReplicaEventQueue } from '../events.ts';
-import type { ResolvedOptions } from '../options.ts';
+import type { ReplicaEventQueue } from '../api/events.ts';
+import type { ResolvedOptions } from '../options/options.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
-import type { ReplicaParts } from '../running-replica.ts';
+import type { ReplicaParts } from '../assembly/running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
 import { workerEntryOf, resolveWorkerModule } from '../ports/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';

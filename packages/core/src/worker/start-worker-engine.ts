@@ -3,19 +3,19 @@
  * machine stays on this thread. Each layer (a plug-in, such as snapshots) has a part on each
  * thread.
  */
-import type { ReplicaOptions } from '../api.ts';
+import type { ReplicaOptions } from '../api/api.ts';
 import type { RslError } from '../errors/errors.ts';
-import type { ReplicaEventQueue } from '../events.ts';
+import type { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { StateMachineRunner } from '../application/state-machine-runner.ts';
-import type { ResolvedOptions } from '../options.ts';
+import type { ResolvedOptions } from '../options/options.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
-import type { ReplicaParts } from '../running-replica.ts';
+import type { ReplicaParts } from '../assembly/running-replica.ts';
 import { allocateSharedStatus } from './shared-status.ts';
 import type { WorkerHandle } from './worker-handle.ts';
 import { EngineProxy } from './engine-proxy.ts';

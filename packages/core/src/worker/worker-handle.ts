@@ -1,7 +1,7 @@
 /** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
 import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { logStopReason } from '../events.ts';
+import { logStopReason } from '../api/events.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';

@@ -1,6 +1,7 @@
 /** Targeted tests for the mutants in command handling that other tests do not catch. */
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../../src/api.ts';
+import { DigestMachine } from '@rsl/testing';
+import type { ResultListener } from '../../src/api/api.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { checkSegment, encodeSegment } from '../../src/codec/segment.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
@@ -8,7 +9,6 @@ import { ForwardQueue } from '../../src/engine/forwarding.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import type { StateMachine } from '../../src/ports/state-machine.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
 
 const command = Uint8Array.of(7);

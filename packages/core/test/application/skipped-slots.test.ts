@@ -1,12 +1,12 @@
 /** Tests how StateMachineRunner handles the slots listed in the `skip` option. */
 import { expect, test } from 'vitest';
+import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { trustedThrough } from '../stored-state-fixture.ts';
 

@@ -1,6 +1,7 @@
 /** Violates the contracts of the engine, the proposal queue and the application side. */
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../../src/api.ts';
+import { DigestMachine } from '@rsl/testing';
+import type { ResultListener } from '../../src/api/api.ts';
 import { initialGroupSettings } from '../../src/codec/group-settings.ts';
 import { StorageError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
@@ -18,7 +19,6 @@ import type { Protocol } from '../../src/paxos/protocol.ts';
 import { noOp } from '../../src/paxos/value.ts';
 import type { LogStore } from '../../src/ports/log-store.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot, group, member } from '../paxos/fixture.ts';
 import { testViolation } from './test-violation.ts';
 import { trustedThrough } from '../stored-state-fixture.ts';

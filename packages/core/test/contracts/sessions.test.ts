@@ -1,5 +1,5 @@
 /** Violates the contracts of sessions and the session table. */
-import type { ResultListener, SessionRelay } from '../../src/api.ts';
+import type { ResultListener, SessionRelay } from '../../src/api/api.ts';
 import type { ProposalApi } from '../../src/proposals/proposal-api.ts';
 import { LocalSession } from '../../src/application/local-session.ts';
 import { systemClock } from '../../src/ports/system-clock.ts';

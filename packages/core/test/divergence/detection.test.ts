@@ -1,6 +1,7 @@
 /** Tests that running replicas find a divergence within seconds, and react as a quorum decides. */
-import { ApplicationError, defineMachine, type DivergedError } from '@rsl/core';
-import { SeededRandom } from '@rsl/core/testing';
+import { ApplicationError, type DivergedError } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { clock, type Cluster } from '../cluster.ts';

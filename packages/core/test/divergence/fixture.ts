@@ -1,11 +1,6 @@
 /** Groups of counters with injectable faults, for the tests of divergence and bad commands. */
-import {
-  defineMachine,
-  type Invocation,
-  type Machine,
-  type Replica,
-  type RslError,
-} from '@rsl/core';
+import type { Replica, RslError } from '@rsl/core';
+import { defineMachine, type Invocation, type Machine } from '@rsl/machine';
 import { onTestFinished } from 'vitest';
 import { clock, Cluster, clusterMode, type ClusterOptions } from '../cluster.ts';
 

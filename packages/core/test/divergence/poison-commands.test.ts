@@ -1,18 +1,16 @@
 /** Tests that no single command can stop or hang a group that runs a defined machine. */
-import {
-  ApplicationError,
-  defineMachine,
-  type Logger,
-  type RslError,
-  silentLogger,
-} from '@rsl/core';
-import { DigestMachine, MemoryClientNetwork } from '@rsl/core/testing';
+import { ApplicationError, type Logger, type RslError, silentLogger } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
-import { packTokens, tags } from '../../src/values/tokens.ts';
+import { packTokens, tags } from '../../../machine/src/values/tokens.ts';
 import { bytesOf, Cluster, textOf } from '../cluster.ts';
 import { propertyRuns } from '../properties/runs.ts';
-import { createConnectedFixture, sendFailure } from '../request-dispatcher-fixture.ts';
+import {
+  createConnectedFixture,
+  sendFailure,
+} from '../../../client/test/request-dispatcher-fixture.ts';
 import {
   at,
   codeOf,

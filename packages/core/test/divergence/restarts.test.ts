@@ -1,8 +1,9 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
-import { defineMachine, DivergedError, type Invocation, type Replica } from '@rsl/core';
+import { DivergedError, type Replica } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
 import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { clock, type Cluster } from '../cluster.ts';
 import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';

@@ -1,5 +1,6 @@
 /** Tests Batcher: forwarding across leader changes, empty batches, leader time and timers. */
 import { expect, test } from 'vitest';
+import { DigestMachine } from '@rsl/testing';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
 import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
 import type { EngineMessage, ForwardMessage } from '../../src/codec/engine-codec.ts';
@@ -12,7 +13,6 @@ import type { Protocol, ReplicaView } from '../../src/paxos/protocol.ts';
 import type { Value } from '../../src/paxos/value.ts';
 import type { StateMachine } from '../../src/ports/state-machine.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
 
 const listener = { result() {}, error() {} };

@@ -1,15 +1,14 @@
 /** Tests `isolation: 'thread'` with real worker threads. */
 import { Worker } from 'node:worker_threads';
 import {
-  defineMachine,
-  type Invocation,
   type Logger,
   type Replica,
   type ReplicaOptions,
   silentLogger,
   startReplica,
 } from '@rsl/core';
-import { memoryLog, overrideLimits } from '@rsl/core/testing';
+import { defineMachine, type Invocation } from '@rsl/machine';
+import { memoryLog, overrideLimits } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../real-time.ts';
 import {

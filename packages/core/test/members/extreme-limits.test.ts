@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { PrimaryLimits } from '@rsl/core';
 import type { Factory, LogRecord, LogStore } from '@rsl/core/protocol';
-import { MemoryDisk, memoryLog, overrideLimits } from '@rsl/core/testing';
+import { MemoryDisk, memoryLog, overrideLimits } from '@rsl/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import { highestLimits } from '../../src/limits.ts';
 import { commandOf, MixedGroup, outcomeOf } from './mixed-group.ts';

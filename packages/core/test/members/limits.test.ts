@@ -1,6 +1,6 @@
 /** Tests groups whose members have different limits and timings. */
 import { describe, expect, test } from 'vitest';
-import { overrideLimits } from '@rsl/core/testing';
+import { overrideLimits } from '@rsl/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import {
   commandOf,

@@ -9,7 +9,7 @@ import {
   startReplica,
   type StateMachine,
 } from '@rsl/core';
-import { type Client, connectClient, serveClients } from '@rsl/core/client';
+import { type Client, connectClient, serveClients } from '@rsl/client';
 import type { Layer } from '@rsl/core/protocol';
 import {
   MemoryClientNetwork,
@@ -20,7 +20,7 @@ import {
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import type { Batch, BatchResults } from '../../src/ports/state-machine.ts';
 import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';
 

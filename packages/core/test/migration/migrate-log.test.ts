@@ -3,8 +3,12 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ballotOf, storedVote, voteRecords } from '../../src/conformance/log-store-fixture.ts';
-import { MemoryDisk, memoryLog } from '../../src/testing/index.ts';
+import { MemoryDisk, memoryLog } from '@rsl/testing';
+import {
+  ballotOf,
+  storedVote,
+  voteRecords,
+} from '../../../testing/src/conformance/log-store-fixture.ts';
 import { append, checkEveryStep, checkRerun, fill, interrupt, migrate } from './scenario.ts';
 import { openAsReplica, stateOf, voteInUsableLog, withSteps } from './scenario.ts';
 

@@ -1,6 +1,6 @@
 /** Fills, interrupts and checks migrations between any two stores. Usable without vitest. */
 import assert from 'node:assert/strict';
-import * as fixture from '../../src/conformance/log-store-fixture.ts';
+import * as fixture from '../../../testing/src/conformance/log-store-fixture.ts';
 import { openEngineResources } from '../../src/engine/open-engine.ts';
 import { type MigrateLogOptions, migrateLog, silentLogger } from '../../src/index.ts';
 import { createOpenContext } from '../../src/internal.ts';

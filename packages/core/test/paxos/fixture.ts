@@ -1,5 +1,6 @@
 /** Builds values, memberships and messages for protocol tests, and picks apart effects. */
 import { crc32 } from 'node:zlib';
+import { SeededRandom } from '@rsl/testing';
 import { defaultLimits, defaultTimings, type Limits, type Timings } from '../../src/limits.ts';
 import { type Ballot, zeroBallot } from '../../src/paxos/ballot.ts';
 import type { Effect } from '../../src/paxos/effect.ts';
@@ -18,7 +19,6 @@ import type {
 import type { PaxosSettings } from '../../src/paxos/settings.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
 import { batchKindByte, valueKindOf, stopKindByte, type Value } from '../../src/paxos/value.ts';
-import { SeededRandom } from '../../src/testing/seeded-random.ts';
 
 const toValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 

@@ -1,4 +1,5 @@
 /** One replica in a `PaxosHarness`, with an in-memory log and a recording state machine. */
+import { unreachable } from '@rsl/contracts';
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
@@ -8,7 +9,6 @@ import type { ReplicaView, RestoredState } from '../../src/paxos/protocol.ts';
 import { MultiPaxos } from '../../src/paxos/multi-paxos.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
 import type { Value } from '../../src/paxos/value.ts';
-import { unreachable } from '../../src/unreachable.ts';
 import { batch, settingsOf, stop, textOf, type SettingsOverrides } from './fixture.ts';
 import { restoreFromRecords, valuesOf } from './restored-state.ts';
 

@@ -1,7 +1,8 @@
 /** Compares streams of executed slots with a model of the executed history. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ExecutedSlot } from '../../src/api.ts';
+import { DigestMachine } from '@rsl/testing';
+import type { ExecutedSlot } from '../../src/api/api.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
@@ -10,7 +11,6 @@ import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { systemClock } from '../../src/ports/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
-import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 

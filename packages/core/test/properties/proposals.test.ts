@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../../src/api.ts';
+import type { ResultListener } from '../../src/api/api.ts';
 import { checkSegment } from '../../src/codec/segment.ts';
 import type { RslError } from '../../src/errors/errors.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { SeededRandom } from '@rsl/testing';
 import { Election } from '../../src/paxos/election/election.ts';
 import { FollowerProgress } from '../../src/paxos/follower-progress.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
-import { SeededRandom } from '../../src/testing/seeded-random.ts';
 import { group } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 

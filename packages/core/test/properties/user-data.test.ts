@@ -1,5 +1,6 @@
 /** Keys and values that resemble the library's own markers are treated like any other data. */
-import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/core';
+import { ApplicationError } from '@rsl/core';
+import { defineMachine, SnapshotMap } from '@rsl/machine';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -11,8 +12,8 @@ import {
 import { noOp } from '../../src/paxos/value.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
 import { Cluster } from '../cluster.ts';
-import { MachineGroup, Solo } from '../machine/fixture.ts';
-import { Derived, describeValue } from '../values/fixture.ts';
+import { MachineGroup, Solo } from '../../../machine/test/fixture.ts';
+import { Derived, describeValue } from '../../../machine/test/values/fixture.ts';
 
 const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString
   then length size name args code message data cause outcome type kind label Derived Buffer 0 1`;

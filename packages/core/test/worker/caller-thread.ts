@@ -1,7 +1,7 @@
 /** Starts a replica from a worker thread. Its engine thread increments a shared counter. */
 import { setEnvironmentData, workerData } from 'node:worker_threads';
 import { startReplica } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { singleNodeLog } from './single-node-ports.ts';
 
 setEnvironmentData('ticks', workerData);

@@ -1,7 +1,7 @@
 /** Ports for a single-replica group that can be opened on another thread. */
 import type { Factory } from '@rsl/core';
 import type { LogStore, Transport } from '@rsl/core/protocol';
-import { memoryLog } from '@rsl/core/testing';
+import { memoryLog } from '@rsl/testing';
 
 const remoteExport = (name: string, options: unknown) => ({
   remote: { module: import.meta.url, name, options },

@@ -6,7 +6,7 @@ import {
   MemoryDisk,
   memoryLog,
   startReplicaWithInProcessWorker,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../real-time.ts';
 import { bytesOf } from '../cluster.ts';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '@rsl/core';
-import { logStoreCases } from '@rsl/core/conformance';
+import { logStoreCases } from '@rsl/testing';
 import { directFlag } from '@rsl/storage/direct-io';
 import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import { fileLog, type FileLogOptions } from '../../src/index.ts';

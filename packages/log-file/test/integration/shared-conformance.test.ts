@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite against one replica group of a shared log. */
-import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
 import { type FileLogOptions } from '../../src/options.ts';

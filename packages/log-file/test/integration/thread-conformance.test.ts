@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite with a writer thread. Slow, because each open starts one. */
-import { logStoreCases } from '@rsl/core/conformance';
+import { logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { fileLog } from '../../src/index.ts';
 import { createContext, KiB, createTempDirectory } from '../fixture.ts';

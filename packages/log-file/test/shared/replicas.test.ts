@@ -1,6 +1,7 @@
 /** Runs real replicas on a shared log. */
-import { defineMachine, type Invocation, type Replica, startReplica } from '@rsl/core';
-import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { type Replica, startReplica } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
+import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { sharedFileLog } from '../../src/index.ts';
 import { KiB, createTempDirectory } from '../fixture.ts';

@@ -1,12 +1,7 @@
 /** Runs real replicas on NVM logs. */
-import {
-  defaultLimits,
-  defineMachine,
-  type Invocation,
-  type Replica,
-  startReplica,
-} from '@rsl/core';
-import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { defaultLimits, type Replica, startReplica } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
+import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { nvmLog, type NvmLogOptions } from '../../src/index.ts';
 import {

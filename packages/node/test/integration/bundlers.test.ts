@@ -12,7 +12,7 @@ async function runBundled(format: 'cjs' | 'esm', code: string): Promise<string> 
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const outfile = join(cwd, format === 'cjs' ? 'main.cjs' : 'main.mjs');
   const contents = `
-    import { defineMachine } from '@rsl/core';
+    import { defineMachine } from '@rsl/machine';
     import { fileLog } from '@rsl/log-file';
     import { connect, startNode } from '@rsl/node';
     const machine = defineMachine({ state: () => ({}), commands: { ping: () => 'pong' } });

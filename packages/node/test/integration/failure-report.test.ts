@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeOptions, startNode } from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';

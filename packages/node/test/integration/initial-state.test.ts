@@ -1,5 +1,5 @@
 /** Starts groups from snapshots that were created or rewritten with the user's own data. */
-import { defineMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
 import { Account, bank } from '../bank.ts';

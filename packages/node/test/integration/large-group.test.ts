@@ -1,5 +1,5 @@
 /** Runs 25 nodes over TCP in this process. Set RSL_LONG=1 for more rounds. */
-import { memoryLog, memorySnapshots } from '@rsl/core/testing';
+import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { expect, test, vi } from 'vitest';
 import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 

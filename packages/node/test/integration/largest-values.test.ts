@@ -6,7 +6,7 @@ import {
   MemoryNetwork,
   memoryTransport,
   overrideLimits,
-} from '@rsl/core/testing';
+} from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '../../src/index.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApplicationError, type Leadership, type StateMachine } from '@rsl/core';
-import { memoryLog, memorySnapshots } from '@rsl/core/testing';
+import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';

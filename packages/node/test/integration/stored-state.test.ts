@@ -1,7 +1,8 @@
 /** Restores, recovers and migrates a node whose machine keeps its state in a file of its own. */
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineMachine, type StoredPosition } from '@rsl/core';
+import type { StoredPosition } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { fileLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';

@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { silentLogger } from '@rsl/core';
-import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
 import { type ConnectOptions, connect, hashPassword, startNode } from '../../src/index.ts';

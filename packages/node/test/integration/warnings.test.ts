@@ -1,7 +1,7 @@
 /** Ignored options and peers of other groups are logged, and a correct node logs no warning. */
 import fs from 'node:fs';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
-import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type BankOptions, patiently, TestGroup } from '../test-group.ts';
 

@@ -1,7 +1,6 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
-import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
+import { type Batch, InvalidOptionError, type StateMachine } from '@rsl/core';
 import {
-  checkChangedInPlace,
   checkOptionNames,
   createEmptyImage,
   openEmpty,
@@ -20,7 +19,13 @@ export type StateBytes = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8
 
 /** A machine from `defineMachine`, and a function that edits its state. */
 export interface EditedState<S> {
-  readonly machine: Machine<S>;
+  /** The result of `defineMachine` in `@rsl/machine`. */
+  readonly machine: {
+    create(options: { checks: false }): StateMachine & {
+      readonly state: S;
+      editOffline(edit: (state: S) => unknown): Promise<void>;
+    };
+  };
   /** Changes the state in place. It may be asynchronous, for example to read a database. */
   readonly edit: (state: S) => unknown;
 }
@@ -91,7 +96,7 @@ export async function createSnapshot<S>(
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
-    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
+    await instance.editOffline(editOptions.edit);
     yield* instance.save(version);
   }
   const state = { from: undefined, slot: emptyStateSlot, isInitial: true, image, body };
@@ -130,7 +135,7 @@ export async function rewriteSnapshot<S>(
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
     await instance.load(chunks, version);
-    checkChangedInPlace('edit', instance.state, await editOptions.edit(instance.state));
+    await instance.editOffline(editOptions.edit);
     yield* instance.save(version);
   });
 }
@@ -166,7 +171,7 @@ async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint
 
 /** Executes a slot with no commands, which makes the machine migrate to `context.version`. */
 function runMigrations(
-  instance: MachineInstance,
+  instance: StateMachine,
   context: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
 ): void {
   const batch: Batch = {

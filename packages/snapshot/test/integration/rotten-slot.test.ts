@@ -1,6 +1,6 @@
 /** Tests that damage to a slot that a snapshot covers does not keep a replica from starting. */
 import type { LogStore } from '@rsl/core/protocol';
-import { type MemoryDisk, memoryLog } from '@rsl/core/testing';
+import { type MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Group, mode } from '../group.ts';
 

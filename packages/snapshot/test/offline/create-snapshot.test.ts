@@ -1,6 +1,6 @@
 /** Tests `createSnapshot` and `rewriteSnapshot` with bytes, and their errors. */
-import { defineMachine } from '@rsl/core';
-import { MemorySnapshotDisk } from '@rsl/core/testing';
+import { defineMachine } from '@rsl/machine';
+import { MemorySnapshotDisk } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { fileSnapshots } from '../../src/index.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';

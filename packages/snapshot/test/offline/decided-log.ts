@@ -1,6 +1,6 @@
 /** Adapts a `StandaloneLog` for the offline tools. */
 import type { DecidedLog, GroupId, Membership } from '@rsl/core/protocol';
-import type { StandaloneLog } from '@rsl/core/testing';
+import type { StandaloneLog } from '@rsl/testing';
 
 export const membershipOf = (group: GroupId): Membership => ({
   group,

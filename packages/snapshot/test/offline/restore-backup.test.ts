@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { emptyMembership } from '@rsl/core/protocol';
-import { StandaloneMachine } from '@rsl/core/testing';
+import { StandaloneMachine } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';

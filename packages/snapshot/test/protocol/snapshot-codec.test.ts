@@ -1,7 +1,6 @@
 /** Tests that the snapshot codec round-trips messages and rejects invalid frames. */
 import { FrameError } from '@rsl/core';
-import { FrameWriter, readFrame } from '@rsl/core/testing';
-import type { Membership, SnapshotMeta } from '@rsl/core/protocol';
+import { FrameWriter, type Membership, readFrame, type SnapshotMeta } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {

@@ -1,6 +1,14 @@
 /** A deterministic cluster of snapshot layers, with fake protocols, stores and network. */
-import type { Effect, Input, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
-import { FrameWriter, readFrame, SeededRandom } from '@rsl/core/testing';
+import {
+  type Effect,
+  FrameWriter,
+  type Input,
+  type Membership,
+  readFrame,
+  type ReplicaId,
+  type Slot,
+} from '@rsl/core/protocol';
+import { SeededRandom } from '@rsl/testing';
 import {
   resolveProtocolOptions,
   type SnapshotProtocolOptions,

@@ -2,11 +2,11 @@
 import type { Slot, SnapshotMeta, Value } from '@rsl/core/protocol';
 import {
   DigestMachine,
-  type StandaloneLog,
-  StandaloneMachine,
   MemorySnapshotDisk,
   SeededRandom,
-} from '@rsl/core/testing';
+  type StandaloneLog,
+  StandaloneMachine,
+} from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { ServiceFixture } from '../service-fixture.ts';
 import { type CrashImage, FakeFileSystem } from '../fake-file-system.ts';

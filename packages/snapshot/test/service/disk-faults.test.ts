@@ -1,7 +1,7 @@
 /** Tests how `SnapshotService` handles corrupt snapshots, read errors and a full disk. */
 import { StorageError } from '@rsl/core';
 import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
-import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
+import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture } from '../service-fixture.ts';

@@ -2,7 +2,7 @@
 import { DivergedError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SlotContext } from '@rsl/core';
-import { MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
+import { MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { saveCallersMax } from '../../src/service/snapshot-saver.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';

@@ -1,5 +1,5 @@
 /** Tests the main use cases of `SnapshotService`: startup, a bounded log, and operator control. */
-import { DigestMachine, StandaloneLog, MemorySnapshotDisk } from '@rsl/core/testing';
+import { DigestMachine, MemorySnapshotDisk, StandaloneLog } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';

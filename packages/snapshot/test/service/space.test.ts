@@ -1,5 +1,5 @@
 /** Tests how the snapshot service behaves in a store with little space. */
-import { DigestMachine, MemorySnapshotDisk } from '@rsl/core/testing';
+import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { sampleMeta } from '../sample-content.ts';

@@ -1,5 +1,5 @@
 /** Tests the rate limit on saves. */
-import { MemorySnapshotDisk } from '@rsl/core/testing';
+import { MemorySnapshotDisk } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture } from '../service-fixture.ts';

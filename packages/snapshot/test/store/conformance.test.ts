@@ -1,5 +1,5 @@
 /** Runs the snapshot store conformance suite against the file store. */
-import { fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/core/conformance';
+import { fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
 import type { FileSnapshotsOptions } from '../../src/store/store-options.ts';

@@ -1,7 +1,7 @@
 /** Tests that the file store loses no committed snapshot in a crash at any file system call. */
 import { sampleBytes } from '../sample-content.ts';
 import type { SnapshotStore, SnapshotWriter } from '@rsl/core/protocol';
-import { SeededRandom } from '@rsl/core/testing';
+import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { descriptorOf, sampleMeta } from '../sample-content.ts';
 import { type CrashImage, FakeFileSystem } from '../fake-file-system.ts';

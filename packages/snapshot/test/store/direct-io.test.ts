@@ -1,6 +1,6 @@
 /** Tests that direct I/O writes the same files as buffered I/O, but bypasses the page cache. */
 import fs from 'node:fs';
-import { snapshotStoreCases } from '@rsl/core/conformance';
+import { snapshotStoreCases } from '@rsl/testing';
 import { directBlockBytes, supportsDirectIo } from '@rsl/storage/direct-io';
 import { describe, expect, test } from 'vitest';
 import {

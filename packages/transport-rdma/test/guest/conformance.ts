@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite on the device. */
-import { transportCases } from '@rsl/core/conformance';
+import { transportCases } from '@rsl/testing';
 import { rdma } from '../../src/index.ts';
 import { createPortContext } from '../context.ts';
 import type { Device } from './device.ts';

@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite over the fake verbs, in several configurations. */
-import { transportCases } from '@rsl/core/conformance';
+import { transportCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { rdma } from '../../src/index.ts';
 import { createPortContext } from '../context.ts';

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { type Factory, lanes, silentLogger, startReplica } from '@rsl/core';
-import { connectClient, serveClients } from '@rsl/core/client';
+import { connectClient, serveClients } from '@rsl/client';
 import type { Transport } from '@rsl/core/protocol';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { encodeHandshake } from '@rsl/peering';
 import { afterEach, expect, test } from 'vitest';
 import { tcp, tcpConnector, tcpEndpoint } from '../../src/index.ts';

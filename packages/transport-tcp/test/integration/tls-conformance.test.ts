@@ -1,5 +1,5 @@
 /** Runs the conformance suites of both transports over TLS. */
-import { clientTransportCases, transportCases } from '@rsl/core/conformance';
+import { clientTransportCases, transportCases } from '@rsl/testing';
 import { afterEach, describe, test } from 'vitest';
 import { issueCertificate } from '@rsl/certificates';
 import { tcp, tcpConnector, tcpEndpoint, tcpListener } from '../../src/index.ts';

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lanes, silentLogger, startReplica } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { tcp } from '../../src/index.ts';
 import { closeAfterTest, closeEndpoints } from '../endpoint-helpers.ts';

@@ -1,12 +1,7 @@
 /** Runs the replicas of one child process. A `block` command stalls their state machine. */
 import { join } from 'node:path';
-import {
-  defineMachine,
-  type Invocation,
-  type PeerAddress,
-  type Replica,
-  startReplica,
-} from '@rsl/core';
+import { type PeerAddress, type Replica, startReplica } from '@rsl/core';
+import { defineMachine, type Invocation } from '@rsl/machine';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 import { LatencyProbe, measureThroughput, type ProbeStats } from './client.ts';

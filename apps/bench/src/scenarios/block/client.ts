@@ -1,6 +1,7 @@
 /** Generates load for `rsl-bench block`: light load for latency, and full load for throughput. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Invocation, Replica } from '@rsl/core';
+import type { Replica } from '@rsl/core';
+import type { Invocation } from '@rsl/machine';
 import { roundTo } from '../../math.ts';
 
 const probesInFlight = 8;

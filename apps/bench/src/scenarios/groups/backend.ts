@@ -11,7 +11,7 @@ import {
   startReplica,
   type Timings,
 } from '@rsl/core';
-import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { sharedFileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 

@@ -1,6 +1,6 @@
 /** Starts and closes groups whose replicas all run in this process. */
 import type { Replica, Timings } from '@rsl/core';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine } from '@rsl/testing';
 import type { GroupBackend } from './backend.ts';
 
 export interface InProcessGroup {

@@ -1,5 +1,5 @@
 /** Two in-memory layouts for many fixed-size values. Both produce the same snapshot. */
-import { SnapshotMap } from '@rsl/core';
+import { SnapshotMap } from '@rsl/machine';
 
 /** Copies one value, as it was when `freeze` was called, into a buffer. */
 export type ValueWriter = (into: Buffer, at: number) => void;

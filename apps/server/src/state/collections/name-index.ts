@@ -1,6 +1,6 @@
 /** An index of Redis keys, hash fields or set members that avoids the slow cases of V8's Map. */
 import { createHash } from 'node:crypto';
-import { SnapshotMap } from '@rsl/core';
+import { SnapshotMap } from '@rsl/machine';
 
 /** The longest string whose contents V8 hashes. Longer strings of equal length all collide. */
 const hashedLengthMax = 16_383;

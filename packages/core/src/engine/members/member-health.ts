@@ -1,5 +1,5 @@
 /** Builds the leader's report on the health of each member, for the replica's status. */
-import type { MemberHealth } from '../../api.ts';
+import type { MemberHealth } from '../../api/api.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import type { Member } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';

@@ -7,14 +7,14 @@
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
  * *unresolved* until a quorum agrees with one side. The *verdict* then says which side diverged.
  */
-import type { Alarm, PeerReport } from '../../api.ts';
+import type { Alarm, PeerReport } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
-import type { Support } from '../../options.ts';
+import type { Support } from '../../options/options.ts';
 import {
   emptyMembership,
   type GroupId,

@@ -1,6 +1,6 @@
 /** Compares `SlotRanges` with a plain set. */
 import { expect, test } from 'vitest';
-import { SeededRandom } from '../../testing/seeded-random.ts';
+import { SeededRandom } from '@rsl/testing';
 import { SlotRanges } from './slot-ranges.ts';
 
 test('holds the same slots as a set, in as few ranges as possible', () => {

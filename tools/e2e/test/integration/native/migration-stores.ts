@@ -1,6 +1,6 @@
 /** Small instances of every log store, for the tests of migrations. */
 import { join } from 'node:path';
-import { memoryLog } from '@rsl/core/testing';
+import { memoryLog } from '@rsl/testing';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import type { Log, Pair } from '../../../../../packages/core/test/migration/scenario.ts';

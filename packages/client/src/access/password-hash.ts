@@ -1,0 +1,69 @@
+/** Creates, parses and verifies password hashes: `$scrypt$ln=15,r=8,p=1$SALT$KEY` (PHC format). */
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { InvalidOptionError } from '@rsl/core';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { runScrypt } from './scrypt-thread.ts';
+
+export interface PasswordHash {
+  /** The base-2 logarithm of scrypt's N. Hashing a password uses 2^cost KiB of memory. */
+  readonly cost: number;
+  readonly salt: Uint8Array;
+  readonly key: Uint8Array;
+}
+
+const costMin = 10;
+const costMax = 17;
+export const defaultScryptCost = 15;
+export const saltBytes = 16;
+export const keyBytes = 32;
+const passwordBytesMax = 1024;
+
+export const passwordFormatText = `1 to ${passwordBytesMax} bytes without a NUL character`;
+export const hashFormatText = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
+
+/** Checks the length, and rejects NULs because scrypt hashes `a\0` and `a` alike. */
+export const isValidPassword = (password: Uint8Array): boolean =>
+  password.length > 0 && password.length <= passwordBytesMax && !password.includes(0);
+
+/**
+ * Returns a salted scrypt hash of `password`, for a line of a users file. `cost` is the base-2
+ * logarithm of scrypt's N: 10 to 17, and 15 (32 MiB) by default. Rejects with RSL_INVALID_OPTION
+ * unless the password has 1 to 1,024 bytes and no NUL character.
+ */
+export async function hashPassword(
+  password: string | Uint8Array,
+  options: { readonly cost?: number } = {},
+): Promise<string> {
+  checkOptionNames(options, { cost: true });
+  const { cost = defaultScryptCost } = options;
+  checkInteger('cost', cost, costMin, costMax);
+  const bytes = typeof password === 'string' ? Buffer.from(password) : password;
+  if (!(bytes instanceof Uint8Array) || !isValidPassword(bytes))
+    throw new InvalidOptionError('password', `expected ${passwordFormatText}`);
+  const salt = randomBytes(saltBytes);
+  const key = await deriveKey(bytes, salt, cost);
+  return `$scrypt$ln=${cost},r=8,p=1$${toBase64(salt)}$${toBase64(key)}`;
+}
+
+const hashPattern = /^\$scrypt\$ln=(\d\d),r=8,p=1\$([A-Za-z\d+/]{22})\$([A-Za-z\d+/]{43})$/;
+
+/** Returns undefined if `text` is not a hash, or if its cost is out of range. */
+export function parsePasswordHash(text: string): PasswordHash | undefined {
+  const [, digits, salt = '', key = ''] = hashPattern.exec(text) ?? [];
+  const cost = Number(digits);
+  if (!(cost >= costMin && cost <= costMax)) return undefined;
+  return { cost, salt: Buffer.from(salt, 'base64'), key: Buffer.from(key, 'base64') };
+}
+
+export async function matchesHash(password: Uint8Array, hash: PasswordHash): Promise<boolean> {
+  return timingSafeEqual(await deriveKey(password, hash.salt, hash.cost), hash.key);
+}
+
+function deriveKey(password: Uint8Array, salt: Uint8Array, cost: number): Promise<Uint8Array> {
+  const neededBytes = 1024 * 2 ** cost;
+  const options = { N: 2 ** cost, r: 8, p: 1, maxmem: 2 * neededBytes };
+  return runScrypt({ password, salt, keyBytes, options });
+}
+
+const toBase64 = (bytes: Uint8Array): string =>
+  Buffer.from(bytes).toString('base64').replaceAll('=', '');

@@ -1,0 +1,127 @@
+/**
+ * Records the result of a client's last attempt to connect to each address, and builds errors that
+ * list these results.
+ */
+import {
+  ClientRefusedError,
+  ConnectError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  type RslError,
+  UnreachableError,
+} from '@rsl/core';
+
+export interface AddressAnswer {
+  /**
+   * - `replica`: a replica of the group completed the handshake.
+   * - `refusal`: something else answered, such as another group or protocol. Retrying cannot help.
+   * - `no-answer`: nothing answered, or the connection failed.
+   */
+  readonly kind: 'replica' | 'refusal' | 'no-answer';
+  readonly description: string;
+  readonly error?: Error | undefined;
+}
+
+/** The number of recent redirect addresses to remember. */
+const redirectsMax = 4;
+
+export class AddressLog {
+  readonly #group: string;
+  readonly #configured = new Map<string, AddressAnswer>();
+  readonly #redirects = new Map<string, AddressAnswer>();
+
+  constructor(group: string, addresses: readonly string[]) {
+    this.#group = JSON.stringify(group);
+    for (const address of addresses) this.#configured.set(address, notTried);
+  }
+
+  /** Records an attempt in progress, unless the address has an earlier, more informative answer. */
+  onDial(address: string): void {
+    if ((this.#answersFor(address).get(address) ?? notTried) === notTried)
+      this.record(address, { kind: 'no-answer', description: 'no answer yet' });
+  }
+
+  record(address: string, answer: AddressAnswer): void {
+    // `#redirects` is ordered from oldest to newest. Deleting first moves the address to the end.
+    this.#redirects.delete(address);
+    this.#answersFor(address).set(address, answer);
+    const [oldest = ''] = this.#redirects.keys();
+    if (this.#redirects.size > redirectsMax) this.#redirects.delete(oldest);
+  }
+
+  #answersFor(address: string): Map<string, AddressAnswer> {
+    return this.#configured.has(address) ? this.#configured : this.#redirects;
+  }
+
+  /**
+   * True if the last attempt at any configured address reached a replica. Addresses from redirects
+   * are ignored: they are not retried, so their answers become outdated.
+   */
+  get hasReachedReplica(): boolean {
+    return [...this.#configured.values()].some(({ kind }) => kind === 'replica');
+  }
+
+  get isRefusedEverywhere(): boolean {
+    return [...this.#configured.values()].every(({ kind }) => kind === 'refusal');
+  }
+
+  /** Makes `isRefusedEverywhere` false until every address has refused again. */
+  expireRefusals(): void {
+    for (const [address, answer] of this.#configured)
+      if (answer.kind === 'refusal')
+        this.#configured.set(address, { ...answer, kind: 'no-answer' });
+  }
+
+  /** The error for a timeout. `mayExecute` means that a command was sent and could still run. */
+  timeoutError(mayExecute: boolean, hasReachedReplica: boolean): RslError {
+    if (mayExecute) return this.#outcomeUnknownError('the command timed out');
+    if (hasReachedReplica) {
+      const problem = `no leader of group ${this.#group} answered before the timeout`;
+      return new NotLeaderError(...this.#buildErrorArgs(problem, 'Try again'));
+    }
+    const problem = `no replica of group ${this.#group} was reached before the timeout`;
+    const advice = [...this.#configured.values()].some(({ kind }) => kind === 'refusal')
+      ? 'Some addresses refused this client; check the options `group`, `addresses` and `tls`'
+      : 'Check the addresses, and that the replicas are running';
+    return new UnreachableError(...this.#buildErrorArgs(problem, advice));
+  }
+
+  /** The error for a call that fails because `isRefusedEverywhere` is true. */
+  refusalError(mayExecute: boolean): RslError {
+    const hasTlsError = [...this.#configured.values()].some(
+      ({ error }) => error instanceof ConnectError && error.reason === 'tls',
+    );
+    const problem = hasTlsError
+      ? `TLS prevents a connection to group ${this.#group}`
+      : `no address serves group ${this.#group}`;
+    const advice = hasTlsError ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
+    if (mayExecute) return this.#outcomeUnknownError(problem);
+    return new ClientRefusedError(...this.#buildErrorArgs(problem, advice));
+  }
+
+  /** The error for a call that fails because a replica has refused the login with `denial`. */
+  loginError(mayExecute: boolean, denial: RslError): RslError {
+    return mayExecute ? this.#outcomeUnknownError(denial.message) : denial;
+  }
+
+  #outcomeUnknownError(problem: string): RslError {
+    const advice = 'It was sent and may still execute; check its effect before sending it again';
+    return new OutcomeUnknownError(...this.#buildErrorArgs(problem, advice));
+  }
+
+  /**
+   * Returns the constructor arguments for an error that lists each address's answer. Its `cause` is
+   * the connection error, or an AggregateError if several addresses had errors.
+   */
+  #buildErrorArgs(problem: string, advice: string): [message: string, options: ErrorOptions] {
+    const answers = [...this.#configured, ...this.#redirects];
+    const lines = answers.map(([address, { description }]) => `${address}: ${description}`);
+    const message = `${problem}. ${advice}. The client tried:\n  ${lines.join('\n  ')}`;
+    const errors = answers.flatMap(([, { error }]) => error ?? []);
+    if (errors.length === 0) return [message, {}];
+    const cause = errors.length === 1 ? errors[0] : new AggregateError(errors, 'errors by address');
+    return [message, { cause }];
+  }
+}
+
+const notTried: AddressAnswer = { kind: 'no-answer', description: 'not tried yet' };

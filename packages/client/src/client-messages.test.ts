@@ -1,0 +1,116 @@
+/** Tests the encoding and validation of client protocol messages. */
+import fc, { type Arbitrary } from 'fast-check';
+import { expect, test } from 'vitest';
+import { FrameError } from '@rsl/core';
+import { readFrame } from '@rsl/core/protocol';
+import {
+  encodeClientMessage,
+  type ClientMessage,
+  clientMessageKinds,
+  type WireError,
+  type RequestBody,
+  readClientMessage,
+} from './client-messages.ts';
+
+const u16 = fc.nat({ max: 65_535 });
+const u32 = fc.nat({ max: 2 ** 32 - 1 });
+const u53 = fc.nat({ max: Number.MAX_SAFE_INTEGER });
+const bytes = fc.uint8Array({ maxLength: 200 });
+const text = fc.string({ maxLength: 60 });
+const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
+
+const wireError: Arbitrary<WireError> = fc.record({
+  code: text,
+  outcome: fc.constantFrom('not-executed', 'executed', 'unknown', 'none'),
+  message: text,
+});
+
+const requestBody: Arbitrary<RequestBody> = fc.oneof(
+  fc.record({ what: kind('open'), ttlMs: u32 }),
+  fc.record({ what: kind('use'), session: text, acknowledged: u53 }),
+  fc.record({ what: kind('close'), session: text }),
+  fc.record({
+    what: kind('queries'),
+    consistency: fc.oneof(kind('local'), kind('linearizable'), fc.record({ atLeast: fc.nat() })),
+  }),
+  fc.record({ what: kind('status') }),
+  fc.record({ what: kind('watch'), on: fc.boolean() }),
+);
+
+const message: Arbitrary<ClientMessage> = fc.oneof(
+  fc.record({ kind: kind('hello'), version: u16, group: text }),
+  fc.record({
+    kind: kind('welcome'),
+    replica: u16,
+    leader: text,
+    condition: text,
+    commandBytesMax: u32,
+    pendingBytesMax: u32,
+    pendingCommandsMax: u32,
+  }),
+  fc.record({ kind: kind('refused'), reason: text }),
+  fc.record({ kind: kind('leader'), address: text, condition: text }),
+  fc.record({ kind: kind('commands'), timeoutMs: u32, segment: bytes }),
+  fc.record({ kind: kind('results'), segment: bytes }),
+  fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError }),
+  fc.record({ kind: kind('request'), number: u32, timeoutMs: u32, body: requestBody, bytes }),
+  fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
+  fc.record({ kind: kind('denied'), number: u32, error: wireError }),
+  fc.record({ kind: kind('status'), bytes }),
+);
+
+const frameOf = (original: ClientMessage): Uint8Array =>
+  Uint8Array.from(Buffer.concat(encodeClientMessage(original)));
+
+test('round-trips every client protocol message', () => {
+  const seen = new Set<string>();
+  fc.assert(
+    fc.property(message, (original) => {
+      seen.add(original.kind);
+      expect(readClientMessage(readFrame(frameOf(original)))).toEqual(original);
+    }),
+    { numRuns: 400 },
+  );
+  expect(seen.size).toBe(Object.keys(clientMessageKinds).length);
+});
+
+test('throws only FrameError for a corrupt frame', () => {
+  fc.assert(
+    fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (original, index, mask) => {
+      const frame = Uint8Array.from(frameOf(original));
+      const position = index % frame.length;
+      frame[position] = (frame[position] as number) ^ mask;
+      try {
+        readClientMessage(readFrame(frame));
+      } catch (error) {
+        expect(error).toBeInstanceOf(FrameError);
+      }
+    }),
+  );
+});
+
+test('rejects an unknown or malformed request body', () => {
+  const levels = [undefined, null, 7, 'wrong', {}, { atLeast: '7' }];
+  for (const invalid of [
+    { what: 'open' },
+    { what: 'use', session: 'x' },
+    { what: 'dance' },
+    null,
+    ...levels.map((consistency) => ({ what: 'queries', consistency })),
+  ]) {
+    const request = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
+    const frame = frameOf({ ...request, body: invalid as unknown as RequestBody });
+    expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
+  }
+});
+
+test('rejects an error without a code, a message and a known outcome', () => {
+  for (const invalid of [
+    {},
+    { code: 'A', message: 'b' },
+    { code: 'A', message: 'b', outcome: 'c' },
+  ]) {
+    const frame = frameOf({ kind: 'denied', number: 1, error: invalid as WireError });
+    expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
+  }
+});

@@ -1,0 +1,353 @@
+/**
+ * The messages between a client and a replica, and their encoding.
+ *
+ *   client                          replica
+ *     │ ── hello (group, password) ─▶ │
+ *     │ ◀─ welcome (leader) / refused │
+ *     │ ── request (open session) ──▶ │  replicates the opening of the session
+ *     │ ◀─ response (session key) ─── │
+ *     │ ── commands 1 … 64 ─────────▶ │  proposes the commands
+ *     │ ── commands 65 … 80 ────────▶ │
+ *     │ ◀─ results 1 … 64 ─────────── │
+ *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
+ */
+import { unreachable } from '@rsl/contracts';
+import { FrameError, type Outcome, type ReadLevel } from '@rsl/core';
+import { channels } from '@rsl/core/internal';
+import { type Frame, FrameWriter, noGroup } from '@rsl/core/protocol';
+import type { Credentials } from './access/credentials.ts';
+
+export const clientProtocolVersion = 1;
+
+export interface Hello {
+  readonly kind: 'hello';
+  readonly version: number;
+  readonly group: string;
+  readonly auth?: Credentials;
+}
+
+/** Which group the replica belongs to, as in `ReplicaStatus`. Several groups can share a name. */
+export interface GroupIdentity {
+  readonly groupId?: string | undefined;
+  readonly restoredFrom?: string | undefined;
+}
+
+export interface LeaderHint extends GroupIdentity {
+  readonly kind: 'leader';
+  /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
+  readonly address: string;
+  /** The replica's state, such as `knows no leader`. The client quotes it in error messages. */
+  readonly condition: string;
+}
+
+export interface Welcome extends GroupIdentity {
+  readonly kind: 'welcome';
+  readonly replica: number;
+  readonly leader: string; // The leader's client address, as in `LeaderHint`.
+  readonly condition: string; // As in `LeaderHint`.
+  /** This and the next two fields are the replica's limits, which the client must respect. */
+  readonly commandBytesMax: number;
+  readonly pendingBytesMax: number;
+  readonly pendingCommandsMax: number;
+}
+
+/** The handshake failed, and the replica is closing the connection. */
+export interface ConnectionRefused {
+  readonly kind: 'refused';
+  readonly reason: string;
+}
+
+/** Consecutive commands of one session, packed as a segment (a header and a list of commands). */
+export interface ClientCommands {
+  readonly kind: 'commands';
+  readonly timeoutMs: number;
+  readonly segment: Uint8Array;
+}
+
+/** The results of consecutive commands of one session, packed in the same format as commands. */
+export interface ClientResults {
+  readonly kind: 'results';
+  readonly segment: Uint8Array;
+}
+
+/**
+ * One command failed. Its session is identified by `slot` and `offset`, the position in the log at
+ * which the session was opened.
+ */
+export interface CommandFailed {
+  readonly kind: 'failed';
+  readonly slot: number;
+  readonly offset: number;
+  readonly sequence: number;
+  readonly error: WireError;
+}
+
+export interface WireError {
+  readonly code: string;
+  readonly outcome: Outcome;
+  readonly message: string;
+  /** The fields that the error's class adds, such as `limit`. */
+  readonly fields?: Readonly<Record<string, unknown>>;
+}
+
+/** Any request other than a command. The reply carries the same `number`. `body` is JSON. */
+export interface ClientRequest {
+  readonly kind: 'request';
+  readonly number: number;
+  readonly timeoutMs: number;
+  readonly body: RequestBody;
+  /** A batch of queries (see query-batch.ts) if `body.what` is 'queries'; otherwise empty. */
+  readonly bytes: Uint8Array;
+}
+
+/**
+ * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
+ * up to which the client needs no more results. `watch` turns periodic `status` messages on or off.
+ */
+export type RequestBody =
+  | { readonly what: 'open'; readonly ttlMs: number }
+  | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
+  | { readonly what: 'close'; readonly session: string }
+  | { readonly what: 'queries'; readonly consistency: ReadLevel }
+  | { readonly what: 'status' }
+  | { readonly what: 'watch'; readonly on: boolean };
+
+export interface ClientResponse {
+  readonly kind: 'response';
+  readonly number: number;
+  /** For queries, the exact slot that the results reflect; otherwise 0. */
+  readonly slot: number;
+  readonly bytes: Uint8Array;
+}
+
+/** The reply to a request that failed or, with `number` 0, to a hello whose login failed. */
+export interface RequestDenied {
+  readonly kind: 'denied';
+  readonly number: number;
+  readonly error: WireError;
+}
+
+/** A ReplicaStatus as JSON, sent periodically to clients that are watching. */
+export interface StatusMessage {
+  readonly kind: 'status';
+  readonly bytes: Uint8Array;
+}
+
+export type ClientMessage =
+  | Hello
+  | Welcome
+  | ConnectionRefused
+  | LeaderHint
+  | ClientCommands
+  | ClientResults
+  | CommandFailed
+  | ClientRequest
+  | ClientResponse
+  | RequestDenied
+  | StatusMessage;
+export type ClientMessageKind = ClientMessage['kind'];
+
+/** These codes are part of the wire format and must never change. */
+export const clientMessageKinds = {
+  hello: 1,
+  welcome: 2,
+  refused: 3,
+  leader: 4,
+  commands: 5,
+  results: 6,
+  failed: 7,
+  request: 8,
+  response: 9,
+  denied: 10,
+  status: 11,
+} as const satisfies Record<ClientMessageKind, number>;
+
+const kindOfCode = new Map<number, ClientMessageKind>(
+  Object.entries(clientMessageKinds).map(([kind, code]) => [code, kind as ClientMessageKind]),
+);
+
+/** Placeholders for the frame header's Paxos fields, which client messages do not use. */
+const unusedHeaderFields = { group: noGroup, configuration: 0, fingerprint: 0 };
+/** Shared, because creating a writer costs more than encoding a frame. */
+const writer = new FrameWriter();
+
+/** Returns the buffers that make up the frame. The caller owns them. */
+export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
+  writer.begin(channels.clients, clientMessageKinds[message.kind], unusedHeaderFields);
+  writeFields(message, writer);
+  return writer.end();
+}
+
+function writeFields(message: ClientMessage, out: FrameWriter): void {
+  const { fields } = out;
+  switch (message.kind) {
+    case 'hello':
+      fields.u16(message.version);
+      writeText(message.group, out);
+      if (message.auth === undefined) return;
+      writeText(message.auth.username, out);
+      return writeText(message.auth.password, out);
+    case 'welcome':
+      fields.u16(message.replica);
+      fields.u32(message.commandBytesMax);
+      fields.u32(message.pendingBytesMax);
+      fields.u32(message.pendingCommandsMax);
+      writeText(message.leader, out);
+      writeText(message.condition, out);
+      return writeGroupIdentity(message, out);
+    case 'refused':
+      return writeText(message.reason, out);
+    case 'leader':
+      writeText(message.address, out);
+      writeText(message.condition, out);
+      return writeGroupIdentity(message, out);
+    case 'commands':
+      fields.u32(message.timeoutMs);
+      return out.bytes(message.segment);
+    case 'results':
+      return out.bytes(message.segment);
+    case 'failed':
+      fields.u64(message.slot);
+      fields.u32(message.offset);
+      fields.u64(message.sequence);
+      return writeJson(message.error, out);
+    case 'request':
+      fields.u32(message.number);
+      fields.u32(message.timeoutMs);
+      writeJson(message.body, out);
+      return out.bytes(message.bytes);
+    case 'response':
+      fields.u32(message.number);
+      fields.u64(message.slot);
+      return out.bytes(message.bytes);
+    case 'denied':
+      fields.u32(message.number);
+      return writeJson(message.error, out);
+    case 'status':
+      return out.bytes(message.bytes);
+    default:
+      return unreachable(message);
+  }
+}
+
+/** Throws FrameError unless the frame is a valid client protocol message. */
+export function readClientMessage(frame: Frame): ClientMessage {
+  const kind = kindOfCode.get(frame.kind);
+  if (frame.channel !== channels.clients || kind === undefined) {
+    throw new FrameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
+  }
+  const message = readFields(kind, frame);
+  frame.fields.end();
+  frame.values.end();
+  return message;
+}
+
+function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientMessage {
+  const next = (): Uint8Array => values.nextBytes(fields);
+  switch (kind) {
+    case 'hello': {
+      const hello = { kind, version: fields.u16(), group: textOf(next()) };
+      if (fields.remaining === 0) return hello;
+      return { ...hello, auth: { username: textOf(next()), password: textOf(next()) } };
+    }
+    case 'welcome': {
+      const replica = fields.u16();
+      const commandBytesMax = fields.u32();
+      const pendingBytesMax = fields.u32();
+      const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax: fields.u32() };
+      const hint = { leader: textOf(next()), condition: textOf(next()) };
+      return { kind, replica, ...limits, ...hint, ...readGroupIdentity(next) };
+    }
+    case 'refused':
+      return { kind, reason: textOf(next()) };
+    case 'leader':
+      return {
+        kind,
+        address: textOf(next()),
+        condition: textOf(next()),
+        ...readGroupIdentity(next),
+      };
+    case 'commands':
+      return { kind, timeoutMs: fields.u32(), segment: next() };
+    case 'results':
+      return { kind, segment: values.nextView(fields) }; // Unlike `next`, does not copy.
+    case 'failed': {
+      const sessionKey = { slot: fields.slot(), offset: fields.u32() };
+      return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };
+    }
+    case 'request': {
+      const number = fields.u32();
+      const timeoutMs = fields.u32();
+      return { kind, number, timeoutMs, body: parseRequestBody(next()), bytes: next() };
+    }
+    case 'response':
+      return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
+    case 'denied':
+      return { kind, number: fields.u32(), error: parseWireError(next()) };
+    case 'status':
+      return { kind, bytes: next() };
+    default:
+      return unreachable(kind);
+  }
+}
+
+const writeText = (value: string, out: FrameWriter): void => out.bytes(Buffer.from(value));
+const writeJson = (value: unknown, out: FrameWriter): void => writeText(JSON.stringify(value), out);
+const textOf = (value: Uint8Array): string => Buffer.from(value).toString();
+
+export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unknown>> {
+  try {
+    const parsed: unknown = JSON.parse(textOf(value));
+    if (typeof parsed === 'object' && parsed !== null) return { ...parsed };
+  } catch {
+    // Reported below.
+  }
+  throw new FrameError('expected a JSON object');
+}
+
+const outcomes: readonly string[] = ['not-executed', 'executed', 'unknown', 'none'];
+
+const parseWireError = (value: Uint8Array): WireError => checkWireError(parseJsonObject(value));
+
+export function checkWireError(parsed: Readonly<Record<string, unknown>>): WireError {
+  const { code, fields, outcome, message } = parsed;
+  if (typeof code !== 'string' || typeof message !== 'string') {
+    throw new FrameError('malformed error frame: code and message must be strings');
+  }
+  if (typeof outcome !== 'string' || !outcomes.includes(outcome)) {
+    throw new FrameError('malformed error frame: unknown outcome');
+  }
+  const error = { code, outcome: outcome as Outcome, message };
+  return typeof fields === 'object' ? { ...error, fields: { ...fields } } : error;
+}
+
+function parseRequestBody(value: Uint8Array): RequestBody {
+  const { acknowledged, consistency, on, session, ttlMs, what } = parseJsonObject(value);
+  const hasSession = typeof session === 'string';
+  if (what === 'open' && typeof ttlMs === 'number') return { what, ttlMs };
+  if (what === 'use' && hasSession && typeof acknowledged === 'number') {
+    return { what, session, acknowledged };
+  }
+  if (what === 'close' && hasSession) return { what, session };
+  if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
+  if (what === 'status') return { what };
+  if (what === 'watch' && typeof on === 'boolean') return { what, on };
+  throw new FrameError('unknown or malformed request');
+}
+
+function parseConsistency(consistency: unknown): ReadLevel {
+  if (consistency === 'linearizable' || consistency === 'local') return consistency;
+  const { atLeast } = (consistency ?? {}) as { readonly atLeast?: unknown };
+  if (typeof atLeast === 'number') return { atLeast };
+  throw new FrameError('malformed consistency level');
+}
+
+function writeGroupIdentity({ groupId, restoredFrom }: GroupIdentity, out: FrameWriter): void {
+  writeText(groupId ?? '', out);
+  writeText(restoredFrom ?? '', out);
+}
+
+const readGroupIdentity = (next: () => Uint8Array): GroupIdentity => ({
+  groupId: textOf(next()) || undefined,
+  restoredFrom: textOf(next()) || undefined,
+});

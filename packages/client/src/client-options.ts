@@ -1,0 +1,198 @@
+/** The options of a client, with their defaults and validation. */
+import {
+  type CallOptions,
+  type ClientConnector,
+  type Clock,
+  type CommandCodec,
+  InvalidOptionError,
+  type Logger,
+  type Random,
+  type ReadLevel,
+  sessionLimits,
+} from '@rsl/core';
+import {
+  callOptionNames,
+  checkGroup,
+  checkInteger,
+  checkOptionNames,
+  mergeWithDefaults,
+  type OptionNames,
+  optionValueMax,
+} from '@rsl/core/internal';
+import { checkCredentials, type Credentials } from './access/credentials.ts';
+
+const KiB = 1024;
+const MiB = 1024 * KiB;
+
+/** The default limits of a client. */
+export const defaultClientLimits = {
+  /**
+   * The maximum number of commands that are queued or in flight. A finished command still counts
+   * until all older commands have finished. Whatever this limit, at most 4,096 are in flight.
+   */
+  pendingCommandsMax: 65_536,
+  pendingQueriesMax: 65_536,
+  /** The maximum total size of pending commands. The same limit applies separately to queries. */
+  pendingBytesMax: 16 * MiB,
+  /**
+   * The maximum size of an encoded command. If the replica has a lower limit, that limit applies.
+   */
+  commandBytesMax: 1 * MiB,
+  /** The maximum number of pending requests other than commands and queries, such as `status`. */
+  pendingRequestsMax: 1_024,
+  /**
+   * The maximum count and total size of the commands or queries in one frame. A command or query
+   * that exceeds the size limit is sent in a frame by itself.
+   */
+  frameCommandsMax: 1_024,
+  frameCommandBytesMax: 256 * KiB,
+} as const;
+
+/** The limits of a client: integers from 1 to 2^31. */
+export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
+
+/** How long a replica waits for a client's command to finish before it reports a failure. */
+export const replicaSideTimeoutMs = 10_000;
+
+/** The default timings of a client, in milliseconds of a monotonic clock. */
+export const defaultClientTimings = {
+  /** How often the client checks its timers. */
+  tickMs: 20,
+  /** The time allowed for connecting, including the handshake. */
+  connectTimeoutMs: 2_000,
+  /** The delay between connection attempts: exponential backoff with jitter, up to the maximum. */
+  retryMsMin: 50,
+  retryMsMax: 2_000,
+  /**
+   * The client switches to another replica if it waits this long without any response. The timeout
+   * doubles with each switch, up to the maximum, and resets on a response.
+   */
+  responseTimeoutMsMin: 2_000,
+  responseTimeoutMsMax: 8_000,
+  /**
+   * After disconnecting from an address, the client ignores redirects to that address for a
+   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. A stable connection
+   * (one that lasts more than 4 cooldown periods) resets the cooldown to the minimum.
+   */
+  cooldownMsMin: 1_000,
+  cooldownMsMax: 60_000,
+} as const;
+
+/** The timings of a client: integers from 1 to 2^31 ms. */
+export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]: number };
+
+/** Options for `connectClient`. Only the first three are required. */
+export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
+  /** The name of the replica group. */
+  readonly group: string;
+  /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
+  readonly addresses: readonly string[];
+  readonly connector: ClientConnector;
+  /** The user name and password to log in with. Replicas without `users` ignore the password. */
+  readonly auth?: Credentials;
+  /**
+   * Allows sending the password to a non-loopback address without TLS. By default, the client
+   * rejects such addresses in `addresses`, and does not follow redirects to them.
+   */
+  readonly allowPlaintext?: boolean;
+  /**
+   * With `leader`, the default, the client connects to the current leader. With `any`, it uses the
+   * first replica that accepts a connection, and that replica forwards commands to the leader. Use
+   * `any` to spread queries at the consistency levels `local` and `atLeast` across the replicas.
+   */
+  readonly connectTo?: 'leader' | 'any';
+  /** The state machine's codec, such as `machineCodec()`. Defaults to raw bytes. */
+  readonly codec?: CommandCodec<C, R>;
+  /** Idle timeout of the session that deduplicates commands: 1 s to 24 h. Defaults to 30 s. */
+  readonly sessionTtlMs?: number;
+  readonly limits?: Partial<ClientLimits>;
+  readonly timings?: Partial<ClientTimings>;
+  readonly logger?: Logger;
+  /** For tests: simulated time and randomness. */
+  readonly clock?: Clock;
+  readonly random?: Random;
+}
+
+/** Options for `Client.query` and `Client.queryMany`. */
+export interface QueryOptions extends CallOptions {
+  /**
+   * Defaults to `linearizable`. `local` and `atLeast` read the connected replica's state. `atLeast`
+   * first waits for the given slot to execute, and fails with RSL_SLOT_NOT_REACHED on timeout.
+   */
+  readonly consistency?: ReadLevel;
+}
+
+export const queryOptionNames: OptionNames<QueryOptions> = {
+  ...callOptionNames,
+  consistency: true,
+};
+
+const clientOptionNames: OptionNames<ClientOptions> = {
+  group: true,
+  addresses: true,
+  connector: true,
+  auth: true,
+  allowPlaintext: true,
+  connectTo: true,
+  codec: true,
+  sessionTtlMs: true,
+  limits: true,
+  timings: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
+
+export interface ResolvedClientOptions {
+  readonly limits: ClientLimits;
+  readonly timings: ClientTimings;
+  readonly ttlMs: number;
+  readonly connectTo: 'leader' | 'any';
+  readonly auth?: Credentials | undefined;
+  readonly allowPlaintext?: boolean | undefined;
+}
+
+/** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
+export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
+  checkOptionNames(options, clientOptionNames);
+  const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
+  checkGroup(group);
+  if (!Array.isArray(addresses) || addresses.length < 1 || addresses.length > 64) {
+    throw new InvalidOptionError('addresses', 'expected an array of 1 to 64 addresses');
+  }
+  if (!addresses.every((address) => typeof address === 'string' && address !== '')) {
+    throw new InvalidOptionError('addresses', "expected strings such as '127.0.0.1:7001'");
+  }
+  if (typeof options.connector?.connect !== 'function') {
+    throw new InvalidOptionError('connector', 'expected a connector, such as tcpConnector()');
+  }
+  checkCredentials(addresses, options);
+  if (connectTo !== 'leader' && connectTo !== 'any') {
+    throw new InvalidOptionError(
+      'connectTo',
+      `expected 'leader' or 'any', got ${String(connectTo)}`,
+    );
+  }
+  const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
+  checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
+  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, optionValueMax);
+  const timings = mergeWithDefaults(
+    'timings',
+    defaultClientTimings,
+    options.timings,
+    optionValueMax,
+  );
+  // After `replicaSideTimeoutMs` the replica reports failure itself, so a longer timeout never
+  // fires.
+  checkInteger(
+    'timings.responseTimeoutMsMax',
+    timings.responseTimeoutMsMax,
+    1,
+    replicaSideTimeoutMs - 1,
+  );
+  for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
+    checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);
+  }
+  const { allowPlaintext, auth } = options;
+  return { limits, timings, ttlMs, connectTo, auth: auth && { ...auth }, allowPlaintext };
+}

@@ -1,0 +1,448 @@
+/** Tests GatewayConnection against a fake replica and a scripted client. */
+import { expect, test, vi } from 'vitest';
+import {
+  type CallOptions,
+  OverloadedError,
+  type PackedCommands,
+  type ReadLevel,
+  type Replica,
+  type ResultListener,
+  RslError,
+  type SessionCommandRange,
+  SessionExpiredError,
+  silentLogger,
+} from '@rsl/core';
+import { checkSegment, encodeSegment, iterateCommands } from '@rsl/core/internal';
+import { readFrame } from '@rsl/core/protocol';
+import { AccessControl } from './access/access-control.ts';
+import { createUsers, type Users } from './access/users.ts';
+import { BufferBudget } from './buffer-budget.ts';
+import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
+import { GatewayConnection } from './gateway-connection.ts';
+import { encodeQueries, readResponse } from './query-batch.ts';
+import { WorkShare } from './work-share.ts';
+
+const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const text = (result: Uint8Array): string => new TextDecoder().decode(result);
+
+const textsOf = ({ bytes: items, offsets }: PackedCommands): string[] =>
+  [...offsets.subarray(1)].map((end, i) => text(items.subarray(offsets[i], end)));
+
+interface Proposed {
+  readonly range: SessionCommandRange;
+  readonly commands: readonly string[];
+  readonly results: ResultListener;
+}
+
+function createFixture(
+  commandsMax = 100,
+  users?: Users,
+  shared = { budget: new BufferBudget(), share: new WorkShare() },
+) {
+  const proposed: Proposed[] = [];
+  const calls: string[] = [];
+  const sent: ClientMessage[] = [];
+  const flow: string[] = [];
+  const deferred: (() => void)[] = [];
+  const state = {
+    isWritable: true,
+    frameBytesMax: Infinity,
+    proposeError: undefined as Error | undefined,
+    closeCount: 0,
+    queryCount: 0,
+  };
+  const replica = {
+    limits: {
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+      frameBytesMax: 0,
+      sendQueueBytesMax: 0,
+    },
+    status: () => ({ group: 'tested', self: 3 }),
+    // Later than the barrier's slot: more slots execute before the query runs.
+    executedThrough: 14,
+    barrier: async (level: ReadLevel, { signal }: CallOptions) => {
+      calls.push(`barrier ${typeof level === 'string' ? level : level.atLeast}`);
+      signal?.addEventListener('abort', () => calls.push('aborted'));
+      return 12;
+    },
+    relay: {
+      open: async (ttlMs: number) => {
+        calls.push(`open ${ttlMs}`);
+        return '5.2';
+      },
+      keepAlive: async (session: string, acknowledged: number) => {
+        calls.push(`use ${session} ${acknowledged}`);
+      },
+      close: async () => {
+        throw new SessionExpiredError('ended');
+      },
+      propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
+        if (state.proposeError !== undefined) throw state.proposeError;
+        proposed.push({ range, commands: textsOf(commands), results });
+      },
+    },
+  };
+  const gateway = new GatewayConnection({
+    replica: replica as unknown as Replica,
+    connection: {
+      remote: 'a client',
+      queuedBytes: 0,
+      send: (parts) => {
+        const frame = Uint8Array.from(Buffer.concat(parts));
+        if (frame.length > state.frameBytesMax) throw new RangeError(`${frame.length} bytes`);
+        if (!state.isWritable) return false;
+        sent.push(readClientMessage(readFrame(frame)));
+        return true;
+      },
+      pause: () => void flow.push('pause'),
+      resume: () => void flow.push('resume'),
+      close: () => void flow.push('close'),
+    },
+    query: (query) => {
+      state.queryCount += 1;
+      if (query.length === 0) throw new Error('empty query');
+      return bytes(`about ${text(query)}`);
+    },
+    leaderHint: () => hint,
+    commandsMax,
+    ...shared,
+    access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
+    defer: (run) => void deferred.push(run),
+    onClosed: () => void (state.closeCount += 1),
+  });
+  const receive = (message: ClientMessage): void =>
+    gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
+  const handshake = (): void => receive({ kind: 'hello', version: 1, group: 'tested' });
+  const turn = async (): Promise<void> => {
+    for (let i = 0; i < 10; i += 1) await Promise.resolve();
+    for (const run of deferred.splice(0)) run();
+  };
+  return { calls, flow, gateway, handshake, sent, proposed, receive, state, turn };
+}
+
+const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
+  const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
+  const header = { origin: 0, runId: 0, firstSequence, session };
+  return { kind: 'commands', timeoutMs: 50, segment: encodeSegment(header, items.map(bytes)) };
+};
+
+/** Formats each results frame as `firstSequence: results`. */
+const results = (sent: readonly ClientMessage[]): string[] =>
+  sent.flatMap((message) => {
+    if (message.kind !== 'results') return [];
+    const header = checkSegment(message.segment);
+    const items = [...iterateCommands(message.segment, header)].map(text).join();
+    return [`${header.session?.firstSequence}: ${items}`];
+  });
+
+/** Formats a response to queries as their results or error codes. */
+function answers(message: ClientMessage | undefined): string {
+  if (message?.kind !== 'response') return `${message?.kind}`;
+  const { count, failures, offsets } = readResponse(message.bytes, 99);
+  const resultAt = (i: number): string => text(message.bytes.subarray(offsets[i], offsets[i + 1]));
+  return Array.from({ length: count }, (_, i) => failures.get(i)?.code ?? resultAt(i)).join();
+}
+
+test("welcomes a client of the same group and sends the leader's address", () => {
+  const { handshake, sent } = createFixture();
+  handshake();
+  expect(sent).toEqual([
+    {
+      kind: 'welcome',
+      replica: 3,
+      leader: 'there',
+      condition: 'is up',
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+    },
+  ]);
+});
+
+test('refuses a client with another group or protocol version', () => {
+  for (const other of [{ group: 'other' }, { version: 2 }]) {
+    const { flow, sent, receive, state } = createFixture();
+    receive({ kind: 'hello', version: 1, group: 'tested', ...other });
+    expect(sent).toMatchObject([{ kind: 'refused' }]);
+    expect([flow, state.closeCount]).toEqual([['close'], 1]);
+  }
+});
+
+test('aborts pending reads when the client disconnects', async () => {
+  // Their timeout may be days away, and a replica limits the number of pending reads.
+  const warned = vi.fn();
+  process.on('warning', warned);
+  const { calls, gateway, handshake, receive } = createFixture();
+  handshake();
+  const body = { what: 'queries', consistency: 'linearizable' } as const;
+  for (let number = 0; number < 20; number += 1) {
+    receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
+  }
+  expect(calls).toEqual(new Array(20).fill('barrier linearizable'));
+  gateway.closed();
+  expect(calls.slice(20)).toEqual(new Array(20).fill('aborted'));
+  // By default, Node warns of a leak above ten listeners.
+  await new Promise(setImmediate);
+  process.off('warning', warned);
+  expect(warned).not.toBeCalled();
+});
+
+test('rejects commands before the handshake', () => {
+  const { proposed, receive } = createFixture();
+  expect(() => receive(commands(1, 'x'))).toThrow('must send hello first');
+  expect(proposed).toEqual([]);
+});
+
+test('proposes commands in their session and packs the results into one frame', async () => {
+  const { handshake, sent, proposed, receive, turn } = createFixture();
+  handshake();
+  receive(commands(7, 'x', 'y', 'z'));
+  expect(proposed).toMatchObject([
+    { range: { session: '5.2', firstSequence: 7, acknowledged: 6 }, commands: ['x', 'y', 'z'] },
+  ]);
+  const [first] = proposed;
+  first?.results.result(0, bytes('1'));
+  first?.results.result(1, bytes('2'));
+  expect(results(sent)).toEqual([]);
+  await turn();
+  expect(results(sent)).toEqual(['7: 1,2']);
+  first?.results.error(2, new SessionExpiredError('ended'));
+  expect(sent.at(-1)).toMatchObject({
+    kind: 'failed',
+    sequence: 9,
+    error: { code: 'RSL_SESSION_EXPIRED', outcome: 'unknown' },
+  });
+});
+
+test('fails each command separately if the replica rejects the call', () => {
+  const { handshake, sent, receive, state } = createFixture();
+  handshake();
+  state.proposeError = new OverloadedError('pendingCommandsMax', 'full');
+  receive(commands(1, 'x', 'y'));
+  expect(sent.slice(1)).toMatchObject([
+    { kind: 'failed', sequence: 1, error: { code: 'RSL_OVERLOADED' } },
+    { kind: 'failed', sequence: 2, error: { code: 'RSL_OVERLOADED' } },
+  ]);
+});
+
+test('answers each kind of request with a response or an error', async () => {
+  const { calls, handshake, sent, receive, turn } = createFixture();
+  handshake();
+  const request = (number: number, query: object, payload = ''): void =>
+    receive({
+      kind: 'request',
+      number,
+      timeoutMs: 50,
+      body: query as never,
+      bytes: encodeQueries([bytes(payload)]),
+    });
+  request(1, { what: 'queries', consistency: 'linearizable' }, 'x');
+  request(2, { what: 'queries', consistency: 'local' });
+  request(4, { what: 'open', ttlMs: 4_000 });
+  request(5, { what: 'use', session: '5.2', acknowledged: 9 });
+  request(6, { what: 'close', session: '5.2' });
+  request(7, { what: 'queries', consistency: { atLeast: 9 } }, 'at a slot');
+  await turn();
+  const levels = ['barrier linearizable', 'barrier local', 'barrier 9'];
+  expect(calls.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
+  const responses = new Map(
+    sent.flatMap((m) => {
+      if (m.kind === 'response' && m.slot > 0) return [[m.number, `${m.slot} ${answers(m)}`]];
+      if (m.kind === 'response') return [[m.number, `${m.slot} ${m.bytes.length}`]];
+      return m.kind === 'denied' ? [[m.number, m.error.code]] : [];
+    }) as [number, string][],
+  );
+  expect(Object.fromEntries(responses)).toEqual({
+    1: '14 about x',
+    2: '14 RSL_QUERY_FAILED',
+    4: '0 12',
+    5: '0 0',
+    6: 'RSL_SESSION_EXPIRED',
+    7: '14 about at a slot',
+  });
+});
+
+test('pauses the connection at commandsMax and resumes below it', async () => {
+  const { flow, handshake, proposed, receive, turn } = createFixture(2);
+  handshake();
+  receive(commands(1, 'x', 'y'));
+  expect(flow).toEqual(['pause']);
+  proposed[0]?.results.result(0, bytes('1'));
+  await turn();
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('pauses a client that stops reading and loses no error or result', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x', 'y'));
+  state.isWritable = false;
+  proposed[0]?.results.error(0, new RslError('RSL_CLOSED', 'not-executed', 'no'));
+  proposed[0]?.results.result(1, bytes('2'));
+  await turn();
+  expect([sent.length, flow]).toEqual([1, ['pause']]);
+  state.isWritable = true;
+  gateway.drain();
+  expect(sent[1]).toMatchObject({ kind: 'failed', sequence: 1 });
+  expect(results(sent)).toEqual(['2: 2']);
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('pauses a client while its results are backed up', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
+  state.isWritable = false;
+  proposed[0]?.results.result(0, bytes('1'));
+  await turn();
+  expect(flow).toEqual(['pause']);
+  state.isWritable = true;
+  gateway.drain();
+  expect(results(sent)).toEqual(['1: 1']);
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('splits oversized result frames and fails a single oversized result', async () => {
+  const { handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  state.frameBytesMax = 350;
+  receive(commands(1, 'a', 'b', 'c', 'd', 'e'));
+  for (const [i, length] of [100, 100, 100, 400, 100].entries()) {
+    proposed[0]?.results.result(i, bytes(String(i).repeat(length)));
+  }
+  await turn();
+  const digits = results(sent).join().match(/\d/g) ?? [];
+  for (const i of [0, 1, 2, 4]) {
+    expect(digits.filter((digit) => digit === String(i)).length).toBeGreaterThan(99);
+  }
+  expect(sent.filter(({ kind }) => kind === 'failed')).toMatchObject([
+    { sequence: 4, error: { code: 'RSL_RESULT_GONE', outcome: 'executed' } },
+  ]);
+});
+
+test('shortens or denies an oversized response, whether it is sent at once or queued', async () => {
+  const { gateway, handshake, sent, receive, state, turn } = createFixture();
+  handshake();
+  state.frameBytesMax = 400;
+  const body = { what: 'queries', consistency: 'local' } as const;
+  const request = (...queries: string[]): void =>
+    receive({
+      kind: 'request',
+      number: 1,
+      timeoutMs: 50,
+      body,
+      bytes: encodeQueries(queries.map(bytes)),
+    });
+  request('a', 'x'.repeat(400));
+  await turn();
+  state.isWritable = false;
+  gateway.sendLeaderHint(hint);
+  request('x'.repeat(400), 'a');
+  await turn();
+  state.isWritable = true;
+  gateway.drain();
+  await turn();
+  state.frameBytesMax = 200;
+  request('x'.repeat(400));
+  await turn();
+  expect(sent.slice(1).map(answers)).toEqual(['about a', 'leader', 'RSL_QUERY_FAILED', 'denied']);
+});
+
+// The client chooses its frame limit, and nothing would catch an error in these places.
+test('closes a client whose frame limit is too small for the refusal of its password', async () => {
+  const { flow, receive, state, turn } = createFixture(100, createUsers(''));
+  state.frameBytesMax = 1;
+  receive({ kind: 'hello', version: 1, group: 'tested', auth: { username: '?', password: 'x' } });
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
+});
+
+type Fixture = ReturnType<typeof createFixture>;
+
+test.each<[string, (fixture: Fixture) => void]>([
+  ['a status', ({ gateway }) => gateway.sendStatus(bytes('{}'))],
+  ['a leader hint', ({ gateway }) => gateway.sendLeaderHint(hint)],
+  ['an error', ({ proposed }) => proposed[0]?.results.error(0, new SessionExpiredError('ended'))],
+  ['a result', ({ proposed }) => proposed[0]?.results.result(0, bytes('1'))],
+])('closes a client whose frame limit is too small for %s', async (_, send) => {
+  const fixture = createFixture();
+  const { flow, handshake, receive, state, turn } = fixture;
+  handshake();
+  receive(commands(1, 'x'));
+  state.frameBytesMax = 1;
+  send(fixture);
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
+});
+
+test('sends nothing after the connection has closed', async () => {
+  const { gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
+  gateway.closed();
+  proposed[0]?.results.result(0, bytes('1'));
+  gateway.sendLeaderHint(hint);
+  await turn();
+  expect([sent.length, state.closeCount]).toEqual([1, 1]);
+});
+
+test('rejects replica-only messages and commands without a session', () => {
+  const { handshake, receive } = createFixture();
+  handshake();
+  expect(() => receive(hint)).toThrow('leader message from a client');
+  const plain = encodeSegment({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
+  expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
+    'segment of session commands',
+  );
+});
+
+const queryRequest = (number: number, query: string): ClientMessage => ({
+  kind: 'request',
+  number,
+  timeoutMs: 50,
+  body: { what: 'queries', consistency: 'local' },
+  bytes: encodeQueries([bytes(query)]),
+});
+
+test('delays further queries until the client has read earlier responses', async () => {
+  const { gateway, handshake, receive, sent, state, turn } = createFixture();
+  handshake();
+  state.isWritable = false;
+  for (let i = 1; i <= 5; i += 1) receive(queryRequest(i, `q${i}`));
+  await turn();
+  expect(state.queryCount).toBe(1);
+  state.isWritable = true;
+  gateway.drain();
+  for (let i = 0; i < 5; i += 1) await turn();
+  expect(sent.slice(1).map(answers)).toEqual([1, 2, 3, 4, 5].map((i) => `about q${i}`));
+});
+
+test('closes a client whose unread results exceed the budget of all connections', async () => {
+  const shared = { budget: new BufferBudget(50_000), share: new WorkShare() };
+  const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
+  for (const { handshake, proposed, receive, state, turn } of clients) {
+    handshake();
+    state.isWritable = false;
+    receive(commands(1, 'a', 'b'));
+    proposed[0]?.results.result(0, new Uint8Array(15_000));
+    await turn();
+  }
+  expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);
+  expect(shared.share.busyCount).toBe(1);
+  // A closed connection executes no later input.
+  clients[0]?.receive(commands(3, 'c'));
+  expect(clients[0]?.proposed).toHaveLength(1);
+});
+
+test('pauses sooner when many connections are busy', () => {
+  const shared = { budget: new BufferBudget(), share: new WorkShare() };
+  shared.share.busyCount = 399;
+  const { flow, handshake, receive } = createFixture(100, undefined, shared);
+  handshake();
+  receive(commands(1, 'a', 'b'));
+  expect(flow).toEqual(['pause']);
+});

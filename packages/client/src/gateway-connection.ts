@@ -1,0 +1,595 @@
+/** The replica's end of one client connection: relays its commands and answers its requests. */
+import { setMaxListeners } from 'node:events';
+import { unreachable } from '@rsl/contracts';
+import {
+  type ClientConnection,
+  type ClientConnectionEvents,
+  FrameError,
+  NotLeaderError,
+  PermissionDeniedError,
+  QueryFailedError,
+  type ReadLevel,
+  type Replica,
+  ResultGoneError,
+  type Role,
+  SessionExpiredError,
+} from '@rsl/core';
+import {
+  asRslError,
+  checkRole,
+  checkSegment,
+  commandOffsetsOf,
+  encodeSessionKey,
+  parseSessionId,
+  type SegmentSession,
+  sessionIdOf,
+  type SessionKey,
+} from '@rsl/core/internal';
+import { readFrame } from '@rsl/core/protocol';
+import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
+import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
+import {
+  type ClientRequest,
+  type ClientCommands,
+  encodeClientMessage,
+  type ClientMessage,
+  clientProtocolVersion,
+  type Hello,
+  type LeaderHint,
+  type RequestBody,
+  readClientMessage,
+} from './client-messages.ts';
+import { replicaSideTimeoutMs } from './client-options.ts';
+import { executeQueryBatch, shortenResponse } from './query-batch.ts';
+import { toWireError } from './wire-error.ts';
+import { ResultQueue } from './result-queue.ts';
+import type { WorkShare } from './work-share.ts';
+
+type Query = (query: Uint8Array) => Uint8Array;
+
+interface Answer {
+  readonly slot: number;
+  readonly bytes: Uint8Array;
+}
+
+/** `isQueryBatch` marks a response that can be shortened if it does not fit in a frame. */
+type OutgoingMessage = ClientMessage & { readonly isQueryBatch?: boolean };
+
+export interface GatewayContext {
+  readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
+  readonly connection: ClientConnection;
+  /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
+  readonly query: Query | undefined;
+  /** Returns the role that a client needs for a query. */
+  readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
+  readonly access: AccessControl;
+  readonly leaderHint: () => LeaderHint;
+  /** Reading from the client pauses while this many commands and requests are pending. */
+  readonly commandsMax: number;
+  /** Divides memory among the connections. */
+  readonly budget: BufferBudget;
+  /** Divides the capacity for pending commands among the connections. */
+  readonly share: WorkShare;
+  readonly defer: (run: () => void) => void;
+  readonly onClosed: () => void;
+}
+
+/** The interval of `onTick`. */
+export const gatewayTickMs = 500;
+/** The login timeout. It is counted in ticks, so that a blocked event loop does not use it up. */
+const loginTicksMax = 5_000 / gatewayTickMs;
+const timeoutMsMax = 2 ** 31 - 1;
+/** The estimated memory overhead of a queued message, and of a pending request. */
+const messageOverheadBytes = 512;
+const requestOverheadBytes = 4_096;
+/** A client with more queued output than this may be paused when memory is scarce. */
+const slowReaderBytes = 1024 * 1024;
+/** A hello has no request number, so the reply to a failed login uses this one. */
+const helloRequestNumber = 0;
+const emptyBytes = new Uint8Array(0);
+const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
+  RSL_OVERLOADED: 'auth-overloaded',
+  RSL_PERMISSION_DENIED: 'permission-denied',
+};
+
+export class GatewayConnection implements ClientConnectionEvents {
+  readonly #context: GatewayContext;
+  readonly #results = new ResultQueue();
+  /** Aborts the login and pending reads when the connection closes. */
+  readonly #abort = new AbortController();
+  /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
+  #unsent: OutgoingMessage[] = [];
+  #hasHello = false;
+  /** The logged-in user. Undefined until the login succeeds. */
+  #principal: Principal | undefined;
+  #loginTicks = 0;
+  /** Incoming messages that wait for this replica to catch up. See `#holdUntil`. */
+  #held: ClientMessage[] | undefined;
+  /** The last slot that `#holdUntil` waited for. Sessions opened up to this slot need no wait. */
+  #awaitedSlot = 0;
+  #isClosed = false;
+  #isReadingPaused = false;
+  /** Whether the last flush left results in `#results`, because the send queue was full. */
+  #hasUnsentResults = false;
+  #isFlushScheduled = false;
+  #pendingCount = 0;
+  /** How many of the pending commands have results that are waiting for the scheduled flush. */
+  #newResultCount = 0;
+  readonly #account: BufferAccount;
+  /** The memory used by `#unsent`, `#held` and the pending requests. */
+  #messageBytes = 0;
+  /** The resume callbacks of query requests that are waiting for `#unsent` to empty. */
+  #waitingQueries: (() => void)[] = [];
+  /** Whether the client has subscribed to periodic status messages. */
+  isWatching = false;
+
+  constructor(context: GatewayContext) {
+    this.#context = context;
+    const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
+    // The connection may exceed the budget by this much, so that the largest message always fits.
+    const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
+    this.#account = context.budget.open(
+      { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
+      overBudgetBytesMax,
+    );
+    // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
+    setMaxListeners(0, this.#abort.signal);
+    context.connection.setAuthenticated?.(false);
+  }
+
+  frame(bytes: Uint8Array): void {
+    const message = readClientMessage(readFrame(bytes));
+    if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
+    const principal = this.#principal;
+    if (principal === undefined)
+      throw new FrameError('the client must send hello first, and wait for the welcome');
+    this.#onMessage(message, principal);
+  }
+
+  #onMessage(message: ClientMessage, principal: Principal): void {
+    if (this.#isClosed) return;
+    if (this.#held !== undefined) {
+      this.#messageBytes += memoryBytesOf(message);
+      return void this.#held.push(message);
+    }
+    if (message.kind === 'commands') return this.#onCommands(message, principal);
+    if (message.kind === 'request') return void this.#onRequest(message, principal);
+    throw new FrameError(`unexpected ${message.kind} message from a client`);
+  }
+
+  received(): void {
+    this.#updateMemory();
+  }
+
+  drain(): void {
+    this.#flush();
+  }
+
+  closed(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#account.close();
+    if (this.#pendingCount > 0) this.#context.share.busyCount -= 1;
+    this.#waitingQueries = [];
+    this.#abort.abort();
+    this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
+    this.#results.clear();
+    this.#unsent = [];
+    this.#context.onClosed();
+  }
+
+  end(): void {
+    if (this.#isClosed) return;
+    this.closed();
+    this.#context.connection.close();
+  }
+
+  #measureMemory(): number {
+    const { queuedBytes, receiveBufferBytes = 0 } = this.#context.connection;
+    return queuedBytes + receiveBufferBytes + this.#results.memoryBytes + this.#messageBytes;
+  }
+
+  #updateMemory(): void {
+    this.#account.update();
+    this.#pauseOrResumeReading();
+  }
+
+  /**
+   * Closes the connection to free memory. The client then reconnects and resends its commands, and
+   * its session prevents duplicates.
+   */
+  #evict(reason: string): void {
+    const { access, connection } = this.#context;
+    access.logRefusal('buffers-full', connection.remote, { user: this.#principal?.name, reason });
+    connection.destroy?.();
+    this.end();
+  }
+
+  onTick(): void {
+    // Measure on every tick, because the send queue can shrink without emitting an event.
+    this.#updateMemory();
+    if (this.#principal !== undefined || this.#isClosed) return;
+    this.#loginTicks += 1;
+    if (this.#loginTicks < loginTicksMax) return;
+    this.#context.access.logRefusal('auth-timeout', this.#context.connection.remote);
+    this.end();
+  }
+
+  sendLeaderHint(hint: LeaderHint): void {
+    if (this.#principal !== undefined) this.#sendOrQueue(hint);
+  }
+
+  sendStatus(bytes: Uint8Array): void {
+    // Skip this update if the client is slow to read. The next status supersedes it anyway.
+    if (this.#unsent.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
+  }
+
+  #onHello({ auth, group, version }: Hello): void {
+    this.#hasHello = true;
+    const { access, connection, replica } = this.#context;
+    const { group: localGroup } = replica.status();
+    if (group !== localGroup || version !== clientProtocolVersion) {
+      // Do not reveal the group's name to a client that still has to log in.
+      const localGroupLabel = access.isRequiredFor(connection)
+        ? 'another group'
+        : `group "${localGroup}"`;
+      const reason =
+        group === localGroup
+          ? `a replica with client protocol ${clientProtocolVersion}, not ${version}`
+          : `a replica of ${localGroupLabel}, not "${group.slice(0, 128)}"`;
+      this.#sendOrQueue({ kind: 'refused', reason });
+      return this.end();
+    }
+    let login;
+    try {
+      login = access.logIn(connection, auth, this.#abort.signal);
+    } catch (error) {
+      return this.#onLoginFailed(error);
+    }
+    if (!(login instanceof Promise)) return this.#onLoggedIn(login);
+    login
+      .then((principal) => this.#onLoggedIn(principal))
+      .catch((error: unknown) => this.#onLoginFailed(error));
+  }
+
+  #onLoginFailed(thrown: unknown): void {
+    if (this.#isClosed) return;
+    const { access, connection } = this.#context;
+    const error = asRslError(thrown);
+    const fields = { certificate: connection.identity?.name, error: error.message };
+    access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
+    this.#sendOrQueue({ kind: 'denied', number: helloRequestNumber, error: toWireError(error) });
+    this.end();
+  }
+
+  /** Disconnects the client if its user is removed or changed, so that it must log in again. */
+  readonly #onRevoked = (): void => this.end();
+
+  #onLoggedIn(principal: Principal): void {
+    if (this.#isClosed || principal.revoked?.aborted === true) return this.end();
+    const { connection, leaderHint, replica } = this.#context;
+    this.#principal = principal;
+    principal.revoked?.addEventListener('abort', this.#onRevoked);
+    connection.setAuthenticated?.(true);
+    const { self } = replica.status();
+    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
+    const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax };
+    const { kind: _, address: leader, ...hint } = leaderHint();
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ...hint, ...limits });
+  }
+
+  /** Throws unless the client may write and may use this session. */
+  #checkSession(session: string, { name, owner, role }: Principal): void {
+    checkRole(role, 'read-write', 'a command');
+    if (name === undefined) return; // Authentication is off.
+    const { access, connection, replica } = this.#context;
+    const found = replica.relay.lookUp(session);
+    if (found === 'unknown')
+      throw new NotLeaderError('this replica has not yet executed the opening of the session');
+    if (found === 'ended' || found.owner === owner) return;
+    access.logRefusal('foreign-session', connection.remote, { user: name, session });
+    // Report the session as expired, so that the client opens a new one.
+    throw new SessionExpiredError('the session belongs to another user; open a new one');
+  }
+
+  /**
+   * Holds `message` and all later messages until this replica has executed `slot`, which opened the
+   * session. Until then the session's owner cannot be checked. Refusing the commands instead would
+   * reorder them. If the wait times out, the connection is closed.
+   */
+  async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
+    const held = [message];
+    this.#held = held;
+    this.#messageBytes += memoryBytesOf(message);
+    this.#pauseOrResumeReading();
+    try {
+      const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#abort.signal };
+      await this.#context.replica.barrier({ atLeast: slot }, options);
+      if (this.#isClosed) return;
+      this.#held = undefined;
+      this.#awaitedSlot = slot;
+      for (const next of held) this.#messageBytes -= memoryBytesOf(next);
+      for (const next of held) this.#onMessage(next, principal);
+      this.#pauseOrResumeReading();
+    } catch {
+      // The replica is still behind, or a held message is invalid. Disconnect, so that the client
+      // resends its commands to another replica.
+      this.end();
+    }
+  }
+
+  #logIfDenied(error: unknown): void {
+    if (!(error instanceof PermissionDeniedError)) return;
+    const { access, connection } = this.#context;
+    const fields = { user: this.#principal?.name, error: error.message };
+    access.logRefusal('permission-denied', connection.remote, fields);
+  }
+
+  /** Proposes the message's *segment*: consecutively numbered commands of one session. */
+  #onCommands(message: ClientCommands, principal: Principal): void {
+    const { segment, timeoutMs } = message;
+    const header = checkSegment(segment);
+    const { session } = header;
+    if (session === undefined || header.bytes !== segment.length || header.count === 0) {
+      throw new FrameError('expected one non-empty segment of session commands');
+    }
+    if (header.placement === 'last')
+      throw new FrameError("a client cannot send a command that ends the leader's term");
+    const id = sessionIdOf(session);
+    const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
+    if (
+      isAuthenticatedWriter &&
+      session.slot > this.#awaitedSlot &&
+      this.#context.replica.relay.lookUp(id) === 'unknown'
+    )
+      return void this.#holdUntil(session.slot, message, principal);
+    const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    this.#updatePending(header.count);
+    const { firstSequence, acknowledged } = session;
+    const isExclusive = header.placement === 'exclusive';
+    const range = { session: id, firstSequence, acknowledged, isExclusive };
+    const results = {
+      result: (i: number, result: Uint8Array) =>
+        this.#onResult(session, firstSequence + i, result, 0, result.length),
+      resultRange: (i: number, bytes: Uint8Array, start: number, end: number) =>
+        this.#onResult(session, firstSequence + i, bytes, start, end),
+      error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
+    };
+    try {
+      this.#checkSession(range.session, principal);
+      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role };
+      this.#context.replica.relay.propose(range, commands, results, options);
+    } catch (error) {
+      for (let i = 0; i < header.count; i += 1) results.error(i, error);
+    }
+  }
+
+  #onResult(
+    session: SessionKey,
+    sequence: number,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    if (this.#isClosed) return;
+    this.#newResultCount += 1;
+    this.#results.add(session, sequence, bytes, start, end);
+    this.#scheduleFlush();
+  }
+
+  #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
+    if (this.#isClosed) return;
+    this.#updatePending(-1);
+    this.#logIfDenied(error);
+    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
+  }
+
+  async #onRequest(request: ClientRequest, principal: Principal): Promise<void> {
+    const { bytes, number, body, timeoutMs } = request;
+    const memoryBytes = requestOverheadBytes + bytes.length;
+    this.#messageBytes += memoryBytes;
+    this.#updatePending(1);
+    try {
+      const options = { timeoutMs: clampTimeout(timeoutMs) };
+      if (body.what === 'queries') await this.#query(request, body.consistency, options, principal);
+      else {
+        const response = await this.#handleRequest(body, options, principal);
+        this.#sendOrQueue({ kind: 'response', number, ...response });
+      }
+    } catch (error) {
+      this.#logIfDenied(error);
+      if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
+    }
+    this.#messageBytes -= memoryBytes;
+    this.#account.update();
+    this.#updatePending(-1);
+    this.#resumeNextQuery();
+  }
+
+  async #handleRequest(
+    body: Exclude<RequestBody, { readonly what: 'queries' }>,
+    options: { readonly timeoutMs: number },
+    principal: Principal,
+  ): Promise<Answer> {
+    const { relay } = this.#context.replica;
+    const { owner, role } = principal;
+    if ('session' in body) this.#checkSession(body.session, principal);
+    switch (body.what) {
+      case 'open': {
+        checkRole(role, 'read-write', 'opening a session');
+        const openOptions = owner === undefined ? options : { ...options, owner };
+        const key = parseSessionId(await relay.open(body.ttlMs, openOptions));
+        return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
+      }
+      case 'use':
+        await relay.keepAlive(body.session, body.acknowledged, options);
+        return { slot: 0, bytes: emptyBytes };
+      case 'close':
+        await relay.close(body.session, options);
+        // Send the last results first, because the client disconnects when it gets this response.
+        this.#flush();
+        return { slot: 0, bytes: emptyBytes };
+      case 'status':
+        return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
+      case 'watch':
+        this.isWatching = body.on;
+        return { slot: 0, bytes: emptyBytes };
+      default:
+        return unreachable(body);
+    }
+  }
+
+  /** Runs all queries after one barrier. Sends the results and the slot that they reflect. */
+  async #query(
+    { bytes: queries, number }: ClientRequest,
+    consistency: ReadLevel,
+    options: { readonly timeoutMs: number },
+    { role }: Principal,
+  ): Promise<void> {
+    const { query, replica } = this.#context;
+    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
+    const barrierOptions = { ...options, signal: this.#abort.signal };
+    await replica.barrier(consistency, barrierOptions);
+    // Run the queries only once earlier messages have been sent. A small request can have a large
+    // response, and unsent responses would pile up in memory.
+    while (this.#unsent.length > 0) {
+      await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
+      // This throws if the replica has diverged or stopped during the wait.
+      await replica.barrier('local', barrierOptions);
+    }
+    if (this.#isClosed) return;
+    const bytes = executeQueryBatch(queries, this.#withRoleCheck(query, role));
+    // Report the current slot, because more slots may have executed since the barrier resolved.
+    const slot = replica.executedThrough;
+    this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
+    this.#account.update();
+  }
+
+  /** Resumes the oldest waiting query request. When that request completes, it resumes the next. */
+  #resumeNextQuery(): void {
+    if (this.#unsent.length === 0) this.#waitingQueries.shift()?.();
+  }
+
+  /** Wraps `query` so that it first checks the role that each query needs. */
+  #withRoleCheck(query: Query, role: Role): Query {
+    const { queryRole } = this.#context;
+    if (queryRole === undefined || role === 'admin') return query;
+    return (bytes) => {
+      try {
+        checkRole(role, queryRole(bytes) ?? 'read-only', 'this query');
+      } catch (error) {
+        this.#logIfDenied(error);
+        throw error;
+      }
+      return query(bytes);
+    };
+  }
+
+  #updatePending(delta: number): void {
+    if (this.#isClosed) return;
+    const { share } = this.#context;
+    const wasBusy = this.#pendingCount > 0;
+    const isBusy = this.#pendingCount + delta > 0;
+    share.busyCount += Number(isBusy) - Number(wasBusy);
+    this.#pendingCount += delta;
+    this.#pauseOrResumeReading();
+  }
+
+  #pauseOrResumeReading(): void {
+    if (this.#isClosed) return;
+    const { connection, commandsMax, share } = this.#context;
+    const hasPendingWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
+    const shouldPause =
+      this.#pendingCount >= commandsMax * share.fraction ||
+      (hasPendingWork && this.#account.isOverShare()) ||
+      this.#held !== undefined ||
+      this.#unsent.length > 0 ||
+      this.#hasUnsentResults;
+    if (shouldPause === this.#isReadingPaused) return;
+    this.#isReadingPaused = shouldPause;
+    if (shouldPause) connection.pause();
+    else connection.resume();
+  }
+
+  #sendOrQueue(message: OutgoingMessage): void {
+    if (this.#isClosed) return;
+    if (this.#unsent.length === 0 && this.#send(message)) return;
+    this.#unsent.push(message);
+    this.#messageBytes += memoryBytesOf(message);
+    this.#updateMemory();
+  }
+
+  /**
+   * Sends a message, or returns false if the send queue is full.
+   *
+   * An oversized message must not cause an exception, because any client can ask for a low frame
+   * limit. An oversized response is shortened or replaced with an error. Any other oversized
+   * message closes the connection.
+   */
+  #send(message: OutgoingMessage): boolean {
+    const { connection } = this.#context;
+    try {
+      return connection.send(encodeClientMessage(message));
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      if (message.kind !== 'response') {
+        this.end();
+        return true;
+      }
+      const reason = `the response is too large: ${error.message}`;
+      const tooLarge = new QueryFailedError(reason, { cause: error });
+      const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
+      if (bytes !== undefined) return this.#send({ ...message, bytes });
+      return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
+    }
+  }
+
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#context.defer(this.#runFlush);
+  }
+
+  /** This is a field so that `#scheduleFlush` does not allocate a closure on every call. */
+  readonly #runFlush = (): void => {
+    this.#isFlushScheduled = false;
+    const count = this.#newResultCount;
+    this.#newResultCount = 0;
+    this.#updatePending(-count);
+    this.#flush();
+  };
+
+  #flush(): void {
+    while (this.#unsent.length > 0) {
+      const [next] = this.#unsent;
+      if (next === undefined || !this.#send(next)) return this.#updateMemory();
+      this.#unsent.shift();
+      this.#messageBytes -= memoryBytesOf(next);
+    }
+    if (this.#isClosed) return;
+    const { connection } = this.#context;
+    this.#results.flush(
+      (parts) => connection.send(parts),
+      (result) => this.#onResultTooLarge(result),
+    );
+    this.#hasUnsentResults = !this.#results.isEmpty;
+    if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
+      this.#account.onProgress();
+    this.#updateMemory();
+    this.#resumeNextQuery();
+  }
+
+  #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
+    const error = new ResultGoneError(
+      'the command executed, but its result does not fit in a frame',
+    );
+    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
+  }
+}
+
+function memoryBytesOf(message: ClientMessage): number {
+  if ('segment' in message) return messageOverheadBytes + message.segment.length;
+  return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
+}
+
+const clampTimeout = (timeoutMs: number): number => Math.min(timeoutMsMax, Math.max(1, timeoutMs));

@@ -1,0 +1,9 @@
+/** Helpers for the other `@rsl` packages. Applications must not import them. */
+export { resolveUsers } from './access/users.ts';
+export {
+  type BufferAccount,
+  BufferBudget,
+  type BufferHolder,
+  defaultBufferBytesMax,
+} from './buffer-budget.ts';
+export { WorkShare } from './work-share.ts';

@@ -1,0 +1,281 @@
+/**
+ * Holds a client's queries until they are answered. Unsent queries with the same consistency level
+ * are sent as one request. For each request, the replica checks that its state is recent enough. A
+ * query never joins a request that was already sent, because that check may predate a write that
+ * the query must see.
+ */
+import { ensures } from '@rsl/contracts';
+import { AbortedError, OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { plainViewOf } from '@rsl/core/internal';
+import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
+import type { ClientLimits } from './client-options.ts';
+import { isRetryableDenial, remainingMs } from './pending-requests.ts';
+import { encodeQueries, readResponse } from './query-batch.ts';
+import { fromWireError } from './wire-error.ts';
+
+/** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
+export type Consistency = Exclude<ReadLevel, object> | Slot;
+
+/** One query. Exactly one of the two methods is called, once, and must not throw. */
+export interface PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  /**
+   * Where `PendingQueries` keeps the query: in a set until it is sent, then in a batch. Undefined
+   * once the query has ended. Only `PendingQueries` writes this field.
+   */
+  container: Set<PendingQuery> | SentBatch | undefined;
+  onResult(bytes: Uint8Array, start: number, end: number): void;
+  onError(error: RslError): void;
+}
+
+export interface SentBatch {
+  readonly number: number;
+  /** The queries in request order, including any that have since ended. */
+  readonly queries: readonly PendingQuery[];
+  pendingCount: number;
+}
+
+export class PendingQueries {
+  readonly #limits: ClientLimits;
+  readonly #nextRequestNumber: () => number;
+  readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
+  readonly #sent = new Map<number, SentBatch>();
+  /** The queries grouped by signal, so that each signal needs only one listener. */
+  readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
+  #pendingBytes = 0;
+  #nextDeadlineMs = Infinity;
+  count = 0;
+  /** The highest slot reported in any response. */
+  seenThrough: Slot = 0;
+
+  constructor(limits: ClientLimits, nextRequestNumber: () => number) {
+    this.#limits = limits;
+    this.#nextRequestNumber = nextRequestNumber;
+  }
+
+  get hasInFlight(): boolean {
+    return this.#sent.size > 0;
+  }
+
+  /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
+  checkSpace(count: number, bytes: number): void {
+    const { pendingBytesMax, pendingQueriesMax } = this.#limits;
+    if (this.count + count > pendingQueriesMax)
+      throw overloadedError('pendingQueriesMax', pendingQueriesMax);
+    // Always accept a lone query. Otherwise a query larger than `pendingBytesMax` could never run.
+    if (this.#pendingBytes + bytes > pendingBytesMax && this.count + count > 1)
+      throw overloadedError('pendingBytesMax', pendingBytesMax);
+  }
+
+  /** Queues a query to be sent. Call `checkSpace` first. */
+  add(query: PendingQuery): void {
+    const { signal } = query;
+    if (signal !== undefined) {
+      const queriesWithSignal = this.#bySignal.get(signal);
+      if (queriesWithSignal === undefined) signal.addEventListener('abort', this.#onAbort);
+      this.#bySignal.set(signal, (queriesWithSignal ?? new Set<PendingQuery>()).add(query));
+    }
+    this.count += 1;
+    this.#pendingBytes += query.bytes.length;
+    if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
+    this.#enqueue(query);
+  }
+
+  readonly #onAbort = ({ target }: Event): void => {
+    const signal = target as AbortSignal;
+    const error = new AbortedError(signal.reason);
+    for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
+  };
+
+  /** Sends the unsent queries until `send` returns false. */
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean): void {
+    for (const [consistency, unsent] of this.#unsent) {
+      let countMax = this.#limits.frameCommandsMax;
+      while (unsent.size > 0) {
+        const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
+        const request = requestFor(queries, consistency, this.#nextRequestNumber(), nowMs);
+        try {
+          if (!send(request)) return;
+          this.#markSent(request.number, queries);
+        } catch (error) {
+          if (!(error instanceof RangeError)) throw error;
+          // The request is too large for the connection. Halve it, or fail its only query.
+          if (queries.length > 1) countMax = queries.length >> 1;
+          else for (const query of queries) this.#fail(query, tooLargeError(error));
+        }
+      }
+    }
+  }
+
+  /** Marks every query as unsent, so that it is resent after a reconnect. */
+  requeueAll(): void {
+    for (const batch of this.#sent.values()) this.#requeue(batch, /* from */ 0);
+  }
+
+  /**
+   * Settles the answered queries and requeues the unanswered ones. Ignores a response that matches
+   * no sent batch. Throws FrameError if the response is malformed.
+   */
+  onResponse({ bytes, number, slot }: ClientResponse): void {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return;
+    const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
+    this.seenThrough = Math.max(this.seenThrough, slot);
+    this.#requeue(batch, count);
+    const view = plainViewOf(bytes);
+    for (let i = 0; i < count; i += 1) {
+      const query = batch.queries[i] as PendingQuery;
+      const failure = failures.size === 0 ? undefined : failures.get(i);
+      if (failure !== undefined) this.#fail(query, failure);
+      else if (this.#end(query))
+        query.onResult(view, offsets[i] as number, offsets[i + 1] as number);
+    }
+  }
+
+  /**
+   * Requeues or fails the queries of a denied request. Returns true if they were requeued, in which
+   * case the caller should back off.
+   */
+  onDenied({ error, number }: RequestDenied): boolean {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return false;
+    if (isRetryableDenial(error)) {
+      this.#requeue(batch, /* from */ 0);
+      return true;
+    }
+    const failure = fromWireError(error);
+    for (const query of batch.queries) this.#fail(query, failure);
+    return false;
+  }
+
+  /** Fails overdue queries with the error that `errorFor` returns for their consistency level. */
+  expire(nowMs: number, errorFor: (consistency: Consistency) => RslError): void {
+    if (nowMs < this.#nextDeadlineMs) return;
+    this.#nextDeadlineMs = Infinity;
+    for (const query of this.#all()) {
+      if (query.deadlineMs <= nowMs) this.#fail(query, errorFor(query.consistency));
+      else this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, query.deadlineMs);
+    }
+  }
+
+  failAll(error: RslError): void {
+    for (const query of this.#all()) this.#fail(query, error);
+  }
+
+  /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
+  #all(): PendingQuery[] {
+    const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
+    const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
+    return [...sent, ...unsent].filter(({ container }) => container !== undefined);
+  }
+
+  #enqueue(query: PendingQuery): void {
+    let unsent = this.#unsent.get(query.consistency);
+    if (unsent === undefined) {
+      unsent = new Set();
+      this.#unsent.set(query.consistency, unsent);
+    }
+    query.container = unsent.add(query);
+  }
+
+  #markSent(number: number, queries: readonly PendingQuery[]): void {
+    const batch = { number, queries, pendingCount: queries.length };
+    this.#sent.set(number, batch);
+    for (const query of queries) {
+      this.#detach(query);
+      query.container = batch;
+    }
+  }
+
+  /** Marks the pending queries of `batch`, starting at index `from`, as unsent. */
+  #requeue(batch: SentBatch, from: number): void {
+    for (const query of batch.queries.slice(from)) {
+      if (query.container !== batch) continue;
+      this.#detach(query);
+      this.#enqueue(query);
+    }
+  }
+
+  #detach(query: PendingQuery): void {
+    const { container } = query;
+    query.container = undefined;
+    if (container instanceof Set) {
+      container.delete(query);
+      if (container.size === 0) this.#unsent.delete(query.consistency);
+    } else if (container !== undefined) {
+      container.pendingCount -= 1;
+      if (container.pendingCount === 0) this.#sent.delete(container.number);
+    }
+  }
+
+  #fail(query: PendingQuery, error: RslError): void {
+    if (this.#end(query)) query.onError(error);
+  }
+
+  /** Removes the query. Returns false if it has already ended. */
+  #end(query: PendingQuery): boolean {
+    if (query.container === undefined) return false;
+    this.#detach(query);
+    this.count -= 1;
+    this.#pendingBytes -= query.bytes.length;
+    if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
+    ensures(
+      () => this.#unsent.size + this.#sent.size + this.#bySignal.size === 0,
+      'queries-1: no batch or signal is retained when no query is pending',
+      () => this.count === 0,
+    );
+    return true;
+  }
+
+  #forgetSignal(query: PendingQuery, signal: AbortSignal): void {
+    const queriesWithSignal = this.#bySignal.get(signal);
+    queriesWithSignal?.delete(query);
+    if (queriesWithSignal?.size !== 0) return;
+    this.#bySignal.delete(signal);
+    signal.removeEventListener('abort', this.#onAbort);
+  }
+}
+
+/** Returns as many queries as fit within both limits, but at least one. */
+function firstQueries(
+  unsent: ReadonlySet<PendingQuery>,
+  countMax: number,
+  bytesMax: number,
+): PendingQuery[] {
+  const queries: PendingQuery[] = [];
+  let bytes = 0;
+  for (const query of unsent) {
+    bytes += query.bytes.length;
+    if (queries.length === countMax || (queries.length > 0 && bytes > bytesMax)) break;
+    queries.push(query);
+  }
+  return queries;
+}
+
+function requestFor(
+  queries: readonly PendingQuery[],
+  level: Consistency,
+  number: number,
+  nowMs: number,
+): ClientRequest {
+  // Send the furthest deadline to the replica. The client enforces the nearer ones itself.
+  const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
+  const consistency = typeof level === 'number' ? { atLeast: level } : level;
+  const body = { what: 'queries', consistency } as const;
+  const bytes = encodeQueries(queries.map((query) => query.bytes));
+  return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
+}
+
+const overloadedError = (limit: string, max: number): RslError =>
+  new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);
+
+const tooLargeError = (cause: Error): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    'not-executed',
+    `the query is too large for this connection: ${cause.message}`,
+    { cause },
+  );

@@ -1,0 +1,178 @@
+/** Implements `Client.query` and `Client.queryMany` by creating a `PendingQuery` for each query. */
+import { isUint8Array } from 'node:util/types';
+import {
+  AbortedError,
+  type CommandCodec,
+  InvalidOptionError,
+  type Logger,
+  type ResultListener,
+  type RslError,
+} from '@rsl/core';
+import {
+  checkInteger,
+  checkOptionNames,
+  copyBytes,
+  GuardedResultListener,
+  suggestName,
+} from '@rsl/core/internal';
+import { type QueryOptions, queryOptionNames } from './client-options.ts';
+import type { Consistency, PendingQuery } from './pending-queries.ts';
+
+type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
+
+export interface QueryApiOptions {
+  readonly target: {
+    /** Throws unless the client is open and has space for the queries. */
+    checkRoomForQueries(count: number, bytes: number): void;
+    addQuery(query: PendingQuery): void;
+  };
+  readonly codec: QueryCodec;
+  readonly logger: Logger;
+  readonly computeDeadline: (timeoutMs: number | undefined) => number;
+}
+
+export class QueryApi {
+  readonly #options: QueryApiOptions;
+
+  constructor(options: QueryApiOptions) {
+    this.#options = options;
+  }
+
+  query(query: unknown, options: QueryOptions | undefined): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const { codec, computeDeadline, target } = this.#options;
+      const consistency = checkQueryOptions(options);
+      const deadlineMs = computeDeadline(options?.timeoutMs);
+      // Copy a raw query, because it is sent later and the caller may reuse its buffer meanwhile.
+      const bytes =
+        codec.encodeQuery === undefined
+          ? Buffer.from(checkBytes(query))
+          : checkBytes(codec.encodeQuery(query));
+      target.checkRoomForQueries(1, bytes.length);
+      const signal = options?.signal;
+      target.addQuery(
+        new AwaitedQuery(bytes, consistency, deadlineMs, signal, codec, resolve, reject),
+      );
+    });
+  }
+
+  queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions): void {
+    const { computeDeadline, logger, target } = this.#options;
+    const consistency = checkQueryOptions(options);
+    const deadlineMs = computeDeadline(options.timeoutMs);
+    let bytes = 0;
+    for (const query of queries) bytes += checkBytes(query).length;
+    target.checkRoomForQueries(queries.length, bytes);
+    const noLatencySampler = undefined;
+    const listener = new GuardedResultListener(results, noLatencySampler, logger);
+    for (let i = 0; i < queries.length; i += 1) {
+      const query = queries[i] as Uint8Array;
+      target.addQuery(
+        new ListenerQuery(query, consistency, deadlineMs, options.signal, listener, i),
+      );
+    }
+  }
+}
+
+/** A query whose caller awaits a promise. */
+class AwaitedQuery implements PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  container: PendingQuery['container'] = undefined;
+  readonly #codec: QueryCodec;
+  readonly #resolve: (result: unknown) => void;
+  readonly onError: (error: unknown) => void;
+
+  constructor(
+    bytes: Uint8Array,
+    consistency: Consistency,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+    codec: QueryCodec,
+    resolve: (result: unknown) => void,
+    reject: (error: unknown) => void,
+  ) {
+    this.bytes = bytes;
+    this.consistency = consistency;
+    this.deadlineMs = deadlineMs;
+    this.signal = signal;
+    this.#codec = codec;
+    this.#resolve = resolve;
+    this.onError = reject;
+  }
+
+  onResult(bytes: Uint8Array, start: number, end: number): void {
+    const codec = this.#codec;
+    if (codec.decodeQueryResult === undefined) return this.#resolve(copyBytes(bytes, start, end));
+    try {
+      this.#resolve(codec.decodeQueryResult(bytes.subarray(start, end)));
+    } catch (error) {
+      this.onError(error);
+    }
+  }
+}
+
+/** One query of a `queryMany` call. Its result goes to `listener`, together with its `index`. */
+class ListenerQuery implements PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  container: PendingQuery['container'] = undefined;
+  readonly #listener: GuardedResultListener;
+  readonly #index: number;
+
+  constructor(
+    bytes: Uint8Array,
+    consistency: Consistency,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+    listener: GuardedResultListener,
+    index: number,
+  ) {
+    this.bytes = bytes;
+    this.consistency = consistency;
+    this.deadlineMs = deadlineMs;
+    this.signal = signal;
+    this.#listener = listener;
+    this.#index = index;
+  }
+
+  onResult(bytes: Uint8Array, start: number, end: number): void {
+    this.#listener.resultRange(this.#index, bytes, start, end);
+  }
+
+  onError(error: RslError): void {
+    this.#listener.error(this.#index, error);
+  }
+}
+
+/**
+ * Returns the consistency level, with `{ atLeast: slot }` reduced to the slot number. Throws
+ * RSL_INVALID_OPTION, or RSL_ABORTED if the signal has already aborted.
+ */
+function checkQueryOptions(options: QueryOptions | undefined): Consistency {
+  if (options === undefined) return 'linearizable';
+  checkOptionNames(options, queryOptionNames);
+  const { consistency = 'linearizable', signal } = options;
+  if (signal?.aborted) throw new AbortedError(signal.reason);
+  if (consistency === 'linearizable' || consistency === 'local') return consistency;
+  if (typeof consistency !== 'object') {
+    const advice = suggestName(String(consistency), ['linearizable', 'local', '{ atLeast }']);
+    throw new InvalidOptionError('consistency', `got ${String(consistency)}; ${advice}`);
+  }
+  checkOptionNames(consistency, atLeastNames, 'consistency.');
+  checkInteger('consistency.atLeast', consistency.atLeast, 0, Number.MAX_SAFE_INTEGER);
+  return consistency.atLeast;
+}
+
+const atLeastNames = { atLeast: true };
+
+function checkBytes(query: unknown): Uint8Array {
+  // `instanceof` is faster, but is false for an array from another `vm` context.
+  if (query instanceof Uint8Array || isUint8Array(query)) return query;
+  const advice = 'encode it, or give the client a codec with `encodeQuery`';
+  throw new InvalidOptionError('query', `expected a Uint8Array, got ${typeof query}; ${advice}`);
+}

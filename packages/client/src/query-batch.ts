@@ -1,0 +1,132 @@
+/**
+ * Encodes many queries in one frame and their results in another. Queries and results use the same
+ * format as commands: a *segment*, which is a header followed by a list of byte strings. A failed
+ * query has an empty result, and its error is in a second segment that follows the results.
+ */
+import { inspect } from 'node:util';
+import { FrameError, QueryFailedError, RslError } from '@rsl/core';
+import {
+  checkSegment,
+  checkSegments,
+  commandOffsetsOf,
+  encodeSegment,
+  iterateCommands,
+  plainViewOf,
+} from '@rsl/core/internal';
+import { checkWireError, parseJsonObject } from './client-messages.ts';
+import { SegmentBuilder } from './segment-builder.ts';
+import { fromWireError, toWireError } from './wire-error.ts';
+
+/** The segment header fields that identify the sender of commands. Queries do not use them. */
+const blankHeader = { origin: 0, runId: 0, firstSequence: 0 } as const;
+const emptyBytes = new Uint8Array(0);
+
+/** The limits of one response. The client resends any queries that are left unanswered. */
+const resultsMax = 4_096;
+const responseBytesMax = 256 * 1024;
+
+const errorMessageLengthMax = 8_192;
+
+export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
+  encodeSegment(blankHeader, queries);
+
+/**
+ * Runs the queries in a segment and returns the encoded response. Results are copied, so
+ * `runQuery` may reuse its buffer. Throws FrameError if the segment is malformed or empty.
+ */
+export function executeQueryBatch(
+  queries: Uint8Array,
+  runQuery: (bytes: Uint8Array) => Uint8Array,
+): Uint8Array {
+  const header = checkSegment(queries);
+  if (header.count === 0) throw new FrameError('empty query batch');
+  const response = new ResponseBuilder();
+  const offsets = commandOffsetsOf(queries, header);
+  const view = plainViewOf(queries);
+  for (let i = 0; i < header.count && !response.isFull; i += 1) {
+    try {
+      response.addResult(runQuery(view.subarray(offsets[i], offsets[i + 1])));
+    } catch (error) {
+      response.addFailure(error instanceof RslError ? error : queryFailedError(error));
+    }
+  }
+  return response.encode();
+}
+
+const queryFailedError = (thrown: unknown): RslError =>
+  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), {
+    cause: thrown,
+  });
+
+/**
+ * Shortens a response that does not fit in a frame: keeps the first half of its results, or
+ * replaces its only result with `tooLarge`. Returns undefined if that does not make it shorter.
+ */
+export function shortenResponse(bytes: Uint8Array, tooLarge: RslError): Uint8Array | undefined {
+  const { count, failures, offsets } = readResponse(bytes, resultsMax);
+  const response = new ResponseBuilder();
+  if (count === 1) response.addFailure(tooLarge);
+  const keptCount = Math.floor(count / 2);
+  for (let i = 0; i < keptCount; i += 1) {
+    const failure = failures.get(i);
+    if (failure === undefined) response.addResult(bytes.subarray(offsets[i], offsets[i + 1]));
+    else response.addFailure(failure);
+  }
+  const shortened = response.encode();
+  return shortened.length < bytes.length ? shortened : undefined;
+}
+
+/** The outcomes of the first `count` queries of a request. */
+export interface QueryResponse {
+  readonly count: number;
+  /** The result of query `i` lies between `offsets[i]` and `offsets[i + 1]` in the response. */
+  readonly offsets: Uint32Array;
+  readonly failures: ReadonlyMap<number, RslError>;
+}
+
+/** Parses a response with at most `countMax` results. Throws FrameError if it is malformed. */
+export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse {
+  const [header, failuresHeader] = checkSegments(bytes);
+  if (header === undefined || header.count === 0 || header.count > countMax) {
+    throw new FrameError(`expected 1 to ${countMax} query results`);
+  }
+  const failures = new Map<number, RslError>();
+  if (failuresHeader !== undefined) {
+    for (const encoded of iterateCommands(bytes.subarray(header.bytes), failuresHeader)) {
+      const failure = parseJsonObject(encoded);
+      if (typeof failure.at !== 'number') throw new FrameError('a query failure has no index');
+      failures.set(failure.at, fromWireError(checkWireError(failure)));
+    }
+  }
+  return { count: header.count, offsets: commandOffsetsOf(bytes, header), failures };
+}
+
+class ResponseBuilder {
+  readonly #results = new SegmentBuilder();
+  readonly #failures = new SegmentBuilder();
+
+  get isFull(): boolean {
+    const usedBytes = this.#results.usedBytes + this.#failures.usedBytes;
+    return this.#results.count >= resultsMax || usedBytes >= responseBytesMax;
+  }
+
+  addResult(result: Uint8Array): void {
+    // Check the type, because a result that is not bytes would corrupt the other results' offsets.
+    if (!ArrayBuffer.isView(result)) throw new TypeError('`query` must return a Uint8Array');
+    this.#results.add(result, 0, result.length);
+  }
+
+  addFailure(error: RslError): void {
+    const message = error.message.slice(0, errorMessageLengthMax);
+    const at = this.#results.count;
+    const failure = Buffer.from(JSON.stringify({ at, ...toWireError(error), message }));
+    this.#failures.add(failure, 0, failure.length);
+    this.#results.add(emptyBytes, 0, 0);
+  }
+
+  encode(): Uint8Array {
+    const results = this.#results.encode(blankHeader);
+    if (this.#failures.count === 0) return results;
+    return Buffer.concat([results, this.#failures.encode(blankHeader)]);
+  }
+}

@@ -1,0 +1,369 @@
+/** Keeps a client connected to one replica at a time, preferably the leader. */
+import {
+  type ClientConnection,
+  type ClientConnector,
+  type Clock,
+  ConnectError,
+  FrameError,
+  type Logger,
+  type Random,
+  type RslError,
+} from '@rsl/core';
+import { readFrame } from '@rsl/core/protocol';
+import {
+  encodeClientMessage,
+  type ClientMessage,
+  clientProtocolVersion,
+  readClientMessage,
+  type GroupIdentity,
+  type LeaderHint,
+  type Welcome,
+  type WireError,
+} from './client-messages.ts';
+import type { ClientTimings } from './client-options.ts';
+import { AddressBackoff } from './address-backoff.ts';
+import { AddressLog } from './address-log.ts';
+import {
+  isSafeToDial,
+  type CredentialOptions,
+  exposedPasswordError,
+} from './access/credentials.ts';
+import { fromWireError } from './wire-error.ts';
+
+export interface ReplicaConnectionEvents {
+  /** The handshake completed. */
+  up(welcome: Welcome): void;
+  /** The connection was lost. Outstanding requests will get no response. */
+  down(reason: string): void;
+  /** A replica refused the login, or every address belongs to another group or protocol. */
+  refused(): void;
+  message(message: ClientMessage): void;
+  /** The send queue has space again. */
+  drain(): void;
+}
+
+export interface ReplicaConnectionOptions extends CredentialOptions {
+  readonly group: string;
+  readonly addresses: readonly string[];
+  readonly connectTo: 'leader' | 'any';
+  readonly timings: ClientTimings;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger?: Logger;
+  readonly on: ReplicaConnectionEvents;
+}
+
+const backoffExponentMax = 16;
+
+/** True if the error shows a protocol or TLS mismatch between this client and the other side. */
+const isOtherProtocol = (error: Error): boolean =>
+  error instanceof ConnectError
+    ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
+    : error instanceof FrameError;
+
+export class ReplicaConnection {
+  readonly #options: ReplicaConnectionOptions;
+  #connection: ClientConnection | undefined;
+  #isUp = false;
+  #isClosed = false;
+  #address = '';
+  /** If not empty, the leader's address, which is dialed next instead of a configured address. */
+  #redirectAddress = '';
+  #nextIndex: number; // The index of the configured address to dial next.
+  #failureCount = 0;
+  #retryAtMs = 0;
+  #handshakeDeadlineMs = Infinity;
+  #upSinceMs = 0;
+  #leaderAddress = ''; // As reported by the connected replica.
+  readonly #backoff: AddressBackoff;
+  readonly #addressLog: AddressLog;
+  /** The ID of the connected replica. */
+  #replicaId = 0;
+  /** A phrase for error messages that describes the replica, such as "is the leader". */
+  #replicaDescription = '';
+  /** The error with which the last login was refused. Cleared before the next attempt. */
+  #loginError: RslError | undefined;
+  #hasLoggedLoginError = false;
+  #lastLeaderWarnedAbout = '';
+  /** The ID of the group that this client uses, once a replica has reported one. */
+  #groupId: string | undefined;
+
+  constructor(options: ReplicaConnectionOptions) {
+    this.#options = options;
+    this.#nextIndex = options.random.nextInt(options.addresses.length);
+    this.#backoff = new AddressBackoff(options.timings);
+    this.#addressLog = new AddressLog(options.group, options.addresses);
+  }
+
+  get address(): string | undefined {
+    return this.#isUp ? this.#address : undefined;
+  }
+
+  get isUp(): boolean {
+    return this.#isUp;
+  }
+
+  get partialFrameBytes(): number {
+    return this.#connection?.partialFrameBytes ?? 0;
+  }
+
+  /** True if connected, or if a replica answered the latest dial of any configured address. */
+  get hasReachedReplica(): boolean {
+    return this.#isUp || this.#addressLog.hasReachedReplica;
+  }
+
+  /** Returns an error that says what each address answered. */
+  timeoutError(mayExecute: boolean): RslError {
+    return this.#addressLog.timeoutError(mayExecute, this.hasReachedReplica);
+  }
+
+  refusalError(mayExecute: boolean): RslError {
+    if (this.#loginError !== undefined)
+      return this.#addressLog.loginError(mayExecute, this.#loginError);
+    return this.#addressLog.refusalError(mayExecute);
+  }
+
+  /** Forgets earlier refusals, so that they do not fail a new call, and redials soon. */
+  redialIfRefused(): void {
+    if (this.#isUp || (this.#loginError === undefined && !this.#addressLog.isRefusedEverywhere))
+      return;
+    this.#loginError = undefined;
+    this.#addressLog.expireRefusals();
+    this.#failureCount = 0;
+    const { clock, timings } = this.#options;
+    this.#retryAtMs = Math.min(this.#retryAtMs, clock.nowMs() + timings.retryMsMin);
+  }
+
+  /** Records an error that the client retries, so that a later timeout can report it. */
+  onRetryableError(error: RslError): void {
+    this.#recordReplicaReached(`it last answered: ${error.message}`, error);
+  }
+
+  #recordReplicaReached(detail?: string, error?: Error): void {
+    const replica = `reached replica ${this.#replicaId}, which ${this.#replicaDescription}`;
+    const description = detail === undefined ? replica : `${replica}; ${detail}`;
+    this.#addressLog.record(this.#address, { kind: 'replica', description, error });
+  }
+
+  /** Returns false, and sends nothing, if the connection is down or its send queue is full. */
+  send(message: ClientMessage): boolean {
+    return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
+  }
+
+  /** Reconnects, times out the handshake, or switches to the leader, whichever is due. */
+  onTick(): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (this.#isClosed) return;
+    if (this.#connection === undefined) {
+      if (nowMs >= this.#retryAtMs) this.#dial(nowMs);
+    } else if (nowMs >= this.#handshakeDeadlineMs) {
+      this.disconnect(`handshake timed out after ${this.#options.timings.connectTimeoutMs} ms`);
+    } else if (this.#isUp) {
+      this.#switchToLeader(nowMs);
+    }
+  }
+
+  onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
+    this.#replicaDescription = condition;
+    this.#recordReplicaReached();
+    this.#leaderAddress = address;
+    this.#switchToLeader(this.#options.clock.nowMs());
+  }
+
+  #switchToLeader(nowMs: number): void {
+    const leader = this.#leaderAddress;
+    if (this.#options.connectTo === 'any') return;
+    if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
+      return;
+    if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
+    this.#redirectAddress = leader;
+    this.disconnect('moving to the leader');
+    this.#retryAtMs = nowMs;
+    this.#dial(nowMs);
+  }
+
+  /**
+   * Warns once that the client cannot switch to `leader` without exposing its password. The client
+   * stays with the connected replica, which forwards its commands.
+   */
+  #warnPlaintextLeader(leader: string): void {
+    if (leader === this.#lastLeaderWarnedAbout) return;
+    this.#lastLeaderWarnedAbout = leader;
+    this.#options.logger?.warn(
+      { event: 'plaintext-redirect', leader },
+      'not moving to the leader, because the password would travel unencrypted; ' +
+        'use TLS, or pass allowPlaintext: true',
+    );
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#connection?.close();
+    this.#connection = undefined;
+    this.#isUp = false;
+  }
+
+  #dial(nowMs: number): void {
+    const { addresses, connector, group, timings } = this.#options;
+    this.#address =
+      this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
+    if (this.#redirectAddress === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    this.#redirectAddress = '';
+    this.#loginError = undefined;
+    this.#addressLog.onDial(this.#address);
+    this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
+    const isPasswordSafe = isSafeToDial(this.#address, this.#options);
+    let hasClosed = false;
+    const ifCurrent = (run: () => void): void => {
+      if (!hasClosed && this.#connection === connection) run();
+    };
+    const events: Parameters<ClientConnector['connect']>[1] = {
+      open: () => ifCurrent(() => this.#sendHello(isPasswordSafe)),
+      frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
+      drain: () => ifCurrent(() => this.#options.on.drain()),
+      closed: (error) =>
+        ifCurrent(() => {
+          hasClosed = true;
+          this.#onClosed(error);
+        }),
+    };
+    const connection = connector.connect(this.#address, events, group);
+    this.#connection = connection;
+  }
+
+  /**
+   * Starts the handshake, unless that would send the password unencrypted. This is checked both at
+   * dial time and now, because the connector's TLS settings may have changed in between.
+   */
+  #sendHello(wasSafeAtDial: boolean): void {
+    const { auth, group } = this.#options;
+    if (!wasSafeAtDial || !isSafeToDial(this.#address, this.#options))
+      return this.#failLogin(exposedPasswordError(this.#address));
+    const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
+    const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
+    try {
+      this.#connection?.send(frame);
+    } catch (error) {
+      // `send` throws RangeError if the hello exceeds the frame size limit.
+      if (!(error instanceof RangeError)) throw error;
+      this.disconnect(`frameBytesMax is too small for the hello: ${error.message}`, { error });
+    }
+  }
+
+  #onClosed(error: Error | undefined): void {
+    const { clock, timings } = this.#options;
+    const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
+    if (error === undefined) this.disconnect('the other side closed the connection');
+    else {
+      // Strip the address, because `AddressLog` already prefixes each reason with it.
+      const reason = error.message.replace(`${this.#address}: `, '');
+      this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
+    }
+    if (wasStable) this.#dialAnother();
+  }
+
+  /**
+   * Dials a different address immediately. A replica that closes a working connection is probably
+   * restarting, and the other replicas are probably still up.
+   */
+  #dialAnother(): void {
+    const { addresses, clock } = this.#options;
+    if (addresses[this.#nextIndex] === this.#address)
+      this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    if (!this.#isClosed && addresses[this.#nextIndex] !== this.#address) this.#dial(clock.nowMs());
+  }
+
+  #onFrame(bytes: Uint8Array): void {
+    const message = readClientMessage(readFrame(bytes));
+    if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
+    if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
+    if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
+      if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
+    }
+    if (message.kind !== 'welcome') {
+      if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
+      return this.#options.on.message(message);
+    }
+    this.#isUp = true;
+    this.#upSinceMs = this.#options.clock.nowMs();
+    this.#handshakeDeadlineMs = Infinity;
+    this.#failureCount = 0;
+    this.#hasLoggedLoginError = false;
+    this.#replicaId = message.replica;
+    this.#addressLog.expireRefusals();
+    this.#options.on.up(message);
+    // Until the client switches to the leader, the connected replica forwards commands for it.
+    this.onLeaderHint({ address: message.leader, condition: message.condition });
+  }
+
+  /**
+   * Returns whether the client may use the replica's group. A client stays with the first group
+   * that it reaches, because a group with other data could lack the client's earlier writes, and
+   * could have given the client's session ID to someone else. It does follow a restore, one way.
+   */
+  #tryAdoptGroup({ groupId, restoredFrom }: GroupIdentity): boolean {
+    const previous = this.#groupId;
+    if (groupId === undefined || groupId === previous) return true;
+    if (previous !== undefined) {
+      if (restoredFrom !== previous) return false;
+      this.#options.logger?.warn(
+        { event: 'group-restored', previous, groupId },
+        'moving to a group that was restored from a backup; it may lack recent commands',
+      );
+    }
+    this.#groupId = groupId;
+    return true;
+  }
+
+  #refuseOtherGroup({ groupId }: GroupIdentity): void {
+    const reason =
+      `belongs to group ${groupId}, but this client has used group ${this.#groupId}, which has ` +
+      'the same name and other data. If the group was replaced on purpose, create a new client';
+    this.disconnect(reason, { isRefusal: true });
+  }
+
+  #onLoginDenied(wireError: WireError): void {
+    const message = `${this.#address} refused the login: ${wireError.message}`;
+    const error = fromWireError({ ...wireError, message });
+    const isFinal = error.code === 'RSL_AUTH_FAILED' || error.code === 'RSL_PERMISSION_DENIED';
+    if (isFinal) this.#failLogin(error);
+    else this.disconnect(wireError.message, { error });
+  }
+
+  #failLogin(error: RslError): void {
+    const { clock, logger, on, timings } = this.#options;
+    this.disconnect(error.message, { error });
+    // Back off, as the same credentials would fail again. `redialIfRefused` shortens the wait.
+    this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
+    this.#loginError = error;
+    // Log the error too, because there may be no pending call through which to report it.
+    if (!this.#hasLoggedLoginError) logger?.warn({ event: 'login-refused' }, error.message);
+    this.#hasLoggedLoginError = true;
+    on.refused();
+  }
+
+  /** Closes the connection and schedules the next attempt, with backoff. */
+  disconnect(reason: string, { error = new Error(reason), isRefusal = false } = {}): void {
+    const { clock, on, random, timings } = this.#options;
+    const nowMs = clock.nowMs();
+    const wasUp = this.#isUp;
+    this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
+    const kind = isRefusal ? 'refusal' : 'no-answer';
+    if (wasUp) this.#recordReplicaReached(reason, error);
+    else this.#addressLog.record(this.#address, { kind, description: reason, error });
+    const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
+    this.#leaderAddress = '';
+    this.#connection?.close();
+    this.#connection = undefined;
+    this.#isUp = false;
+    this.#handshakeDeadlineMs = Infinity;
+    // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
+    // quickly if every address refuses.
+    const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;
+    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
+    this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
+    this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
+    if (wasUp) on.down(reason);
+    if (haveAllRefused) on.refused();
+  }
+}

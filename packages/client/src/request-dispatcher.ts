@@ -1,0 +1,525 @@
+/**
+ * Sends a client's commands, queries and other requests, and resends those that are unanswered
+ * after a reconnect. The client's session ensures that a resent command executes at most once.
+ *
+ * Commands wait in a `ProposalQueue`, as they do on a replica. The queue resends commands when the
+ * ballot increases, so each new connection is given a higher, made-up ballot.
+ *
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
+ */
+import { requires } from '@rsl/contracts';
+import {
+  type Clock,
+  ClosedError,
+  type CommandList,
+  FrameError,
+  type Logger,
+  OutcomeUnknownError,
+  type Random,
+  type ResultListener,
+  RslError,
+  type SessionId,
+  sessionLimits,
+  type Slot,
+  SlotNotReachedError,
+} from '@rsl/core';
+import {
+  checkSegment,
+  commandOffsetsOf,
+  decodeSessionKey,
+  type Placement,
+  ProposalQueue,
+  type ProposalSink,
+  sessionIdOf,
+  type SessionRef,
+} from '@rsl/core/internal';
+import type {
+  ClientRequest,
+  ClientResponse,
+  ClientCommands,
+  CommandFailed,
+  ClientMessage,
+  RequestBody,
+  RequestDenied,
+  Welcome,
+} from './client-messages.ts';
+import {
+  type ClientLimits,
+  type ClientOptions,
+  replicaSideTimeoutMs,
+  type ResolvedClientOptions,
+} from './client-options.ts';
+import { ReplicaConnection } from './replica-connection.ts';
+import { ResponseTimeout } from './response-timeout.ts';
+import { fromWireError } from './wire-error.ts';
+import { PendingQueries, type PendingQuery } from './pending-queries.ts';
+import { PendingRequests } from './pending-requests.ts';
+
+export interface RequestDispatcherOptions
+  extends ResolvedClientOptions,
+    Pick<ClientOptions, 'addresses' | 'connector' | 'group'> {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Receives the replica's periodic status (JSON), after `setWatching(true)`. */
+  readonly onStatus: (bytes: Uint8Array) => void;
+}
+
+const backoffMsMin = 10;
+const backoffMsMax = 1_000;
+const closeTimeoutMs = 1_000;
+
+/** A command that fails with one of these codes is resent after a backoff. */
+const retryableCodes: ReadonlySet<string> = new Set([
+  'RSL_NOT_LEADER',
+  'RSL_OVERLOADED',
+  'RSL_OUTCOME_UNKNOWN',
+  'RSL_ABORTED',
+  'RSL_CLOSED',
+  'RSL_STORAGE_FULL',
+]);
+
+export class RequestDispatcher implements ProposalSink {
+  readonly #options: RequestDispatcherOptions;
+  readonly #connection: ReplicaConnection;
+  readonly #proposals: ProposalQueue;
+  readonly #requests: PendingRequests;
+  readonly #queries: PendingQueries;
+  readonly #responseTimeout: ResponseTimeout;
+  /** The client's limits, with `commandBytesMax` capped at the connected replica's limit. */
+  readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
+  /** The log position at which the session was opened. `slot` is 0 if there is no session. */
+  readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
+  #connectionCount = 0;
+  /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
+  #frameBytesMax = 0;
+  #replicaQueueLimits = { pendingBytesMax: 0, pendingCommandsMax: 0 };
+  #isOpeningSession = false;
+  #isWatching = false;
+  /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
+  #unsentFrame: ClientCommands | undefined;
+  #sessionUsedAtMs = 0;
+  #pausedUntilMs = 0;
+  #backoffMs = backoffMsMin;
+  #isSendScheduled = false;
+  #isAcceptingCalls = true;
+  #isClosed = false;
+
+  constructor(options: RequestDispatcherOptions) {
+    this.#options = options;
+    const { clock, limits, logger } = options;
+    this.#effectiveLimits = { ...limits };
+    this.#responseTimeout = new ResponseTimeout(options.timings);
+    // `self` and `runId` identify a replica, so a client passes 0.
+    this.#proposals = new ProposalQueue({ self: 0, runId: 0, limits: this.#effectiveLimits });
+    this.#requests = new PendingRequests(limits.pendingRequestsMax);
+    this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
+    const on = {
+      up: (welcome: Welcome) => this.#onUp(welcome),
+      down: (reason: string) => logger.debug({ reason }, 'disconnected from replica'),
+      refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
+      message: (message: ClientMessage) => this.#onMessage(message),
+      drain: () => this.#scheduleSend(),
+    };
+    this.#connection = new ReplicaConnection({ on, ...options });
+    clock.defer(() => this.#connection.onTick());
+  }
+
+  get connectedTo(): string | undefined {
+    return this.#connection.address;
+  }
+
+  get session(): SessionId | undefined {
+    return this.#sessionRef.slot === 0 ? undefined : sessionIdOf(this.#sessionRef);
+  }
+
+  /** The highest slot reported in any response to a query. */
+  get seenThrough(): Slot {
+    return this.#queries.seenThrough;
+  }
+
+  // ---- calls from the client
+
+  propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
+    const { nextSequence } = this.#proposals;
+    const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
+    this.#scheduleSend();
+    return first;
+  }
+
+  /** Sets whether a command that has not been sent yet may share its slot with other commands. */
+  setPlacement(sequence: number, placement: Placement): void {
+    this.#proposals.setPlacement(sequence, placement);
+  }
+
+  cancel(sequence: number, reason: unknown): void {
+    this.#proposals.cancel(sequence, reason);
+  }
+
+  async request(
+    body: RequestBody,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ): Promise<ClientResponse> {
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
+    const response = this.#requests.add(body, deadlineMs, signal);
+    this.#scheduleSend();
+    return response;
+  }
+
+  /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
+  checkRoomForQueries(count: number, bytes: number): void {
+    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
+    this.#queries.checkSpace(count, bytes);
+  }
+
+  addQuery(query: PendingQuery): void {
+    this.#queries.add(query);
+    this.#scheduleSend();
+  }
+
+  setWatching(on: boolean): void {
+    this.#isWatching = on;
+    this.#sendWatch();
+  }
+
+  /** Rejects new calls, and ends the session if there is a connection. Never rejects. */
+  async closeSession(): Promise<void> {
+    this.#isAcceptingCalls = false;
+    const { session } = this;
+    if (session === undefined || !this.#connection.isUp) return;
+    // Send queued commands first, so that they arrive before the session is closed.
+    this.#sendPending();
+    const deadlineMs = this.#options.clock.nowMs() + closeTimeoutMs;
+    const closed = this.#requests.add({ what: 'close', session }, deadlineMs);
+    this.#scheduleSend();
+    await closed.catch(() => undefined);
+  }
+
+  close(): void {
+    this.#isAcceptingCalls = false;
+    this.#isClosed = true;
+    this.#connection.close();
+    this.#failAll(closedError);
+  }
+
+  #failAll(createError: ErrorFactory): void {
+    const errorFor = memoizeErrors(createError);
+    this.#requests.failAll(errorFor(/* mayExecute */ false));
+    this.#queries.failAll(errorFor(/* mayExecute */ false));
+    this.#proposals.rejectAll(errorFor);
+  }
+
+  onTick(): void {
+    const nowMs = this.#options.clock.nowMs();
+    this.#responseTimeout.onProgress(
+      this.#proposals.doneThrough,
+      this.#connection.partialFrameBytes,
+    );
+    const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
+    if (isOverdue) this.#connection.disconnect('response timed out');
+    const callCount = this.#proposals.pendingCount + this.#queries.count + this.#requests.count;
+    if (callCount > 0) this.#connection.redialIfRefused();
+    this.#connection.onTick();
+    if (callCount > 0) this.#expire(nowMs);
+    if (nowMs - this.#sessionUsedAtMs >= this.#options.ttlMs / 3) this.#keepAlive();
+    this.#sendPending();
+  }
+
+  #expire(nowMs: number): void {
+    const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
+    this.#proposals.expire(nowMs, errorFor);
+    this.#requests.expire(nowMs, () => errorFor(/* mayExecute */ false));
+    // A numeric `consistency` is the slot that the replica must execute before it runs the query.
+    this.#queries.expire(nowMs, (consistency) =>
+      typeof consistency === 'number' && this.#connection.hasReachedReplica
+        ? new SlotNotReachedError(consistency)
+        : errorFor(/* mayExecute */ false),
+    );
+  }
+
+  // ---- the connection
+
+  get #isAwaitingResponse(): boolean {
+    const { pendingCount, queuedCount } = this.#proposals;
+    const hasRequests = this.#queries.hasInFlight || this.#requests.hasInFlight;
+    return this.#connection.isUp && (pendingCount > queuedCount || hasRequests);
+  }
+
+  #onUp({ commandBytesMax, pendingBytesMax, pendingCommandsMax }: Welcome): void {
+    // The replica accepts all commands of a frame or none, so a frame must fit into its queue.
+    this.#frameBytesMax = Math.min(this.#options.limits.frameCommandBytesMax, pendingBytesMax);
+    this.#replicaQueueLimits = { pendingBytesMax, pendingCommandsMax };
+    this.#connectionCount += 1;
+    this.#effectiveLimits.commandBytesMax = Math.min(
+      this.#options.limits.commandBytesMax,
+      commandBytesMax,
+    );
+    this.#unsentFrame = undefined;
+    this.#proposals.resendFromOlderBallots(this.#connectionBallot);
+    this.#requests.requeueAll();
+    this.#queries.requeueAll();
+    if (this.#isWatching) this.#sendWatch();
+    this.#scheduleSend();
+  }
+
+  get #connectionBallot(): { configuration: number; round: number; proposer: number } {
+    return { configuration: 1, round: this.#connectionCount, proposer: 0 };
+  }
+
+  #onMessage(message: ClientMessage): void {
+    switch (message.kind) {
+      case 'results':
+        return this.#onResults(message.segment);
+      case 'failed':
+        return this.#onFailed(message);
+      case 'response':
+        this.#responseTimeout.onResponse();
+        this.#requests.onResponse(message);
+        this.#queries.onResponse(message);
+        // Send any remaining queries. A response may answer only part of a batch of queries.
+        return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
+      case 'denied':
+        return this.#onDenied(message);
+      case 'leader':
+        return this.#connection.onLeaderHint(message);
+      case 'status':
+        return this.#options.onStatus(message.bytes);
+      default:
+        throw new FrameError(`unexpected ${message.kind} message from a replica`);
+    }
+  }
+
+  #onDenied(message: RequestDenied): void {
+    const willRetry = this.#requests.onDenied(message) || this.#queries.onDenied(message);
+    if (willRetry) {
+      this.#connection.onRetryableError(fromWireError(message.error));
+      this.#backOff();
+    } else this.#responseTimeout.onResponse();
+  }
+
+  /** Resolves consecutive commands with the results that are encoded in `segment`. */
+  #onResults(segment: Uint8Array): void {
+    const header = checkSegment(segment);
+    const { session } = header;
+    if (session === undefined) throw new FrameError('received results without a session');
+    // Ignore late results for an expired session: its commands have already been rejected.
+    if (!this.#isCurrentSession(session)) return;
+    // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
+    // sending a command does not: the replica may reject the command before it enters the log.
+    this.#sessionUsedAtMs = this.#options.clock.nowMs();
+    this.#backoffMs = backoffMsMin;
+    this.#responseTimeout.onResponse();
+    const { firstSequence } = session;
+    for (let i = 0; i < header.count; i += 1) this.#checkWasSent(firstSequence + i);
+    const results = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    this.#proposals.resolveRange(firstSequence, header.count, results);
+    this.#scheduleSend();
+  }
+
+  #onFailed(message: CommandFailed): void {
+    if (!this.#isCurrentSession(message)) return;
+    this.#checkWasSent(message.sequence);
+    const error = fromWireError(message.error);
+    if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
+    if (!retryableCodes.has(error.code)) {
+      this.#responseTimeout.onResponse();
+      this.#proposals.reject(message.sequence, error);
+      return this.#scheduleSend();
+    }
+    if (error.outcome === 'not-executed') this.#proposals.requeueNotExecuted(message.sequence);
+    else this.#proposals.requeuePossiblyExecuted(message.sequence);
+    this.#connection.onRetryableError(error);
+    this.#backOff();
+  }
+
+  #checkWasSent(sequence: number): void {
+    if (!this.#proposals.isUnsent(sequence)) return;
+    throw new FrameError(`received a response for command ${sequence}, which was not sent`);
+  }
+
+  #isCurrentSession({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
+    return slot === this.#sessionRef.slot && offset === this.#sessionRef.offset;
+  }
+
+  // ---- the session
+
+  #openSession(): void {
+    if (this.#isOpeningSession) return;
+    this.#isOpeningSession = true;
+    const { clock, ttlMs } = this.#options;
+    const deadlineMs = clock.nowMs() + replicaSideTimeoutMs;
+    this.#requests.add({ what: 'open', ttlMs }, deadlineMs).then(
+      ({ bytes }) => {
+        this.#isOpeningSession = false;
+        const { slot, offset } = decodeSessionKey(bytes);
+        this.#sessionRef.slot = slot;
+        this.#sessionRef.offset = offset;
+        this.#sessionUsedAtMs = clock.nowMs();
+        this.#scheduleSend();
+      },
+      (error: RslError) => {
+        this.#isOpeningSession = false;
+        if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
+        // `#expire` reports a timeout as RSL_NOT_LEADER, meaning that no leader answered in time.
+        const isLocalTimeout = error.code === 'RSL_NOT_LEADER';
+        const isFromReplica = this.#connection.isUp && !isLocalTimeout;
+        // Remember the replica's error, to report it if a command times out.
+        if (isFromReplica) this.#connection.onRetryableError(error);
+        // Back off, or a group with a full disk would be flooded with requests to open a session.
+        this.#backOff();
+      },
+    );
+  }
+
+  /** Rejects all pending commands when no session can be opened. None of them has been sent yet. */
+  #rejectCommands(error: RslError): void {
+    this.#proposals.rejectAll(() => error);
+    this.#scheduleSend();
+  }
+
+  #keepAlive(): void {
+    const { session } = this;
+    if (session === undefined) return;
+    const { clock, ttlMs } = this.#options;
+    this.#sessionUsedAtMs = clock.nowMs();
+    const acknowledged = this.#proposals.doneThrough;
+    const body = { what: 'use', session, acknowledged } as const;
+    this.#requests.add(body, this.#sessionUsedAtMs + ttlMs).catch((error: unknown) => {
+      const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
+      if (isExpired && this.session === session) this.#onSessionExpired(error);
+    });
+  }
+
+  /** Fails the commands sent in the expired session, because their outcome cannot be determined. */
+  #onSessionExpired(error: RslError): void {
+    // Log the expiry too, because there may be no pending command through which to report it.
+    this.#options.logger.warn(
+      { event: 'session-expired', session: this.session },
+      'the session has expired, which releases anything tied to it, such as locks; the next ' +
+        'command opens a new session',
+    );
+    this.#sessionRef.slot = 0;
+    this.#unsentFrame = undefined;
+    this.#proposals.rejectSent(error);
+    this.#scheduleSend();
+  }
+
+  // ---- sending
+
+  #scheduleSend(): void {
+    if (this.#isSendScheduled || this.#isClosed) return;
+    this.#isSendScheduled = true;
+    this.#options.clock.defer(() => {
+      this.#isSendScheduled = false;
+      this.#sendPending();
+    });
+  }
+
+  #sendPending(): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
+    if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
+    // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
+    // keep filling the replica's queue, and the retried commands would never get in.
+    if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
+    const send = (request: ClientRequest): boolean => this.#connection.send(request);
+    this.#requests.sendQueued(nowMs, send);
+    this.#queries.sendQueued(nowMs, send);
+    if (this.session !== undefined) this.#sendCommands();
+  }
+
+  #sendCommands(): void {
+    for (;;) {
+      if (this.#unsentFrame !== undefined) {
+        if (!this.#sendOrReject(this.#unsentFrame)) return;
+        this.#unsentFrame = undefined;
+      }
+      this.#sessionRef.acknowledged = this.#proposals.doneThrough;
+      const windowEnd = this.#sessionRef.acknowledged + this.#windowSize;
+      const windowRemaining = windowEnd + 1 - this.#proposals.firstQueued;
+      if (windowRemaining <= 0) return;
+      const countMax = Math.min(windowRemaining, this.#options.limits.frameCommandsMax);
+      const segment = this.#proposals.takeSegment(
+        this.#connectionBallot,
+        countMax,
+        this.#frameBytesMax,
+      );
+      if (segment === undefined) return;
+      const sentThrough = this.#proposals.firstQueued - 1;
+      this.#responseTimeout.onCommandsSent(segment.length, sentThrough);
+      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, segment };
+    }
+  }
+
+  /**
+   * The number of commands that may be sent past the last acknowledged result. More would be
+   * refused, because they would exceed the session's window or overflow the replica's queue.
+   */
+  get #windowSize(): number {
+    const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueueLimits;
+    const { pendingBytes, pendingCount } = this.#proposals;
+    const averageBytes = Math.max(1, pendingBytes / Math.max(1, pendingCount));
+    const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
+    return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
+  }
+
+  /**
+   * Sends a frame of commands, or returns false under backpressure. If the frame is too large, its
+   * commands are requeued for smaller frames. A single command that is too large is rejected.
+   */
+  #sendOrReject(message: ClientCommands): boolean {
+    try {
+      return this.#connection.send(message);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      const { count, firstSequence } = checkSegment(message.segment);
+      if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
+      else {
+        this.#frameBytesMax = message.segment.length >> 1;
+        for (let i = 0; i < count; i += 1) this.#proposals.requeueNotExecuted(firstSequence + i);
+      }
+      return true;
+    }
+  }
+
+  #sendWatch(): void {
+    if (!this.#connection.isUp) return;
+    const body = { what: 'watch', on: this.#isWatching } as const;
+    const deadlineMs = this.#options.clock.nowMs() + replicaSideTimeoutMs;
+    this.#requests.add(body, deadlineMs).catch(() => undefined);
+    this.#scheduleSend();
+  }
+
+  #backOff(): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (nowMs < this.#pausedUntilMs) return;
+    const half = Math.ceil(this.#backoffMs / 2);
+    this.#pausedUntilMs = nowMs + half + this.#options.random.nextInt(half);
+    this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
+    requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1: a backoff ends in the future (L6)');
+  }
+}
+
+/** Creates the error for a failed call. `mayExecute` is true only for a command that was sent. */
+type ErrorFactory = (mayExecute: boolean) => RslError;
+
+/** Caches one error per value of `mayExecute`, because thousands of calls may fail together. */
+function memoizeErrors(createError: ErrorFactory): ErrorFactory {
+  const errors: RslError[] = [];
+  return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));
+}
+
+const closedError: ErrorFactory = (mayExecute) =>
+  mayExecute
+    ? new OutcomeUnknownError('the client was closed; the command may still execute')
+    : new ClosedError('the client was closed');
+
+const tooLargeError = (cause: Error): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    'not-executed',
+    `the command is too large for this connection: ${cause.message}`,
+    { cause },
+  );

@@ -1,0 +1,243 @@
+/** Accepts client connections on behalf of a replica. */
+import {
+  type ClientConnection,
+  type ClientListener,
+  type Clock,
+  type Factory,
+  InvalidOptionError,
+  type Logger,
+  type Replica,
+  type ReplicaStatus,
+  type StateMachine,
+} from '@rsl/core';
+import {
+  checkInteger,
+  checkNoDuplicateCore,
+  checkOptionNames,
+  clientConnectionLimitsOf,
+  type OptionNames,
+  resolveLogger,
+  systemClock,
+  systemRandom,
+} from '@rsl/core/internal';
+import { AccessControl } from './access/access-control.ts';
+import { resolveUsers, type Users } from './access/users.ts';
+import { BufferBudget } from './buffer-budget.ts';
+import type { LeaderHint } from './client-messages.ts';
+import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import { WorkShare } from './work-share.ts';
+
+/** Options for `serveClients`. */
+export interface ServeClientsOptions {
+  /** A factory for the listener, such as `tcpListener(address)`. */
+  readonly listen: Factory<ClientListener>;
+  /** The state machine passed to `startReplica`. Without it, queries fail. */
+  readonly stateMachine?: Pick<StateMachine, 'query' | 'queryRole'>;
+  /**
+   * The contents of a users file, or the result of `createUsers`. Clients then need either a
+   * certificate that specifies a role, or a password. Without `users`, a TLS client needs such a
+   * certificate, and every plaintext client is an admin.
+   */
+  readonly users?: string | Uint8Array | Users | undefined;
+  /**
+   * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
+   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally, but
+   * each gets at least 1/256 of the limit.
+   */
+  readonly connectionCommandsMax?: number;
+  readonly logger?: Logger;
+  readonly clock?: Clock;
+}
+
+/** A listener that serves the clients of one replica. */
+export interface ClientServer {
+  /** The address that clients connect to. */
+  readonly address: string;
+  /** The number of open connections. */
+  readonly connections: number;
+  /**
+   * Replaces the users, and disconnects those that were removed or changed. Throws
+   * RSL_INVALID_OPTION, and changes nothing, if `contents` is invalid or the server was started
+   * without the `users` option.
+   */
+  reloadUsers(contents: string | Uint8Array): void;
+  /** Closes the listener and all connections; clients fail over to other replicas. Idempotent. */
+  close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+const optionNames: OptionNames<ServeClientsOptions> = {
+  listen: true,
+  stateMachine: true,
+  users: true,
+  connectionCommandsMax: true,
+  logger: true,
+  clock: true,
+};
+
+/**
+ * Serves client sessions, commands and queries through the public API of a local replica, until
+ * that replica stops. Set each member's `addresses.client` in `bootstrap`, so that clients can be
+ * redirected to the leader. Rejects with RSL_INVALID_OPTION or the listener's error.
+ */
+export async function serveClients<C, R>(
+  replica: Replica<C, R>,
+  options: ServeClientsOptions,
+): Promise<ClientServer> {
+  checkOptionNames(options, optionNames);
+  checkNoDuplicateCore({ replica, ...options });
+  if (typeof options.listen?.open !== 'function') {
+    throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
+  }
+  const { clock = systemClock, connectionCommandsMax = 16_384 } = options;
+  checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
+  const users = resolveUsers(options.users);
+  const { group } = replica.status();
+  const self = replica.id;
+  const limits = { ...replica.limits, ...clientConnectionLimitsOf(replica.limits) };
+  const logger = resolveLogger(options.logger, group, self);
+  const context = { group, self, limits, clock, random: systemRandom, logger };
+  const listener = await options.listen.open(context);
+  return new Gateway(replica, listener, {
+    ...options,
+    clock,
+    connectionCommandsMax,
+    logger,
+    users,
+  });
+}
+
+/**
+ * The memory budget that all listeners of a process share. It is keyed by clock so that each
+ * simulated process, which has its own clock, gets a separate budget.
+ */
+const budgets = new WeakMap<Clock, BufferBudget>();
+
+function budgetOf(clock: Clock): BufferBudget {
+  const budget = budgets.get(clock) ?? new BufferBudget();
+  budgets.set(clock, budget);
+  return budget;
+}
+
+type GatewayOptions = ServeClientsOptions &
+  Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
+
+class Gateway<C, R> implements ClientServer {
+  readonly #connections = new Set<GatewayConnection>();
+  readonly #listener: ClientListener;
+  readonly #replica: Replica<C, R>;
+  readonly #users: Users | undefined;
+  readonly #unsubscribe: () => void;
+  #closing: Promise<void> | undefined;
+
+  constructor(replica: Replica<C, R>, listener: ClientListener, options: GatewayOptions) {
+    this.#replica = replica;
+    this.#listener = listener;
+    this.#users = options.users;
+    const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
+    const query = stateMachine?.query?.bind(stateMachine);
+    const queryRole = stateMachine?.queryRole?.bind(stateMachine);
+    const access = new AccessControl(options.users, logger, clock);
+    const leaderHint = (): LeaderHint => this.#leaderHint();
+    const defer = (run: () => void): void => clock.defer(run);
+    const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare() };
+    const sharedOptions = { replica, query, queryRole, access, leaderHint, defer, ...bounds };
+    listener.serve((connection: ClientConnection) => {
+      const onClosed = (): void => void this.#connections.delete(gatewayConnection);
+      const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });
+      this.#connections.add(gatewayConnection);
+      return gatewayConnection;
+    });
+    const onChange = (): void => this.#sendLeaderHints();
+    replica.on('leading', onChange);
+    replica.on('following', onChange);
+    replica.on('configuration', onChange);
+    // Use `ended`, not the `stopped` event. With a `stopped` listener, the replica would consider a
+    // fatal error handled, and would not throw it.
+    const onEnded = (): void => void this.close();
+    replica.ended.addEventListener('abort', onEnded);
+    const stopTicks = clock.everyMs(gatewayTickMs, () => {
+      for (const connection of this.#connections) connection.onTick();
+      this.#sendStatusToWatchers();
+      this.#dropClientsIfNotAdmitted();
+    });
+    this.#unsubscribe = () => {
+      stopTicks();
+      replica.off('leading', onChange);
+      replica.off('following', onChange);
+      replica.off('configuration', onChange);
+      replica.ended.removeEventListener('abort', onEnded);
+    };
+    if (replica.ended.aborted) onEnded();
+  }
+
+  get address(): string {
+    return this.#listener.address;
+  }
+
+  get connections(): number {
+    return this.#connections.size;
+  }
+
+  reloadUsers(contents: string | Uint8Array): void {
+    if (this.#users === undefined)
+      throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
+    this.#users.reload(contents);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #close(): Promise<void> {
+    this.#unsubscribe();
+    for (const connection of this.#connections) connection.end();
+    await this.#listener.close();
+  }
+
+  #leaderHint(): LeaderHint {
+    const status = this.#replica.status();
+    const address = status.members.find(({ id }) => id === status.leader)?.addresses.client ?? '';
+    const { groupId, restoredFrom } = status;
+    return { kind: 'leader', address, condition: conditionOf(status), groupId, restoredFrom };
+  }
+
+  #sendLeaderHints(): void {
+    const hint = this.#leaderHint();
+    for (const connection of this.#connections) connection.sendLeaderHint(hint);
+  }
+
+  /**
+   * Disconnects clients if the group does not accept this replica as a member, so that they try
+   * another replica instead of timing out. Clients that watch the status stay connected.
+   */
+  #dropClientsIfNotAdmitted(): void {
+    if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
+    for (const connection of this.#connections) if (!connection.isWatching) connection.end();
+  }
+
+  #sendStatusToWatchers(): void {
+    const watchers = [...this.#connections].filter(({ isWatching }) => isWatching);
+    if (watchers.length === 0) return;
+    const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
+    for (const connection of watchers) connection.sendStatus(bytes);
+  }
+}
+
+const isNotAdmitted = ({ alarms }: ReplicaStatus): boolean =>
+  alarms.some(({ kind }) => kind === 'not-admitted');
+
+/** Completes the phrase "reached replica 1, which …" in the errors of clients. */
+function conditionOf(status: ReplicaStatus): string {
+  const { leader, members, self } = status;
+  if (isNotAdmitted(status)) return 'is not a member, and is refused by the group';
+  if (members.length === 0) return 'is not bootstrapped and has not joined a group';
+  if (leader === undefined) return 'knows no leader (is a majority of the members up?)';
+  return leader === self ? 'is the leader' : `follows replica ${leader}`;
+}

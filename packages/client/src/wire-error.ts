@@ -1,0 +1,50 @@
+/** Converts errors to and from the form that is sent to clients, keeping their class and fields. */
+import * as errors from '@rsl/core';
+import type { WireError } from './client-messages.ts';
+
+const { errorCodes, RslError } = errors;
+
+/** `DivergedError.subject` is named `of` on the wire. */
+const toWireKey = (code: string, key: string): string =>
+  code === 'RSL_DIVERGED' && key === 'subject' ? 'of' : key;
+const fromWireKey = (code: string, key: string): string =>
+  code === 'RSL_DIVERGED' && key === 'of' ? 'subject' : key;
+
+/** Converts an error for sending to a client. Omits `cause`, which can be any value. */
+export function toWireError(error: unknown): WireError {
+  if (!(error instanceof RslError)) {
+    return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
+  }
+  const { code, outcome, message } = error;
+  const fields = Object.entries(error)
+    .filter(isSubclassField)
+    .map(([key, value]: [string, unknown]) => [toWireKey(code, key), value] as const);
+  if (fields.length === 0) return { code, outcome, message };
+  return { code, outcome, message, fields: Object.fromEntries(fields) };
+}
+
+/** Rebuilds an error. An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
+export function fromWireError({ code, outcome, message, fields }: WireError): errors.RslError {
+  const knownCode = Object.hasOwn(errorCodes, code)
+    ? (code as errors.RslErrorCode)
+    : 'RSL_INTERNAL';
+  const classes: Readonly<Record<string, unknown>> = errors;
+  const className = errorCodes[knownCode].class;
+  // `errors` has every class except ContractViolation, which belongs to another package.
+  const name = className in classes ? className : 'RslError';
+  // Create an instance of the subclass, but run only the RslError constructor. A subclass's
+  // constructor would compose a new message instead of keeping the received one.
+  const errorClass = classes[name] as typeof RslError;
+  const error = Reflect.construct(RslError, [knownCode, outcome, message], errorClass);
+  const classFields = Object.entries(fields ?? {})
+    .map(([key, value]) => [fromWireKey(code, key), value] as const)
+    .filter(([key]) => !(key in error));
+  return Object.assign(error, Object.fromEntries(classFields), { name });
+}
+
+/** True for a field that a subclass adds, such as `limit`, if JSON can represent it. */
+function isSubclassField([key, value]: readonly [string, unknown]): boolean {
+  if (key === 'name' || key === 'code' || key === 'outcome') return false;
+  const items: readonly unknown[] = Array.isArray(value) ? value : [value];
+  return items.every((item) => typeof item === 'string' || typeof item === 'number');
+}

@@ -1,0 +1,698 @@
+/** The public interface of a replica: its options, methods, status, metrics and events. */
+import type { EventEmitter } from 'node:events';
+import type { GroupSettings } from '../codec/group-settings.ts';
+import type { ElectionControls, ElectionOptions } from './election-api.ts';
+import type { RslError } from '../errors/errors.ts';
+import type { Limits, PrimaryLimits, SlowThresholds, Timings } from '../limits.ts';
+import type { Ballot } from '../paxos/ballot.ts';
+import type { ElectionStatus } from '../paxos/election/policy.ts';
+import type { GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Role } from '../ports/client-transport.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { Layer } from '../ports/layer.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { Factory } from '../ports/factory.ts';
+import type { Random } from '../ports/random.ts';
+import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import type { PeerAddress, Transport } from '../ports/transport.ts';
+import type { SessionId } from '../sessions/session-key.ts';
+
+/** Options for `startReplica`. Only the first five are required. */
+export interface ReplicaOptions<C, R> extends ElectionOptions {
+  /** The name of the group, 1 to 128 bytes of UTF-8. Must be the same on every member. */
+  readonly group: string;
+  /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
+  readonly self: ReplicaId;
+  /** `defineMachine({…}).create()`, or a raw `StateMachine`, for which C and R are Uint8Array. */
+  readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
+  /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
+  readonly log: Factory<LogStore>;
+  readonly transport: Factory<Transport>;
+  /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
+  readonly runtime?: undefined;
+  /**
+   * The replicas to ask for the group's configuration (membership) if this replica has none, or
+   * cannot reach the members that it knows. Their answers are trusted. A new replica with no
+   * `peers` trusts the first group that contacts it. This list never changes the membership.
+   *
+   * If a member is unreachable at the address stored in the configuration, the replica also tries
+   * the address listed here, so a group can restart after its addresses have changed. To store the
+   * new addresses, use `change({ move })` from @rsl/config-change.
+   */
+  readonly peers?: readonly PeerAddress[];
+  readonly limits?: Partial<PrimaryLimits>;
+  readonly timings?: Partial<Timings>;
+  /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
+  readonly slow?: Partial<SlowThresholds>;
+  /**
+   * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
+   * crashes every replica. List only slots that no replica has executed, and list them on every
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica's snapshot shows that a
+   * listed slot was executed, startup fails with RSL_INVALID_OPTION.
+   *
+   * Once the replica has skipped a slot, it also skips that slot after a restart without this
+   * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.
+   */
+  readonly skip?: readonly Slot[];
+  /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
+  readonly unskip?: readonly Slot[];
+  /**
+   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Layers wrap the protocol like
+   * middleware, with the first one outermost. Each needs a distinct `Layer.channel`. All members
+   * need the same layers, except while a rolling restart adds a layer; see docs/guide/upgrades.md.
+   */
+  readonly layers?: readonly Layer[];
+  /**
+   * Keeps the group at or below this application version, so that an upgrade can be rolled back.
+   * Defaults to `stateMachine.version`, which the group adopts as soon as all voters support it.
+   */
+  readonly groupVersionMax?: number;
+  /**
+   * Text that the other members see while this replica leads, such as the address of its service:
+   * at most 1,024 bytes of UTF-8. See `setLeaderCookie`.
+   */
+  readonly leaderCookie?: string;
+  /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
+  readonly lease?: LeaseOptions;
+  /**
+   * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
+   * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
+   * nor heartbeats. The worker must then be able to recreate the log and transport factories from
+   * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
+   */
+  readonly isolation?: 'inline' | 'thread';
+  /** Defaults to `stderrLogger`, which prints warnings and errors. */
+  readonly logger?: Logger;
+  /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
+  readonly clock?: Clock;
+  readonly random?: Random;
+}
+
+/**
+ * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if a
+ * host's wall clock keeps advancing while the host is paused. Read docs/decisions/0013-leases.md
+ * before use.
+ */
+export interface LeaseOptions {
+  /**
+   * How long a member refuses to help elect another leader after granting a lease. Must be at most
+   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. Each
+   * member grants only leases that are shorter than its own `electionTimeoutMsMin`.
+   */
+  readonly durationMs: number;
+  /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
+  readonly drift: number;
+}
+
+/** Options common to all asynchronous calls. */
+export interface CallOptions {
+  /** How long to keep trying, across leader changes: 1 to 2^31 − 1 ms. Defaults to 10,000. */
+  readonly timeoutMs?: number;
+  /** Aborts the call with RSL_ABORTED, or RSL_OUTCOME_UNKNOWN if the command was already sent. */
+  readonly signal?: AbortSignal;
+}
+
+/** Options for one command. */
+export interface ProposeOptions extends CallOptions {
+  /** Executes the command alone in its slot, instead of in a batch with others. Default: false. */
+  readonly exclusive?: boolean;
+  /**
+   * Like `exclusive`, but also makes this command the last that the leader proposes in its term.
+   * The leader then transfers leadership, or begins a new term if no member takes over. Later
+   * commands wait for the next term. Not available to remote clients. Default: false.
+   */
+  readonly last?: boolean;
+}
+
+/** Options for closing a replica. */
+export interface CloseOptions {
+  /** Whether a leader transfers leadership first (the default). If false, it stops at once. */
+  readonly transfer?: boolean;
+}
+
+/** Receives the outcome of each command of `proposeMany`, in order unless the leader changes. */
+export interface ResultListener {
+  /** Command `i` of the call was executed and returned `result`. */
+  result(i: number, result: Uint8Array): void;
+  /**
+   * If defined, this is called instead of `result`, to avoid an allocation per command. The result
+   * is `bytes.subarray(start, end)` and is valid only during the call.
+   */
+  resultRange?(i: number, bytes: Uint8Array, start: number, end: number): void;
+  /** Command `i` failed. `error.outcome` indicates whether the command may still execute. */
+  error(i: number, error: RslError): void;
+}
+
+/**
+ * The consistency level of a read.
+ * - `linearizable`: reflects every command acknowledged to any caller before the read began.
+ * - `atLeast`: waits until the given slot has executed; works on any replica, even a non-voter.
+ *   Pass the highest slot seen so far for monotonic reads and read-your-writes.
+ * - `local`: reflects the current state of this replica, which may be stale.
+ */
+export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
+
+/** The connection to another replica, as this replica sees it. */
+export interface PeerStatus {
+  readonly id: ReplicaId;
+  readonly addresses: Readonly<Record<string, string>>;
+  /** Whether this replica is connected to the peer. Always true in the replica's own entry. */
+  readonly connected: boolean;
+  /** Why the peer is not connected, if known, such as `connection refused (ECONNREFUSED)`. */
+  readonly lastError?: string;
+}
+
+/** A member of the configuration, as seen by one replica. */
+export interface MemberStatus extends PeerStatus {
+  readonly store: StoreId; // The store ID: the random ID of the member's log.
+  readonly role: 'voter' | 'observer';
+  /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
+  readonly applicationVersion: number | undefined;
+  /** The member's election settings, up to `statusIntervalMs` old. Undefined until it replies. */
+  readonly election: ElectionStatus | undefined;
+  /** Present only in the status of the leader. */
+  readonly health?: MemberHealth;
+}
+
+/**
+ * How well a member keeps up, as the leader sees it. In the leader's own entry, only
+ * `executedThrough` and `votePayload` are meaningful, and the counts are 0.
+ */
+export interface MemberHealth {
+  /**
+   * The number of lost connections and failed connection attempts since the member was last
+   * connected. Not every transport counts them.
+   */
+  readonly connectionFailures: number;
+  /** The time since the last of those failures. */
+  readonly lastFailureAgeMs: number | undefined;
+  /** The bytes that wait in the leader's send queues for the member. */
+  readonly queuedBytes: number;
+  /** The number of slots that the leader has sent to this voter and that still await its vote. */
+  readonly slotsOutstanding: number;
+  /** The highest slot sent to the member, and how long ago the leader last sent it a proposal. */
+  readonly lastSend: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The highest slot that the member acknowledged to the leader, and how long ago it did so. */
+  readonly lastVote: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The last slot that the member reported as executed. Undefined until it has replied. */
+  readonly executedThrough: Slot | undefined;
+  /** The member's latest `setVotePayload` value, in decimal. Undefined until it has replied. */
+  readonly votePayload: string | undefined;
+}
+
+/** A peer's last reply to the status requests that are sent every `statusIntervalMs`. */
+export interface PeerReport {
+  readonly id: ReplicaId;
+  /** The time since the reply arrived. An idle group may suspend requests; see `quiesceAfterMs`. */
+  readonly ageMs: number;
+  /** How long the peer has left a newer request unanswered, or 0 if no request is pending. */
+  readonly unansweredMs: number;
+  readonly executedThrough: Slot;
+  /** The text that the peer passed to `setMetadata`. Only members receive it. */
+  readonly metadata: string | undefined;
+}
+
+/** A condition that needs an operator. It is logged when it begins and when it ends. */
+export interface Alarm {
+  /**
+   * - `diverged`: `member` differs from a quorum in its results or state. If replicas differ and
+   *   no quorum agrees on one state, a replica raises this alarm about itself, and rejects reads
+   *   and new commands with RSL_DIVERGED.
+   * - `clock-skew`: `member` and a quorum disagree on the time by more than `clockSkewMsMax`.
+   * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
+   *   machine sees) follows one of the slower clocks.
+   * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
+   * - `layers-differ`: `member` and this replica have different `layers`.
+   * - `other-group`: the connected replica `member` belongs to another group of the same name.
+   * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
+   * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
+   *   members have changed, update `peers`.
+   * - `log-full`: this replica's log has less free space than `logReserveBytes`.
+   * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
+   * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
+   * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
+   */
+  readonly kind:
+    | 'diverged'
+    | 'clock-skew'
+    | 'clocks-disagree'
+    | 'time-ahead'
+    | 'layers-differ'
+    | 'other-group'
+    | 'not-admitted'
+    | 'unknown-members'
+    | 'log-full'
+    | 'snapshot-large'
+    | 'snapshot-space'
+    | 'timer-stuck';
+  readonly member?: ReplicaId;
+  /** What is wrong and what to do. */
+  readonly message: string;
+}
+
+/** The status of a replica at one instant, as a JSON-serializable object. */
+export interface ReplicaStatus {
+  readonly group: string;
+  readonly self: ReplicaId;
+  /**
+   * The random ID of this replica's log. The replica votes only if the membership lists this ID.
+   */
+  readonly store: StoreId;
+  /**
+   * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
+   *   members that its log has not been replaced by an older copy.
+   * - `non-voter`: replicates without voting, because no voter has this replica's `store`. As an
+   *   exception, a voter reports `non-voter` while it fetches a snapshot to replace its lost state.
+   *   Such a voter still votes, but cannot lead.
+   * - `stopped`: see `reason`.
+   */
+  readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
+  readonly reason: { readonly code: string; readonly message: string } | undefined;
+  /** The active alarms. Normally empty. */
+  readonly alarms: readonly Alarm[];
+  /** The group's protocol version, application version and payload limit at `executedThrough`. */
+  readonly settings: GroupSettings;
+  /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
+  readonly isQuiescent: boolean;
+  readonly leader: ReplicaId | undefined;
+  /** The leader's application-defined text, if any. Undefined until this replica is a member. */
+  readonly leaderCookie: string | undefined;
+  /**
+   * Set while there is no leader because `ElectionControls` keep some members from leading or from
+   * voting. The text lists those members.
+   */
+  readonly noLeaderReason: string | undefined;
+  /** This replica's election settings, including the values that its election hooks returned. */
+  readonly election: ElectionStatus;
+  readonly ballot: Ballot;
+  /** Distinguishes the group from others of the same name. Undefined until it is known. */
+  readonly groupId: GroupId | undefined;
+  /** The `groupId` of the group from whose backup this group started, if any. */
+  readonly restoredFrom: GroupId | undefined;
+  /** The sequence number of the current configuration. It grows with each membership change. */
+  readonly configuration: number;
+  readonly members: readonly MemberStatus[];
+  /**
+   * The replicas from `peers` or `bootstrap`, which are contacted until a configuration is known.
+   */
+  readonly peers: readonly PeerStatus[];
+  /** The oldest slot that is still in the log. */
+  readonly firstSlot: Slot;
+  /** On a leader, the last slot proposed. On other replicas, equal to `dispatchedThrough`. */
+  readonly proposedThrough: Slot;
+  /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
+  readonly dispatchedThrough: Slot;
+  readonly executedThrough: Slot;
+  /** The slots that this replica does not execute, in ascending order; see the `skip` option. */
+  readonly skippedSlots: readonly Slot[];
+  /** Replicated time (Unix ms, from the leaders' clocks) as of `executedThrough`; initially 0. */
+  readonly timeMs: number;
+  /** The number and total size of commands proposed on this replica that await a result. */
+  readonly pendingCommands: number;
+  readonly pendingBytes: number;
+  readonly log: {
+    readonly mode: string; // How the log writes, such as `file, O_DSYNC, writer thread`.
+    readonly bytesUsed: number;
+    readonly bytesFree: number;
+  };
+  /** Event counts since the replica started, by name. */
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+/** Summary of integer samples, accurate to three significant digits. All 0 without samples. */
+export interface Distribution {
+  readonly count: number;
+  readonly min: number;
+  readonly mean: number;
+  readonly p50: number;
+  readonly p90: number;
+  readonly p99: number;
+  readonly p999: number;
+  readonly max: number;
+}
+
+/**
+ * Measurements since the start or the last reset, as a JSON-serializable object. Fields ending in
+ * `Us` are in microseconds, from 1 to 3,600,000,000; shorter durations count as 1.
+ */
+export interface ReplicaMetrics {
+  /** The length of the measurement period. */
+  readonly elapsedMs: number;
+  /** The same counters as in the status. A reset does not clear them. */
+  readonly counters: Readonly<Record<string, number>>;
+  /** Latency from `propose` to the result on this replica, sampled for one command in 64. */
+  readonly commandUs: Distribution;
+  /** On the leader: latency from proposing a slot until it and all earlier slots are decided. */
+  readonly decideUs: Distribution;
+  /** Latency from a log append until it is durable. One append may hold many records. */
+  readonly appendUs: Distribution;
+  /**
+   * The duration and size of each read from the log: for the replay at startup, for a peer that is
+   * catching up, or for a state machine that has fallen behind.
+   */
+  readonly logReadUs: Distribution;
+  readonly logReadBytes: Distribution;
+  /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
+  readonly executeUs: Distribution;
+  /** The duration of a turn (one pass of the protocol's loop), sampled at each timer tick. */
+  readonly turnUs: Distribution;
+  /** How late each of those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
+  readonly turnDelayUs: Distribution;
+  /** Commands and bytes per executed batch. Excludes batches without commands. */
+  readonly batchCommands: Distribution;
+  readonly batchBytes: Distribution;
+}
+
+/** All samples of one measurement since the replica started. A reset does not clear them. */
+export interface HistogramTotals {
+  readonly count: number;
+  readonly sum: number;
+  /**
+   * The buckets that have samples, in ascending order. The counts are not cumulative. Upper bounds
+   * are inclusive, and there are four per power of two: …, 8, 10, 12, 14, 16, 20, 24, …
+   */
+  readonly buckets: readonly (readonly [upperBound: number, count: number])[];
+}
+
+/** The measurements of `ReplicaMetrics`, with the same names and units, as bucket counts. */
+export type ReplicaHistograms = Readonly<
+  Record<Exclude<keyof ReplicaMetrics, 'counters' | 'elapsedMs'>, HistogramTotals>
+>;
+
+/**
+ * One term as leader. Another replica may become leader before this one finds out, so protect any
+ * action that requires mutual exclusion with `fencingToken`.
+ */
+export interface Leadership {
+  readonly ballot: Ballot;
+  /**
+   * 34 hexadecimal digits. Compared as strings, a later leadership always has a greater token, also
+   * in a group that is restored from this group's backup. Attach it to every request to an external
+   * system; that system should record the greatest token it has seen and reject smaller ones.
+   */
+  readonly fencingToken: string;
+  /**
+   * Aborts when this replica steps down, is about to campaign again, or stops. It aborts before the
+   * `following` or `stopped` event, and may already be aborted when `leading` is delivered. As with
+   * any AbortSignal, an error thrown by a listener becomes an uncaught exception. With
+   * `isolation: 'thread'`, the signal may abort late if the calling thread is busy.
+   */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. Each
+ * `leading` is followed by at most one `recovered` with the same ballot and then, unless the
+ * replica stops, by `following`.
+ *
+ * An `error` or `stopped` listener that throws or rejects causes an uncaught exception. Failures of
+ * other listeners are only logged.
+ */
+export interface ReplicaEvents {
+  /** This replica became leader. It may not have executed all earlier slots yet. */
+  leading: [leadership: Leadership];
+  /** The leader has executed every slot that earlier leaders may have decided. */
+  recovered: [leadership: Leadership];
+  /**
+   * This replica is not the leader. `leader` is undefined if no leader is known. `cookie` is that
+   * leader's `leaderCookie`, and the event is emitted again whenever the cookie changes.
+   */
+  following: [
+    event: { readonly leader: ReplicaId | undefined; readonly cookie?: string | undefined },
+  ];
+  /** The group was bootstrapped, or this replica learned of a configuration. */
+  configuration: [event: { readonly membership: Membership }];
+  peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
+  /**
+   * The replica failed, and `stopped` follows. If neither event has a listener, the error becomes
+   * an uncaught exception once the replica has closed, which ends the process. Removal from the
+   * group (RSL_RETIRED) is not a failure: it is logged, and reported only by `stopped`.
+   */
+  error: [error: RslError];
+  /**
+   * The replica stopped; `error` is undefined after `close`. This is always the last event and is
+   * emitted once. Listeners added afterwards receive it too.
+   */
+  stopped: [event: { readonly error: RslError | undefined }];
+}
+
+/** A client session. Each command executes at most once, however often it is resent. */
+export interface Session<C = Uint8Array, R = Uint8Array> {
+  /** Unique within the group and never reused. */
+  readonly id: SessionId;
+  /**
+   * Aborts when the session is closed or expires, or its replica stops. The state machine's
+   * `sessionEnded` hook may run some time before this signal aborts.
+   */
+  readonly ended: AbortSignal;
+  /**
+   * Like `Replica.propose`, but the state machine also receives the session ID. Rejects with
+   * RSL_SESSION_EXPIRED after the session ends, or RSL_OVERLOADED beyond 4,096 pending commands.
+   */
+  propose(command: C, options?: ProposeOptions): Promise<R>;
+  /** Like `Replica.proposeMany`, within this session. */
+  proposeMany(
+    commands: readonly Uint8Array[],
+    results: ResultListener,
+    options?: { readonly timeoutMs?: number },
+  ): void;
+  /** Ends the session on every replica, and resolves once it has ended on this one. Idempotent. */
+  close(options?: CallOptions): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
+export interface SessionOptions extends CallOptions {
+  /**
+   * The session expires after this long without a command or keep-alive: 1 s to 24 h, default 30 s.
+   * The replica sends keep-alives automatically. Time without a working leader does not count.
+   */
+  readonly ttlMs?: number;
+}
+
+/** Commands in one buffer: command `i` is `bytes.subarray(offsets[i], offsets[i + 1])`. */
+export interface PackedCommands {
+  readonly bytes: Uint8Array;
+  readonly offsets: Uint32Array;
+}
+
+/** The commands of one call, either in separate buffers or packed into one. */
+export type CommandList = readonly Uint8Array[] | PackedCommands;
+
+/** Identifies consecutive commands of a session. The client numbers its commands from 1. */
+export interface SessionCommandRange {
+  readonly session: SessionId;
+  readonly firstSequence: number;
+  /** The client has every result through this sequence number and won't resend those commands. */
+  readonly acknowledged: number;
+  /** If true, the range is one command that executes alone in its slot. Defaults to false. */
+  readonly isExclusive?: boolean;
+}
+
+/**
+ * The result of looking up a session: its owner if it is open, or one of these values:
+ * - `ended`: the session is not open and never will be.
+ * - `unknown`: this replica has not executed the slot that would have opened the session.
+ */
+export type SessionLookup = { readonly owner: string | undefined } | 'ended' | 'unknown';
+
+/**
+ * For gateways that serve remote clients, each with its own session. Such a client may resend a
+ * command through any replica, and the command still executes only once. A command fails with
+ * RSL_SESSION_EXPIRED if its session has ended, or with RSL_RESULT_GONE if the client resends it
+ * after acknowledging its result.
+ */
+export interface SessionRelay {
+  /**
+   * Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. `owner`, 1 to 64
+   * visible ASCII characters, is replicated with the session and returned by `lookUp`.
+   */
+  open(ttlMs: number, options?: CallOptions & { readonly owner?: string }): Promise<SessionId>;
+  /**
+   * Looks up a session in this replica's state. Session IDs are easy to guess, so check the owner
+   * before letting a client use a session.
+   */
+  lookUp(session: SessionId): SessionLookup;
+  /**
+   * Like `Replica.proposeMany`, but takes ownership of the bytes, and validates each command with
+   * the codec. `role` is the client's role. It defaults to `admin`, and is checked against
+   * `StateMachine.commandRole`.
+   *
+   * Throws only if `range` or `timeoutMs` is invalid. `results` receives all other errors, possibly
+   * before this method returns. A rejected command does not affect the other commands. The outcome
+   * `not-executed` applies only to this attempt: another copy of a resent command may execute.
+   */
+  propose(
+    range: SessionCommandRange,
+    commands: CommandList,
+    results: ResultListener,
+    options?: { readonly timeoutMs?: number; readonly role?: Role },
+  ): void;
+  /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
+  keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
+  /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */
+  close(session: SessionId, options?: CallOptions): Promise<void>;
+}
+
+/** The commands that were executed in one slot. They are identical on every replica. */
+export interface ExecutedSlot<C = Uint8Array> {
+  readonly slot: Slot;
+  /** Replicated time in Unix milliseconds. Only `resetTime` makes it decrease. */
+  readonly timeMs: number;
+  /**
+   * The commands in execution order; a resent command appears only where it was executed. May be
+   * empty, for example if the slot only advanced time or is listed in `skip`. If the commands are
+   * raw bytes, you may keep but not modify them.
+   */
+  readonly commands: readonly C[];
+}
+
+/** Options for `Replica.executed`. */
+export interface ExecutedStreamOptions {
+  /** The first slot to yield, 1 to 2^53 − 1. Defaults to the next slot this replica executes. */
+  readonly from?: Slot;
+  /** Ends the stream with RSL_ABORTED. */
+  readonly signal?: AbortSignal;
+}
+
+/** A running replica. Call its methods only from the thread that started it. */
+export interface Replica<C = Uint8Array, R = Uint8Array>
+  extends EventEmitter<ReplicaEvents>,
+    ElectionControls {
+  readonly id: ReplicaId;
+  /** The limits in effect, including defaults. */
+  readonly limits: Limits;
+  /**
+   * Executes a command once on every replica and resolves with its result. Works on any replica:
+   * the command is forwarded to the leader, and resent to the next leader if it is known not to
+   * have executed. Rejects with an RslError whose `outcome` indicates whether the command may still
+   * execute. Commands execute in the order proposed, unless the leader changes in between.
+   * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
+   */
+  propose(command: C, options?: ProposeOptions): Promise<R>;
+  /**
+   * Proposes encoded commands without a promise for each. If it throws, no command is sent. Unlike
+   * `propose`, it does not copy the commands, so leave each unchanged until it has its result.
+   */
+  proposeMany(
+    commands: readonly Uint8Array[],
+    results: ResultListener,
+    options?: { readonly timeoutMs?: number },
+  ): void;
+  /** Opens a session, which lasts until it is closed or this replica stops. */
+  openSession(options?: SessionOptions): Promise<Session<C, R>>;
+  /** Manages sessions on behalf of remote clients. */
+  readonly relay: SessionRelay;
+  /**
+   * Waits until the local state is safe to read at `level`, and resolves with the slot that the
+   * state reflects. Rejects with RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED on timeout, or with
+   * RSL_OVERLOADED if too many reads are pending (`pendingReadsMax`).
+   */
+  barrier(level: ReadLevel, options?: CallOptions): Promise<Slot>;
+  /**
+   * The last slot that the state machine has executed. To learn which slot a read reflects, read
+   * the state and this property without an `await` in between.
+   */
+  readonly executedThrough: Slot;
+  /**
+   * Streams every executed slot once and in order, including slots without commands and slots
+   * replayed at startup. A consumer can resume on any replica by passing `from`. A slow consumer
+   * does not slow the replica, which buffers only the newest `streamBytesMax` bytes of slots.
+   *
+   * The stream fails with RSL_STREAM_BEHIND if its next slot is not buffered, RSL_CLOSED if the
+   * replica stops, or RSL_OVERLOADED if more than `streamsMax` streams are waiting. It omits
+   * commands that cannot be decoded. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
+   */
+  executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
+  /**
+   * Creates the group. Call it once in the life of a group, on one of `members`, and never as part
+   * of a normal start: a replica cannot tell a lost log from a new one, so it would create a second
+   * group if its peers were out of reach. A replica that is not among `members` never creates the
+   * group, but waits to learn of it.
+   *
+   * Waits until all `members` are up and have agreed on the configuration, and resolves with
+   * `bootstrapped` once a quorum has stored it durably. Rejects with RSL_BOOTSTRAP_INCOMPLETE on
+   * timeout, after which the call may be repeated, and with RSL_INVALID_OPTION if `members` omits
+   * a replica of the `peers` option.
+   *
+   * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
+   * replica was already in the group when it started, or if the group still has its first
+   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`.
+   */
+  bootstrap(
+    members: readonly PeerAddress[],
+    options?: CallOptions,
+  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  /**
+   * Sets replicated time back to the time a quorum agrees on. Use it after a majority of clocks
+   * ran ahead, and correct the clocks first. The state machine's `timeReset` runs on every replica,
+   * and the call resolves once it has run locally. Rejects with RSL_CLOCKS_DISAGREE, or with the
+   * errors of `propose`.
+   */
+  resetTime(options?: CallOptions): Promise<void>;
+  /**
+   * Makes the voter `to` the leader, and resolves with its ID once it leads. Without `to`, the
+   * leader picks another voter. Works on any member, and changes nothing if `to` already leads.
+   * Commands wait during the handover and then run on the new leader. If the target does not take
+   * over within an election timeout, the old leader resumes.
+   *
+   * Rejects with RSL_TRANSFER_FAILED, whose `reason` says why. After a timeout or an abort, the
+   * transfer may still happen. See docs/guide/leadership.md.
+   */
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
+  /**
+   * Resolves once this replica leads. Asks the leader to hand over or, if there is none, starts an
+   * election without waiting for a timeout. Keeps trying while this replica is behind or cut off,
+   * without disturbing the group. Rejects like `transferLeadership`.
+   */
+  campaign(options?: CallOptions): Promise<void>;
+  /**
+   * Replaces this replica's `leaderCookie`; undefined or an empty string removes it. If this
+   * replica leads, the members see the change with the next heartbeat. The cookie is neither stored
+   * nor replicated. Throws RSL_INVALID_OPTION beyond 1,024 bytes of UTF-8.
+   */
+  setLeaderCookie(cookie: string | undefined): void;
+  /**
+   * Sets an application-defined number, such as this member's load, which the leader shows in this
+   * member's `health`. A voter sends it with every vote and heartbeat reply, and an observer sends
+   * it every `statusIntervalMs`. It is 0 after each start. Throws RSL_INVALID_OPTION unless
+   * `payload` is an integer from 0 to 2^64 − 1.
+   */
+  setVotePayload(payload: bigint | number): void;
+  /**
+   * Sets text that the members receive with this replica's status; see `peerReports`. The text is
+   * neither stored nor replicated, and needs no quorum. Do not call this if you use @rsl/admin,
+   * which overwrites the text. Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
+   */
+  setMetadata(metadata: string | undefined): void;
+  /**
+   * Resolves with the last report of each other member, even one that is now down, and of each
+   * connected replica that is joining. Sends no message. Rejects with RSL_CLOSED if this replica
+   * has stopped.
+   */
+  peerReports(): Promise<readonly PeerReport[]>;
+  /** Returns the current status. Also works after the replica has stopped. */
+  status(): ReplicaStatus;
+  /** Returns the measurements since the start, or since the last call with `reset`. */
+  metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
+  /** Returns bucket counts that are never reset, for monitoring systems such as Prometheus. */
+  histograms(): ReplicaHistograms;
+  /**
+   * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
+   * resources. To keep a failure from becoming an uncaught exception, you still need an `error` or
+   * `stopped` listener.
+   */
+  readonly ended: AbortSignal;
+  /**
+   * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
+   * takes a few round trips. It waits up to two election timeouts, and never more than one
+   * second. The replica then fails pending calls, flushes the log, and closes the log and
+   * transport. Idempotent, but a second call with `transfer: false` stops waiting for the transfer.
+   */
+  close(options?: CloseOptions): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,377 @@
+/** Implements the public `Replica` interface by delegating to the application and the engine. */
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
+import type {
+  CallOptions,
+  CloseOptions,
+  PeerReport,
+  ProposeOptions,
+  ExecutedStreamOptions,
+  ExecutedSlot,
+  ResultListener,
+  ReadLevel,
+  SessionRelay,
+  Replica,
+  ReplicaHistograms,
+  ReplicaMetrics,
+  ReplicaOptions,
+  ReplicaStatus,
+  Session,
+  SessionOptions,
+} from '../api/api.ts';
+import { metadataBytesMax } from '../codec/status-codec.ts';
+import { type DiagnosticSource, readChannel, trace } from '../api/diagnostics.ts';
+import {
+  AbortedError,
+  ClosedError,
+  InvalidOptionError,
+  OutcomeUnknownError,
+} from '../errors/errors.ts';
+import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
+import { ProposalApi, type SessionTag } from '../proposals/proposal-api.ts';
+import { controlMarker } from '../proposals/proposal-ring.ts';
+import { encodeControl } from '../sessions/control.ts';
+import { ElectionSettings } from '../application/election-settings.ts';
+import { streamExecutedSlots } from '../application/executed-stream.ts';
+import type { Engine } from '../boundary.ts';
+import type { LocalApplication } from '../application/local-application.ts';
+import { LocalSession } from '../application/local-session.ts';
+import { LocalSessionRelay } from '../application/session-relay.ts';
+import { TransferApi } from '../application/transfer-api.ts';
+import { VotePayloadSender } from '../application/vote-payload-sender.ts';
+import type { Limits, Timings } from '../limits.ts';
+import type { BundleTarget } from '../api/bundle-target.ts';
+import {
+  callOptionNames,
+  checkBoolean,
+  checkCallOptions,
+  checkInteger,
+  checkPeers,
+  checkReadLevel,
+  encodeText,
+  noOptions,
+  resolveLeaderCookie,
+} from '../options/options.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
+import type { ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
+import type { PeerAddress } from '../ports/transport.ts';
+import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
+
+const defaultTtlMs = 30_000;
+
+const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
+const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
+const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, signal: true };
+
+/** `application` runs the state machine, and `engine` runs the protocol. */
+export interface ReplicaParts {
+  readonly application: LocalApplication;
+  readonly engine: Engine;
+  readonly store: StoreId; // The random ID of the replica's log.
+  /** Closes the layers (plug-ins), the log and the transport. Call it after stopping the engine. */
+  readonly close: () => Promise<void>;
+}
+
+export interface RunningReplicaContext<C, R> extends ReplicaParts {
+  readonly events: ReplicaEventQueue;
+  readonly codec: CommandCodec<C, R>;
+  readonly limits: Limits;
+  readonly timings: Timings;
+  readonly policy: ElectionPolicy;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Identifies this replica in messages on diagnostics channels. */
+  readonly source: DiagnosticSource;
+}
+
+export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
+  readonly coreModuleUrl = coreModuleUrl; // Used to detect a second installed copy of @rsl/core.
+  readonly id: number;
+  readonly limits: Limits;
+  readonly #options: ReplicaOptions<C, R>;
+  readonly #context: RunningReplicaContext<C, R>;
+  readonly #proposalApi: ProposalApi<C, R>;
+  readonly #transferApi: TransferApi;
+  readonly #election: ElectionSettings;
+  readonly #clock: Clock;
+  readonly #sessions = new Set<LocalSession<C, R>>();
+  readonly #votePayload: VotePayloadSender;
+  readonly relay: SessionRelay; // Opens sessions and proposes commands on behalf of clients.
+  #closing: Promise<void> | undefined;
+
+  constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
+    super(context.events, context.clock, context.logger);
+    this.id = options.self;
+    this.limits = context.limits;
+    this.#options = options;
+    this.#context = context;
+    const { application, codec } = context;
+    this.#clock = context.clock;
+    this.#votePayload = new VotePayloadSender(context.engine);
+    this.#proposalApi = new ProposalApi({
+      target: application,
+      codec,
+      clock: this.#clock,
+      logger: context.logger,
+      source: context.source,
+      startSample: (count) => application.metrics.sample(count),
+    });
+    this.#transferApi = new TransferApi(application, context.engine);
+    const throwIfClosed = (): void => application.throwIfClosed();
+    this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
+    const lookUp = (id: string) => application.state.lookUpSession(id);
+    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
+  }
+
+  /** Not public. A machine from `defineMachine` uses it to check that this replica runs it. */
+  get stateMachine(): unknown {
+    return this.#options.stateMachine;
+  }
+
+  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
+    return this.#proposalApi.propose(command, options);
+  }
+
+  proposeMany(
+    commands: readonly Uint8Array[],
+    results: ResultListener,
+    options: { readonly timeoutMs?: number } = noOptions,
+  ): void {
+    this.#proposalApi.proposeMany(commands, results, options);
+  }
+
+  remainingCapacity(): { readonly commands: number; readonly bytes: number } {
+    const { pending, progress } = this.#context.application;
+    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.limits;
+    const groupBytesMax = progress.settings.payloadBytesMax;
+    return {
+      commands: pendingCommandsMax - pending.commands,
+      bytes: Math.min(commandBytesMax, groupBytesMax, pendingBytesMax - pending.bytes),
+    };
+  }
+
+  beforeNextProposal(flush: () => void): void {
+    this.#proposalApi.beforeNextProposal(flush);
+  }
+
+  async openSession(sessionOptions: SessionOptions = {}): Promise<Session<C, R>> {
+    checkOptionNames(sessionOptions, sessionOptionNames);
+    const { ttlMs = defaultTtlMs, ...options } = sessionOptions;
+    const id = await this.relay.open(ttlMs, options);
+    const session = new LocalSession(id, ttlMs, this.#proposalApi, this.relay, this.#clock);
+    this.#sessions.add(session);
+    session.ended.addEventListener('abort', () => this.#sessions.delete(session));
+    if (this.#closing !== undefined) session.end(new ClosedError('the replica was closed'));
+    return session;
+  }
+
+  barrier(level: ReadLevel, options: CallOptions = noOptions): Promise<Slot> {
+    if (!readChannel.hasSubscribers) return this.#barrier(level, options);
+    const message = { ...this.#context.source, name: undefined, level };
+    return trace(readChannel, message, () => this.#barrier(level, options));
+  }
+
+  async #barrier(level: ReadLevel, options: CallOptions): Promise<Slot> {
+    checkReadLevel(level);
+    checkCallOptions(options);
+    const { application } = this.#context;
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    application.throwIfClosed();
+    application.throwIfDiverged();
+    if (level === 'local' && application.isReadable) return application.progress.executedThrough;
+    // A barrier at slot 0 waits only until the state is readable, as after a snapshot load.
+    if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
+    if (level === 'linearizable') return application.barrier(deadlineMs, options);
+    return application.barrierAtLeast(level.atLeast, deadlineMs, options);
+  }
+
+  get executedThrough(): Slot {
+    return this.#context.application.progress.executedThrough;
+  }
+
+  executed(streamOptions: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
+    checkOptionNames(streamOptions, streamOptionNames);
+    const { from, signal } = streamOptions;
+    const { application, codec } = this.#context;
+    const first = from ?? this.executedThrough + 1;
+    checkInteger('from', first, 1, Number.MAX_SAFE_INTEGER);
+    if (codec.decodeCommand === undefined) {
+      const reason = 'must have a decodeCommand function to stream executed commands';
+      throw new InvalidOptionError('stateMachine.codec', reason);
+    }
+    const decode = codec.decodeCommand.bind(codec);
+    const decodeMany = codec.decodeCommands?.bind(codec);
+    const options = { clock: this.#clock, decode, decodeMany, from: first, signal };
+    return streamExecutedSlots(application.progress.executedSlots, options);
+  }
+
+  async bootstrap(
+    members: readonly PeerAddress[],
+    options: CallOptions = {},
+  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
+    checkCallOptions(options);
+    const { membersMax } = this.limits;
+    checkPeers('members', members, membersMax);
+    checkInteger('members.length', members.length, 1, membersMax);
+    const { application, engine } = this.#context;
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    application.throwIfClosed();
+    const { signal } = options;
+    if (signal?.aborted) throw new AbortedError(signal.reason);
+    const outcome = engine.call('bootstrap', members, deadlineMs - this.#clock.nowMs());
+    if (signal === undefined) return outcome;
+    return new Promise((resolve, reject) => {
+      // An abort rejects the promise, but the attempt continues until its deadline, because the
+      // members may already have agreed to create the group.
+      const message = 'bootstrap was aborted, but may still create the group';
+      const onAbort = (): void =>
+        reject(new OutcomeUnknownError(message, { cause: signal.reason }));
+      signal.addEventListener('abort', onAbort, { once: true });
+      void outcome
+        .then(resolve, reject)
+        .finally(() => signal.removeEventListener('abort', onAbort));
+    });
+  }
+
+  async resetTime(options: CallOptions = {}): Promise<void> {
+    const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
+    // The tag marks a command that the library executes itself, instead of the state machine.
+    const tag = (): SessionTag => ({ session: controlMarker });
+    const { application, logger } = this.#context;
+    const { progress } = application;
+    const before = { timeMs: progress.timeMs, wakeAtMs: this.#wakeAtMs };
+    await this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
+    const delayMs = before.timeMs - progress.timeMs;
+    if (delayMs <= 0 || before.wakeAtMs === undefined || this.#wakeAtMs !== before.wakeAtMs) return;
+    logger.warn(
+      { event: 'timers-delayed', delayMs },
+      'the time was set back, but the next timer did not move with it, so it fires that much ' +
+        'later; shift stored deadlines with a command, and define the `timeReset` hook',
+    );
+  }
+
+  get #wakeAtMs(): number | undefined {
+    const { isLoading, progress } = this.#context.application;
+    return isLoading ? undefined : progress.wakeAtMs;
+  }
+
+  transferLeadership(to?: ReplicaId, options: CallOptions = noOptions): Promise<ReplicaId> {
+    return this.#transferApi.run('transfer', to, options);
+  }
+
+  async campaign(options: CallOptions = noOptions): Promise<void> {
+    await this.#transferApi.run('campaign', this.id, options);
+  }
+
+  setLeaderCookie(cookie: string | undefined): void {
+    const leaderCookie = resolveLeaderCookie(cookie);
+    // Ignore errors: the call fails only if the replica has stopped and sends no more heartbeats.
+    this.#context.engine.call('setUserData', { leaderCookie }).catch(() => {});
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.#votePayload.set(payload);
+  }
+
+  setMetadata(metadata: string | undefined): void {
+    const bytes = encodeText('metadata', metadata, metadataBytesMax);
+    // Ignore errors: the call fails only if the replica has stopped and no longer answers peers.
+    this.#context.engine.call('setMetadata', bytes).catch(() => {});
+  }
+
+  async peerReports(): Promise<readonly PeerReport[]> {
+    this.#context.application.throwIfClosed();
+    return this.#context.engine.call('peerReports');
+  }
+
+  setPriority(priority: number): Promise<void> {
+    return this.#election.setPriority(priority);
+  }
+
+  setCanLead(canLead: boolean): Promise<void> {
+    return this.#election.setCanLead(canLead);
+  }
+
+  withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.#election.withholdVotes(from);
+  }
+
+  setElectionTimeout(timeoutMs: number): Promise<void> {
+    return this.#election.setElectionTimeout(timeoutMs);
+  }
+
+  status(): ReplicaStatus {
+    const { application, engine, store } = this.#context;
+    const { executedThrough, settings, timeMs } = application.progress;
+    const { commands, bytes } = application.pending;
+    const status = engine.status();
+    return {
+      group: this.#options.group,
+      self: this.id,
+      store,
+      ...status,
+      // The status of an engine on a worker thread can be stale. Never report these two slots as
+      // lower than `executedThrough`.
+      proposedThrough: Math.max(status.proposedThrough, executedThrough),
+      dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
+      executedThrough,
+      timeMs,
+      settings,
+      alarms: [...application.alarms, ...status.alarms],
+      pendingCommands: commands,
+      pendingBytes: bytes,
+      counters: this.#combineCounters(status.counters),
+    };
+  }
+
+  metrics(options: { readonly reset?: boolean } = {}): ReplicaMetrics {
+    checkOptionNames(options, { reset: true });
+    const { reset = false } = options;
+    const { application, engine } = this.#context;
+    const counters = this.#combineCounters(engine.counters());
+    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
+  }
+
+  histograms(): ReplicaHistograms {
+    const { application, engine } = this.#context;
+    return { ...application.metrics.totals(), ...engine.histograms() };
+  }
+
+  #combineCounters(engineCounters: Readonly<Record<string, number>>): Record<string, number> {
+    const { application, logger } = this.#context;
+    const logLinesDropped = (engineCounters.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
+    return { ...engineCounters, ...application.counters(), logLinesDropped };
+  }
+
+  async close(options: CloseOptions = noOptions): Promise<void> {
+    checkOptionNames(options, closeOptionNames);
+    const { transfer = true } = options;
+    checkBoolean('transfer', transfer);
+    // A stopped engine no longer leads, so `#close` then skips the handover.
+    if (!transfer) this.#context.engine.stop();
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    const { application, close, engine } = this.#context;
+    this.#election.close();
+    const { ballot, state } = engine.status();
+    // Hand over leadership. A candidate's 1a messages may already have deposed the previous leader,
+    // so a candidate first tries to win the election, and then hands over.
+    if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
+      const handover = engine.call('transferBeforeClose');
+      application.beginClosing();
+      // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
+      await handover.catch(() => {});
+    }
+    engine.stop();
+    const reason = 'the replica that opened this session has stopped';
+    const error = new ClosedError(reason, { cause: application.failure });
+    for (const session of this.#sessions) session.end(error);
+    await close();
+  }
+}

@@ -1,0 +1,63 @@
+/** Validates the election settings, at startup and at run time. Throws InvalidOptionError. */
+import type { LeaseOptions } from '../api/api.ts';
+import type { ElectionOptions } from '../api/election-api.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
+import type { Timings } from '../limits.ts';
+import { type ElectionPolicy, priorityMax } from '../paxos/election/policy.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+
+const replicaIdsMax = 1_024;
+const timeoutMsMax = 2 ** 31;
+
+const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
+  typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
+
+/** Returns the initial policy. A `canLead` function is treated as false until its first result. */
+export function resolveElectionPolicy(options: ElectionOptions, timings: Timings): ElectionPolicy {
+  const { acceptLeader, canLead = true, priority = 0 } = options;
+  if (typeof canLead !== 'function' && typeof canLead !== 'boolean')
+    throw new InvalidOptionError(
+      'canLead',
+      `expected a boolean or a function, got ${typeof canLead}`,
+    );
+  if (acceptLeader !== undefined && typeof acceptLeader !== 'function')
+    throw new InvalidOptionError('acceptLeader', `expected a function, got ${typeof acceptLeader}`);
+  return {
+    priority: checkPriority(priority),
+    canLead: canLead === true,
+    withholdsVotesFrom: [],
+    electionTimeoutMsMin: timings.electionTimeoutMsMin,
+  };
+}
+
+export function checkPriority(priority: number): number {
+  if (isIntegerIn(priority, -priorityMax, priorityMax)) return priority;
+  const reason = `expected an integer from ${-priorityMax} to ${priorityMax}`;
+  throw new InvalidOptionError('priority', `${reason}, got ${String(priority)}`);
+}
+
+/** Validates the argument of `withholdVotes`. Copies a list, in case the caller modifies it. */
+export function checkWithholdVotesFrom(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
+  if (from === 'all') return from;
+  const isList = Array.isArray(from) && from.length <= replicaIdsMax;
+  if (isList && from.every((id) => isIntegerIn(id, 1, 65_535))) return [...(from as ReplicaId[])];
+  const reason = `expected 'all' or an array of at most ${replicaIdsMax} replica IDs (1 to 65535)`;
+  throw new InvalidOptionError('from', reason);
+}
+
+export function checkElectionTimeout(
+  timeoutMs: number,
+  { heartbeatMs, quiesceAfterMs }: Timings,
+  lease: LeaseOptions | undefined,
+): void {
+  const fail = (requirement: string): never => {
+    throw new InvalidOptionError('timeoutMs', `must be ${requirement}, got ${String(timeoutMs)}`);
+  };
+  if (!isIntegerIn(timeoutMs, 1, timeoutMsMax)) fail(`an integer from 1 to ${timeoutMsMax}`);
+  if (timeoutMs < 3 * heartbeatMs)
+    fail(`at least three heartbeat intervals (${3 * heartbeatMs} ms)`);
+  if (lease !== undefined && timeoutMs <= lease.durationMs)
+    fail(`longer than lease.durationMs (${lease.durationMs} ms)`);
+  if (quiesceAfterMs !== 0 && timeoutMs > quiesceAfterMs)
+    fail(`at most timings.quiesceAfterMs (${quiesceAfterMs} ms)`);
+}

@@ -1,0 +1,379 @@
+/** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
+import { applicationVersionMax } from '../codec/group-settings.ts';
+import { leaderCookieBytesMax } from '../codec/message-codec.ts';
+import type {
+  CallOptions,
+  ProposeOptions,
+  LeaseOptions,
+  ReadLevel,
+  ReplicaOptions,
+} from '../api/api.ts';
+import type { Placement } from '../codec/segment.ts';
+import { resolveElectionPolicy } from './election-options.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
+import {
+  defaultPrimaryLimits,
+  defaultSlowThresholds,
+  defaultTimings,
+  type DerivedLimits,
+  deriveLimits,
+  highestLimits,
+  type Limits,
+  type PrimaryLimits,
+  type SlowThresholds,
+  type Timings,
+} from '../limits.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
+import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Layer } from '../ports/layer.ts';
+import type { PeerAddress } from '../ports/transport.ts';
+import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
+
+export const optionValueMax = 2 ** 31;
+/** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
+const driftMin = 0.00001;
+const driftMax = 0.25;
+/** Lower channel numbers are reserved for the core's own messages. */
+const layerChannelMin = 16;
+/** The maximum length of the `skip` option, which lists slots that must not be executed. */
+export const skippedSlotsMax = 1_024;
+
+export interface SkipOptions {
+  readonly skip: ReadonlySet<Slot>;
+  /** Slots to stop skipping, to correct an earlier `skip` option. */
+  readonly unskip: ReadonlySet<Slot>;
+}
+
+/** The versions and layers (plug-ins) that a replica supports, and its leader cookie. */
+export interface Support {
+  readonly applicationVersion: number;
+  /** The highest application version that this replica lets the group move to. */
+  readonly groupVersionMax: number;
+  readonly layers: readonly string[];
+  /** Whether a layer truncates the log. */
+  readonly truncatesLog?: boolean;
+  /**
+   * Application-defined text that the replica sends while it campaigns or leads.
+   * `Replica.setLeaderCookie` can replace it later.
+   */
+  readonly leaderCookie?: string | undefined;
+}
+
+export interface ResolvedOptions {
+  readonly limits: Limits;
+  readonly timings: Timings;
+  readonly slow: SlowThresholds;
+  readonly skips: SkipOptions;
+  readonly support: Support;
+  readonly policy: ElectionPolicy;
+}
+
+export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = {
+  group: true,
+  self: true,
+  stateMachine: true,
+  log: true,
+  transport: true,
+  runtime: true,
+  peers: true,
+  limits: true,
+  timings: true,
+  slow: true,
+  skip: true,
+  unskip: true,
+  layers: true,
+  groupVersionMax: true,
+  leaderCookie: true,
+  lease: true,
+  priority: true,
+  canLead: true,
+  acceptLeader: true,
+  isolation: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
+
+const leaseOptionNames: OptionNames<LeaseOptions> = { durationMs: true, drift: true };
+export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+export const proposeOptionNames: OptionNames<ProposeOptions> = {
+  ...callOptionNames,
+  exclusive: true,
+  last: true,
+};
+export const proposeManyOptionNames = { timeoutMs: true };
+
+/**
+ * The default for per-call options. A shared object avoids allocation and validation on each call.
+ */
+export const noOptions = Object.freeze({});
+
+export function checkCallOptions(options: unknown, known: object = callOptionNames): void {
+  if (options !== noOptions) checkOptionNames(options, known);
+}
+
+/** Validates the options of `propose`. Returns undefined unless `exclusive` or `last` is set. */
+export function placementFromOptions(options: ProposeOptions): Placement | undefined {
+  if (options === noOptions) return undefined;
+  checkOptionNames(options, proposeOptionNames);
+  const { exclusive = false, last = false } = options;
+  checkBoolean('exclusive', exclusive);
+  checkBoolean('last', last);
+  if (last) return 'last';
+  return exclusive ? 'exclusive' : undefined;
+}
+
+export function checkBoolean(name: string, value: unknown): boolean {
+  if (typeof value === 'boolean') return value;
+  throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
+}
+
+export function checkReadLevel(level: ReadLevel): void {
+  if (level === 'linearizable' || level === 'local') return;
+  if (typeof level !== 'object' || level === null) {
+    const advice = suggestName(String(level), ['linearizable', 'local', '{ atLeast: slot }']);
+    throw new InvalidOptionError('level', `unknown level ${String(level)}; ${advice}`);
+  }
+  checkOptionNames(level, { atLeast: true }, 'level.');
+  checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
+}
+
+export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
+  checkGroup(options.group);
+  checkInteger('self', options.self, 1, 65_535);
+  for (const name of ['stateMachine', 'log', 'transport'] as const) {
+    if (typeof options[name] !== 'object' || options[name] === null) {
+      throw new InvalidOptionError(name, 'is required');
+    }
+  }
+  checkIsolation(options);
+  checkLayers(options.layers ?? []);
+  const limits = resolveLimits(options.limits);
+  const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
+  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
+  checkTimings(timings);
+  if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
+    const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
+    throw new InvalidOptionError('timings.quiesceAfterMs', reason);
+  }
+  if (options.lease !== undefined) checkLease(options.lease, timings);
+  if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
+  const support = resolveSupport(options);
+  const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
+  checkStateMachine(options.stateMachine);
+  const policy = resolveElectionPolicy(options, timings);
+  return { limits, timings, slow, skips, support, policy };
+}
+
+function checkStateMachine(machine: object): void {
+  const hasMethod = (name: string): boolean => typeof Reflect.get(machine, name) === 'function';
+  const missing = ['execute', 'save', 'load'].filter((name) => !hasMethod(name));
+  if (missing.length === 0) return;
+  const advice = hasMethod('create')
+    ? 'got a machine definition instead of an instance, so pass machine.create()'
+    : 'spreading an instance, as in { ...machine }, drops its methods, so pass the instance itself';
+  throw new InvalidOptionError('stateMachine', `has no method ${missing.join(', ')}; ${advice}`);
+}
+
+function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
+  const { version: applicationVersion = 1 } = options.stateMachine;
+  const { groupVersionMax = applicationVersion, layers = [] } = options;
+  checkInteger('stateMachine.version', applicationVersion, 1, applicationVersionMax);
+  checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
+  const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
+  const names = layers.map(({ name }) => name);
+  const leaderCookie = resolveLeaderCookie(options.leaderCookie);
+  return { applicationVersion, groupVersionMax, layers: names, truncatesLog, leaderCookie };
+}
+
+/** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */
+export function resolveLeaderCookie(cookie: unknown): string | undefined {
+  // UTF-8 encoding replaces lone surrogates. Return the text as the followers will receive it.
+  return encodeText('leaderCookie', cookie, leaderCookieBytesMax)?.toString();
+}
+
+/** Returns `text` as UTF-8, or undefined if it is absent or empty. Throws RSL_INVALID_OPTION. */
+export function encodeText(option: string, text: unknown, bytesMax: number): Buffer | undefined {
+  if (text === undefined || text === '') return undefined;
+  if (typeof text !== 'string')
+    throw new InvalidOptionError(option, `expected a string, got ${typeof text}`);
+  const bytes = Buffer.from(text);
+  if (bytes.length <= bytesMax) return bytes;
+  const reason = `expected at most ${bytesMax} bytes of UTF-8, got ${bytes.length}`;
+  throw new InvalidOptionError(option, reason);
+}
+
+export function checkGroup(group: unknown): void {
+  if (typeof group !== 'string')
+    throw new InvalidOptionError('group', `expected a string, got ${typeof group}`);
+  const bytes = Buffer.byteLength(group);
+  if (bytes >= 1 && bytes <= 128) return;
+  throw new InvalidOptionError('group', `expected 1 to 128 bytes of UTF-8, got ${bytes}`);
+}
+
+function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>): void {
+  if (isolation === undefined || isolation === 'inline') return;
+  if (isolation !== 'thread') {
+    throw new InvalidOptionError(
+      'isolation',
+      `expected inline or thread, got ${String(isolation)}`,
+    );
+  }
+  if (clock === undefined && random === undefined) return;
+  const reason =
+    "cannot be used with isolation: 'thread', because it cannot be passed to the worker thread";
+  throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', reason);
+}
+
+/** Checks the order of the layers, and that each has its own channel number for its messages. */
+function checkLayers(layers: readonly Layer[]): void {
+  for (const [index, { channel, isLast = false, name }] of layers.entries()) {
+    checkInteger('layers.channel', channel, layerChannelMin, 255);
+    const later = layers.slice(index + 1);
+    if (later.some((other) => other.channel === channel)) {
+      throw new InvalidOptionError(
+        'layers',
+        `${name} shares channel ${channel} with another layer`,
+      );
+    }
+    if (isLast && later.length > 0) {
+      throw new InvalidOptionError('layers', `${name} must be the last layer; move it to the end`);
+    }
+  }
+}
+
+function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptions {
+  for (const [name, slots] of Object.entries({ skip, unskip })) {
+    checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
+    for (const slot of slots) checkInteger(name, slot, 1, Number.MAX_SAFE_INTEGER);
+  }
+  const conflict = unskip.find((slot) => skip.includes(slot));
+  if (conflict !== undefined) {
+    throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
+  }
+  return { skip: new Set(skip), unskip: new Set(unskip) };
+}
+
+export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {
+  if (!Array.isArray(peers as unknown))
+    throw new InvalidOptionError(option, 'expected an array of { id, addresses }');
+  if (peers.length > max) {
+    throw new InvalidOptionError(option, `expected at most ${max} members, got ${peers.length}`);
+  }
+  const seen = new Set<number>();
+  for (const { id, addresses } of peers) {
+    checkInteger(`${option}.id`, id, 1, 65_535);
+    if (seen.has(id)) throw new InvalidOptionError(option, `ID ${id} is listed twice`);
+    seen.add(id);
+    if (
+      typeof addresses !== 'object' ||
+      addresses === null ||
+      Object.keys(addresses).length === 0
+    ) {
+      throw new InvalidOptionError(option, `ID ${id} has no address`);
+    }
+  }
+}
+
+export function checkInteger(option: string, value: number, min: number, max: number): void {
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
+  const reason = `expected an integer from ${min} to ${max}, got ${String(value)}`;
+  throw new InvalidOptionError(option, reason);
+}
+
+export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
+  prefix: string,
+  defaults: T,
+  overrides: Partial<T> | undefined,
+  max: number,
+): { readonly [K in keyof T]: number } {
+  checkOptionNames(overrides ?? {}, defaults, `${prefix}.`);
+  const merged: Record<string, number> = { ...defaults };
+  for (const [name, value] of Object.entries(overrides ?? {})) {
+    if (value === undefined) continue;
+    const isOffByDefault = defaults[name] === 0;
+    checkInteger(`${prefix}.${name}`, value, isOffByDefault ? 0 : 1, max);
+    merged[name] = value;
+  }
+  return merged as { readonly [K in keyof T]: number };
+}
+
+const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
+const fixedSizeAdvice =
+  'it is large enough for any command or batch, so set only commandBytesMax or batchBytesMax';
+
+/** The advice for a user who sets a derived limit, which is fixed or computed from others. */
+const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
+  undecidedBytesMax: pipelineAdvice,
+  voteAheadSlotsMax: 'set slotsInFlightMax instead',
+  frameBytesMax: fixedSizeAdvice,
+  sendQueueBytesMax: fixedSizeAdvice,
+  forwardedBytesMax: pipelineAdvice,
+  forwardsInFlightMax: 'set slotsInFlightMax instead',
+  replyValueBytesMax: pipelineAdvice,
+  logQueueBytesMax: fixedSizeAdvice,
+  logReserveBytes: pipelineAdvice,
+  slotRingBytesMax: pipelineAdvice,
+  stagedBytesMax: pipelineAdvice,
+};
+
+/** The key under which `overrideLimits` of `@rsl/testing` passes derived limits. */
+export const derivedLimitsKey = Symbol.for('rsl.derivedLimits');
+
+/**
+ * Returns the limits that a replica with this `limits` option uses, including the derived ones.
+ * Throws RSL_INVALID_OPTION if `options` has an unknown or derived limit, or a value out of range.
+ */
+export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
+  for (const [name, advice] of Object.entries(adviceByDerivedLimit)) {
+    if (!Object.hasOwn(options ?? {}, name)) continue;
+    throw new InvalidOptionError(`limits.${name}`, `is derived and cannot be set; ${advice}`);
+  }
+  checkOptionNames(options, defaultPrimaryLimits, 'limits.');
+  const primary = { ...defaultPrimaryLimits };
+  for (const name of Object.keys(primary) as (keyof PrimaryLimits)[]) {
+    const value = options[name];
+    if (value === undefined) continue;
+    checkInteger(`limits.${name}`, value, 1, highestLimits[name]);
+    primary[name] = value;
+  }
+  const overrides = Reflect.get(options, derivedLimitsKey) as Partial<DerivedLimits> | undefined;
+  return { ...deriveLimits(primary), ...overrides };
+}
+
+function checkTimings(timings: Timings): void {
+  if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {
+    const reason = 'must be at least three times heartbeatMs, to tolerate a late heartbeat';
+    throw new InvalidOptionError('timings.electionTimeoutMsMin', reason);
+  }
+  const { electionTimeoutMsMin, quiesceAfterMs } = timings;
+  if (quiesceAfterMs !== 0 && quiesceAfterMs < electionTimeoutMsMin) {
+    const reason = 'must be 0 or at least electionTimeoutMsMin, to avoid quiescing mid-election';
+    throw new InvalidOptionError('timings.quiesceAfterMs', reason);
+  }
+  if (timings.tickMs > timings.heartbeatMs) {
+    throw new InvalidOptionError('timings.tickMs', 'must be at most heartbeatMs');
+  }
+}
+
+/**
+ * Throws RSL_INVALID_OPTION unless `lease` follows two rules:
+ * - It must expire before any follower campaigns, or it would block the next election.
+ * - It must last until the next heartbeat renews it, or it would keep lapsing.
+ */
+export function checkLease(lease: LeaseOptions, timings: Timings): void {
+  checkOptionNames(lease, leaseOptionNames, 'lease.');
+  const { durationMs, drift } = lease;
+  if (!(drift >= driftMin && drift <= driftMax)) {
+    const reason = `expected a fraction from ${driftMin} to ${driftMax}, got ${String(drift)}`;
+    throw new InvalidOptionError('lease.drift', reason);
+  }
+  const durationMsMin = leaseMsMin(drift, timings);
+  const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
+  if (durationMsMin > durationMsMax) {
+    const reason = `${drift} is too high: a ${durationMsMax} ms lease would expire before renewal`;
+    throw new InvalidOptionError('lease.drift', reason);
+  }
+  checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);
+}

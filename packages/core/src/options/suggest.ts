@@ -1,0 +1,36 @@
+/** Builds the "did you mean" hints in error messages about misspelled names. */
+import { closest, distance } from 'fastest-levenshtein';
+import { InvalidOptionError } from '../errors/errors.ts';
+
+/** Suggests the known name that is closest to `name`. If none is close, lists all known names. */
+export function suggestName(name: string, known: readonly string[]): string {
+  if (known.length === 0) return 'none are defined';
+  const lowerCase = known.map((candidate) => candidate.toLowerCase());
+  const given = name.slice(0, 64).toLowerCase();
+  const nearest = closest(given, lowerCase);
+  const isLikelyTypo = distance(given, nearest) <= Math.ceil(given.length / 3);
+  const index = isLikelyTypo
+    ? lowerCase.indexOf(nearest)
+    : lowerCase.findIndex((candidate) => given.length > 2 && candidate.startsWith(given));
+  return index < 0 ? `expected one of ${known.join(', ')}` : `did you mean ${known[index]}?`;
+}
+
+/** An object with every key of `T`. Omitting an option from such an object is a compile error. */
+export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
+
+/**
+ * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
+ * nested options, `prefix` (such as `'limits.'`) precedes the key in the message.
+ */
+export function checkOptionNames(options: unknown, known: object, prefix = ''): void {
+  if (typeof options !== 'object' || options === null) {
+    const got = options === null ? 'null' : typeof options;
+    const prefixWithoutDot = prefix.slice(0, -1);
+    throw new InvalidOptionError(prefixWithoutDot || 'options', `expected an object, got ${got}`);
+  }
+  for (const name in options) {
+    if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
+    const advice = suggestName(name, Object.keys(known));
+    throw new InvalidOptionError(`${prefix}${name}`, `unknown option; ${advice}`);
+  }
+}

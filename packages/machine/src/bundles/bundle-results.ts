@@ -1,0 +1,80 @@
+/**
+ * Collects the results of a *bundle*: one command that holds many calls. The encoded result marks
+ * which calls failed, but omits their errors: the result must be identical on all replicas, and
+ * error messages may not be. The errors are passed in memory instead, which works because all
+ * callers are on the replica that proposed the bundle.
+ */
+import type { BatchResults, RslError } from '@rsl/core';
+import { type MachineCodec, resultKinds } from '../machine-codec.ts';
+import { ValueListWriter } from './value-lists.ts';
+
+/** The error (or encoded error) of each failed call, by the call's index in the current slot. */
+export type CallFailures = Map<number, RslError | Uint8Array>;
+
+/** The entry for a failed call. Its value, 0, is a placeholder. */
+const failedCallTokens = [resultKinds.exception, 0];
+const emptyBytes = new Uint8Array(0);
+
+export class BundleResults implements BatchResults {
+  readonly #results: BatchResults;
+  readonly #codec: MachineCodec;
+  readonly #failures: CallFailures;
+  /** Encodes the first call's index, then each result. Undefined if no results are needed. */
+  readonly #writer: ValueListWriter | undefined;
+  /** The index of the current call among all calls in the slot. */
+  #offset: number;
+
+  /**
+   * `i` is the bundle's index in its batch. `offset` is the index of the bundle's first call among
+   * all calls in the slot.
+   */
+  constructor(
+    { codec, failures }: { readonly codec: MachineCodec; readonly failures: CallFailures },
+    results: BatchResults,
+    i: number,
+    offset: number,
+  ) {
+    this.#results = results;
+    this.#codec = codec;
+    this.#failures = failures;
+    this.#writer = results.isWanted(i)
+      ? new ValueListWriter(offset, /* bytesMax */ Infinity)
+      : undefined;
+    this.#offset = offset;
+  }
+
+  isWanted(): boolean {
+    return this.#writer !== undefined;
+  }
+
+  /** Adds the result of a call that succeeded. */
+  pushValue(value: unknown): void {
+    try {
+      const writer = this.#writer;
+      if (writer !== undefined && !writer.tryAddToRun(resultKinds.value, value))
+        writer.add(this.#codec.tokenizeResult(value));
+      this.#offset += 1;
+    } catch {
+      // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
+      this.push(this.#codec.encodeResult(resultKinds.value, value));
+    }
+  }
+
+  /** Adds the result of a call that failed. Successful calls use `pushValue`. */
+  push(result: Uint8Array, error?: RslError): void {
+    if (this.#writer !== undefined) {
+      this.#writer.add(failedCallTokens);
+      this.#failures.set(this.#offset, error ?? new Uint8Array(result));
+    }
+    this.#offset += 1;
+  }
+
+  recordError(code: string, exception?: unknown): void {
+    this.#results.recordError(code, exception, this.#offset);
+  }
+
+  /** Pushes the result of the whole bundle. */
+  end(): void {
+    this.#results.push(this.#writer?.end() ?? emptyBytes);
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * Proposes a burst of calls as *bundles*: commands that hold many calls. The overhead of
+ * MessagePack encoding and of the proposal queue is then paid once per bundle. Each call still has
+ * its own validation, context, result and error. See docs/decisions/0046.
+ *
+ * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
+ */
+import { OverloadedError, ResultGoneError } from '@rsl/core';
+import { alwaysFitsBytes, type BundleTarget, commandChannel } from '@rsl/core/internal';
+import type { Invocation } from '../definition.ts';
+import type { HandlerTable } from '../handler-table.ts';
+import {
+  bundleHeader,
+  type MachineCodec,
+  resultKinds,
+  ValidatedCall,
+  validateArgument,
+} from '../machine-codec.ts';
+import type { CallFailures } from './bundle-results.ts';
+import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
+
+/**
+ * A *burst* lasts from its first call until a microtask that the call schedules. This many calls of
+ * each burst are proposed individually, so that bundles form only under heavy load.
+ */
+export const singleCallsPerBurst = 16;
+/** After a burst of this many calls, the next burst is bundled from its first call. */
+const largeBurstCalls = 128;
+/**
+ * The maximum size of a bundle. Every replica can handle a command of this size, so a queued bundle
+ * stays valid even if the group's size limit is lowered.
+ */
+const bundleBytesMax = alwaysFitsBytes;
+
+type Settle = (outcome: unknown) => void;
+
+interface Bundle {
+  readonly target: BundleTarget;
+  readonly writer: ValueListWriter;
+  readonly resolves: Settle[];
+  readonly rejects: Settle[];
+}
+
+export class CallBundler {
+  readonly codec: MachineCodec;
+  /** The errors of bundled calls in the slot being executed. Cleared before the next slot. */
+  readonly failures: CallFailures = new Map();
+  readonly #commands: HandlerTable;
+  #openBundle: Bundle | undefined;
+  #callsInBurst = 0;
+  /** How many calls at the start of the current burst are proposed individually. */
+  #singleCallsMax = singleCallsPerBurst;
+  /** The number of bundled calls that await their results. */
+  #pendingCalls = 0;
+  /** The number of proposed bundles that await their results. */
+  #pendingBundles = 0;
+  /** The limit on `#pendingCalls`, computed each time that a bundle is opened. */
+  #pendingCallsMax = 0;
+
+  constructor(codec: MachineCodec, commands: HandlerTable) {
+    this.codec = codec;
+    this.#commands = commands;
+  }
+
+  /**
+   * Adds the call to a bundle, or proposes it alone if it is too large, and returns a promise of
+   * its result. Returns undefined if the caller must propose the call. Throws if the call is
+   * invalid. `version` is an application version that the group is known to have reached.
+   */
+  add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
+    if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
+    this.#callsInBurst += 1;
+    // Calls are not bundled while they are traced through the diagnostics channel.
+    if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
+      return undefined;
+    const handler = this.#commands.get(call.name);
+    // Do not bundle a call that needs a later version. The group may have to reject that call, and
+    // it cannot reject only part of a bundle.
+    if (handler.version > version) return undefined;
+    if (this.#openBundle?.target !== target && !this.#measureRoom(target)) return undefined;
+    if (this.#pendingCalls >= this.#pendingCallsMax)
+      throw overloadedError(target.limits.pendingCommandsMax);
+    const args = validateArgument(handler, call.args);
+    const open = this.#openBundle;
+    const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
+    if (!isAdded && !this.#addEntry(this.codec.tokenizeCall(call.name, args), target))
+      return target.propose(new ValidatedCall(call.name, args));
+    this.#pendingCalls += 1;
+    return new Promise(this.#addPromiseToBundle);
+  }
+
+  /** Adds the tokens of a call to a bundle. Returns false if no bundle can take them. */
+  #addEntry(tokens: readonly unknown[], target: BundleTarget): boolean {
+    const bytes = bytesMaxOfEntry(tokens);
+    if (bytes > bundleBytesMax / 2) return false;
+    const bundle = this.#bundleFor(target, bytes);
+    bundle?.writer.add(tokens);
+    return bundle !== undefined;
+  }
+
+  readonly #addPromiseToBundle = (resolve: Settle, reject: Settle): void => {
+    this.#openBundle?.resolves.push(resolve);
+    this.#openBundle?.rejects.push(reject);
+  };
+
+  /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full-size bundle. */
+  #measureRoom(target: BundleTarget): boolean {
+    const { bytes, commands } = target.remainingCapacity();
+    // The replica has subtracted one from `commands` for each pending bundle. Undo that, because
+    // `#pendingCalls` already includes the calls in those bundles.
+    this.#pendingCallsMax = commands + this.#pendingBundles;
+    return bytes >= bundleBytesMax;
+  }
+
+  #bundleFor(target: BundleTarget, bytes: number): Bundle | undefined {
+    const open = this.#openBundle;
+    if (open?.target === target && bytes <= open.writer.freeBytes) return open;
+    this.#flush();
+    target.beforeNextProposal(this.#flush);
+    if (!this.#measureRoom(target)) return undefined;
+    const writer = new ValueListWriter(bundleHeader, bundleBytesMax);
+    return (this.#openBundle = { target, writer, resolves: [], rejects: [] });
+  }
+
+  readonly #endBurst = (): void => {
+    this.#singleCallsMax = this.#callsInBurst >= largeBurstCalls ? 0 : singleCallsPerBurst;
+    this.#callsInBurst = 0;
+    this.#flush();
+  };
+
+  /** Proposes the open bundle, so that its calls execute before any command proposed later. */
+  readonly #flush = (): void => {
+    const bundle = this.#openBundle;
+    if (bundle === undefined) return;
+    this.#openBundle = undefined;
+    this.#pendingBundles += 1;
+    const fail = (error: unknown): void => {
+      this.#pendingBundles -= 1;
+      this.#pendingCalls -= bundle.rejects.length;
+      for (const reject of bundle.rejects) reject(error);
+    };
+    try {
+      bundle.target.proposeMany([bundle.writer.end()], {
+        result: (_, bytes) => {
+          try {
+            this.#settle(bundle, bytes);
+          } catch (cause) {
+            fail(
+              new ResultGoneError('the command executed, but its result is unusable', { cause }),
+            );
+          }
+        },
+        error: (_, error) => fail(error),
+      });
+    } catch (error) {
+      fail(error);
+    }
+  };
+
+  #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
+    const { firstIndex, results } = this.codec.decodeBundleResult(bytes);
+    this.#pendingBundles -= 1;
+    this.#pendingCalls -= resolves.length;
+    let i = 0;
+    for (const { label, values } of results) {
+      for (const value of values) {
+        if (label === resultKinds.value) resolves[i]?.(value);
+        else rejects[i]?.(this.#errorAt(firstIndex + i));
+        i += 1;
+      }
+    }
+  }
+
+  /** Returns the error of the call that has this index within the slot. */
+  #errorAt(index: number): unknown {
+    const failure = this.failures.get(index);
+    if (!(failure instanceof Uint8Array))
+      return failure ?? new ResultGoneError('the command failed, but its error is no longer known');
+    try {
+      return this.codec.decodeResult(failure); // Throws the encoded error.
+    } catch (error) {
+      return error;
+    }
+  }
+}
+
+const overloadedError = (max: number): OverloadedError =>
+  new OverloadedError(
+    'pendingCommandsMax',
+    `too many pending commands (pendingCommandsMax = ${max}); retry with backoff`,
+  );

@@ -1,0 +1,70 @@
+/**
+ * Turns the failure of a command into its result, and records the failure so that replicas can
+ * compare it. The simulator's state machine uses the same functions.
+ */
+import {
+  type BatchResults,
+  CommandExceptionError,
+  CommandUnreadableError,
+  type Slot,
+} from '@rsl/core';
+import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
+
+type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
+
+const emptyBytes = new Uint8Array(0);
+
+/** Fails a command that could not be decoded. `exception` is what the decoder threw. */
+export function pushDecodeError(
+  exception: unknown,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  const error = new CommandUnreadableError(exception);
+  results.recordError(error.code, error);
+  results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
+}
+
+/**
+ * If `exception` is an ApplicationError, fails the command and returns true. `offset` is the
+ * command's position in its batch.
+ */
+export function pushApplicationError(
+  exception: unknown,
+  offset: number,
+  codec: ResultEncoder,
+  results: BatchResults,
+): boolean {
+  const fields = applicationErrorOf(exception);
+  if (fields === undefined) return false;
+  results.recordError(fields.code);
+  const kind = resultKinds.applicationError;
+  results.push(results.isWanted(offset) ? codec.encodeResult(kind, fields) : emptyBytes);
+  return true;
+}
+
+/** Fails a command whose handler threw something other than an ApplicationError. */
+export function pushException(
+  exception: unknown,
+  slot: Slot,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  // Leave out the exception's message, which varies with the Node version and the bundler. Both the
+  // result and the recorded error must be the same on all replicas: sessions cache results in the
+  // replicated state, and replicas compare their errors.
+  const error = new CommandExceptionError(slot, exception);
+  const name = errorNameOf(exception);
+  if (name === undefined) results.recordError(error.code, error);
+  else results.recordError(name, exception);
+  results.push(codec.encodeResult(resultKinds.exception, slot), error);
+}
+
+/** Returns an Error's name, or undefined for other values and if reading the name throws. */
+function errorNameOf(exception: unknown): string | undefined {
+  try {
+    return exception instanceof Error ? String(exception.name) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,253 @@
+/** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
+import { types } from 'node:util';
+import { contractsEnabled } from '@rsl/contracts';
+import { type CommandCodec, InvalidOptionError, type Replica, type StateMachine } from '@rsl/core';
+import {
+  applicationVersionMax,
+  checkInteger,
+  checkOptionNames,
+  isRole,
+  type OptionNames,
+  roles as allRoles,
+  suggestName,
+} from '@rsl/core/internal';
+import { coreModuleUrl } from '@rsl/core/protocol';
+import { type Classes, ClassTable } from './values/class-table.ts';
+import { isEncodedLosslessly } from './values/tokens.ts';
+import { MachineChecks } from './checks/machine-checks.ts';
+import { SampledChecks } from './checks/sampled-checks.ts';
+import { Warnings } from './checks/warnings.ts';
+import type {
+  AnyDefinition,
+  CommandCalls,
+  CommandHandlers,
+  MachineDefinition,
+  MachineWarning,
+  QueryCalls,
+  QueryHandlers,
+  Schema,
+} from './definition.ts';
+import { nameBytesMax } from './handler-table.ts';
+import type { Invocation } from './machine-codec.ts';
+import { RunningMachine } from './running-machine.ts';
+
+/** A machine's definition. `S` is its state; `C` and `Q` are its command and query functions. */
+export interface Machine<S = unknown, C = unknown, Q = unknown> {
+  /**
+   * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
+   * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
+   * RSL_INVALID_OPTION if `state()` returns a shared object or varies between calls.
+   */
+  create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
+  /** The definition's `classes`. A client needs them to send and receive class instances. */
+  readonly classes: Classes;
+}
+
+/** Options for `Machine.create`. */
+export interface CreateMachineOptions {
+  /**
+   * Enables the development checks; see docs/guide/machines.md. They are slow. Defaults to true in
+   * the development build (`node -C development`), and to false in the production build.
+   */
+  readonly checks?: boolean;
+  /** Receives the warnings of the checks, and must not throw. Defaults to `process.emitWarning`. */
+  readonly onWarning?: (warning: MachineWarning) => void;
+}
+
+/** The state machine of one replica. */
+export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
+  readonly codec: CommandCodec<Invocation, unknown>;
+  /** The current state, for tests and debugging. Do not modify it or keep references into it. */
+  readonly state: S;
+  /**
+   * Lets `edit` change the state in place, without replication, as `createSnapshot` does. Never
+   * call it on the machine of a replica. Rejects with RSL_INVALID_OPTION if `edit` returns a new
+   * state.
+   */
+  editOffline(edit: (state: S) => unknown): Promise<void>;
+  /** Returns the commands as functions that propose through a replica or one of its sessions. */
+  commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
+  /** Returns the queries as functions. Throws if `replica` runs a different instance. */
+  queries(replica: Pick<Replica, 'barrier'>): Q;
+}
+
+/** The command functions of a machine, as in `Commands<typeof bank>`. */
+export type Commands<M> = M extends Machine<unknown, infer C> ? C : never;
+/** The query functions of a machine. */
+export type Queries<M> = M extends Machine<unknown, unknown, infer Q> ? Q : never;
+/** The state of a machine. */
+export type State<M> = M extends Machine<infer S> ? S : never;
+
+/**
+ * Defines a replicated state machine by its state, commands and queries. The library encodes the
+ * arguments and results, and saves and restores the state; docs/guide/machines.md lists the values
+ * that it supports. Throws RSL_INVALID_OPTION if the definition is invalid.
+ *
+ * @typeParam S - The state. All four type arguments are inferred from the definition.
+ * @typeParam C - The handlers of the commands.
+ * @typeParam Q - The handlers of the queries.
+ * @typeParam V - The schemas.
+ */
+export function defineMachine<
+  S,
+  C extends CommandHandlers<S, V>,
+  Q extends QueryHandlers<S>,
+  V extends Readonly<Record<string, Schema>> = Record<never, never>,
+>(
+  definition: MachineDefinition<S, C, Q, V>,
+): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>>;
+export function defineMachine(definition: AnyDefinition): Machine {
+  checkDefinition(definition);
+  const classes = new ClassTable(definition.classes);
+  const create = (options: CreateMachineOptions = {}): MachineInstance => {
+    checkOptionNames(options, createOptionNames);
+    const { checks: isChecked = contractsEnabled, onWarning } = options;
+    const warnings = new Warnings(definition, onWarning);
+    const checks = isChecked ? new MachineChecks(definition, classes, warnings) : undefined;
+    // A machine that defines `save` may keep caches and handles in its state.
+    const isSampled = !isChecked && definition.save === undefined;
+    const sampledChecks = isSampled ? new SampledChecks(warnings) : undefined;
+    return new RunningMachine(definition, classes, checks, sampledChecks);
+  };
+  return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {} });
+}
+
+const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
+
+/** All option names. `true` marks the options that must be synchronous functions. */
+const optionNames: OptionNames<AnyDefinition> = {
+  state: true,
+  classes: false,
+  schemas: false,
+  commands: false,
+  queries: false,
+  onException: false,
+  version: false,
+  introducedIn: false,
+  roles: false,
+  migrate: false,
+  beginSlot: true,
+  endSlot: true,
+  wakeAtMs: true,
+  backlog: true,
+  sessionEnded: true,
+  timeReset: true,
+  open: false,
+  save: true,
+  load: true,
+};
+
+function checkDefinition(definition: AnyDefinition): void {
+  checkOptionNames(definition, optionNames);
+  const { commands, queries = {}, schemas = {}, onException = 'reject' } = definition;
+  for (const [name, isFunction] of Object.entries(optionNames)) {
+    const value: unknown = definition[name as keyof AnyDefinition];
+    if (isFunction === true && (value !== undefined || name === 'state'))
+      checkFunction(name, value);
+  }
+  checkHandlers('commands', commands);
+  checkHandlers('queries', queries);
+  checkTable('classes', definition.classes ?? {}, 'class');
+  checkTable('schemas', schemas, 'schema');
+  for (const [name, schema] of Object.entries(schemas)) {
+    checkHandlerExists(`schemas.${name}`, name, Object.keys(commands));
+    if (typeof schema?.['~standard']?.validate !== 'function')
+      throw new InvalidOptionError(
+        `schemas.${name}`,
+        'expected a Standard Schema, such as a Zod schema',
+      );
+  }
+  if (onException !== 'reject' && onException !== 'stop') {
+    const reason = `expected reject or stop, got ${String(onException)}`;
+    throw new InvalidOptionError('onException', reason);
+  }
+  checkVersions(definition);
+  checkRoles(definition);
+  checkStorage(definition);
+}
+
+/**
+ * Throws unless `table` is a plain object. The entries of a map, an array or a class instance would
+ * be silently ignored.
+ */
+function checkTable(option: string, table: unknown, entry: string): asserts table is object {
+  if (typeof table === 'object' && table !== null) {
+    const prototype = Reflect.getPrototypeOf(table);
+    const isPlain = prototype === null || Reflect.getPrototypeOf(prototype) === null;
+    if (isPlain) return;
+  }
+  throw new InvalidOptionError(option, `expected a plain object with one ${entry} for each name`);
+}
+
+function checkHandlers(option: string, handlers: unknown): void {
+  checkTable(option, handlers, 'function');
+  for (const [name, handler] of Object.entries(handlers)) {
+    checkFunction(`${option}.${name}`, handler);
+    if (name === 'then' || name === 'toJSON') {
+      const caller = name === 'then' ? 'await' : 'JSON.stringify';
+      const reason = `${caller} would call it implicitly; give the handler another name`;
+      throw new InvalidOptionError(`${option}.${name}`, reason);
+    }
+    if (!isEncodedLosslessly(name))
+      throw new InvalidOptionError(`${option}.${name}`, 'the name is not well-formed text');
+    if (Buffer.byteLength(name) > nameBytesMax)
+      throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
+  }
+}
+
+function checkFunction(option: string, value: unknown): void {
+  if (typeof value !== 'function')
+    throw new InvalidOptionError(option, `expected a function, got ${typeof value}`);
+  if (!types.isAsyncFunction(value) && !types.isGeneratorFunction(value)) return;
+  const reason =
+    'must be synchronous, because every replica has to run it to the end in log order. ' +
+    'Do the I/O in the caller, and pass its result as an argument';
+  throw new InvalidOptionError(option, reason);
+}
+
+function checkHandlerExists(option: string, name: string, defined: readonly string[]): void {
+  if (defined.includes(name)) return;
+  throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
+}
+
+function checkVersions(definition: AnyDefinition): void {
+  const { commands, introducedIn = {}, migrate = {}, queries = {}, version = 1 } = definition;
+  checkInteger('version', version, 1, applicationVersionMax);
+  const checkVersion = (option: string, value: number, min: number): void => {
+    if (value > version)
+      throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
+    checkInteger(option, value, min, version);
+  };
+  checkTable('introducedIn', introducedIn, 'version');
+  for (const [name, introduced] of Object.entries(introducedIn)) {
+    checkHandlerExists(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkVersion(`introducedIn.${name}`, introduced ?? 1, 1);
+  }
+  if (typeof migrate !== 'object' || migrate === null)
+    throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
+  checkTable('migrate', migrate, 'function');
+  for (const [target, migration] of Object.entries(migrate)) {
+    checkVersion(`migrate.${target}`, Number(target), 2);
+    checkFunction(`migrate.${target}`, migration);
+  }
+}
+
+function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
+  checkTable('roles', roles, 'role');
+  for (const [name, role] of Object.entries(roles)) {
+    checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
+    if (!isRole(role))
+      throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
+    if (role === 'read-only' && Object.hasOwn(commands, name))
+      throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');
+  }
+}
+
+function checkStorage({ load, open, save }: AnyDefinition): void {
+  if (open !== undefined && typeof open !== 'function')
+    throw new InvalidOptionError('open', `expected a function, got ${typeof open}`);
+  const hasCustomStorage = (open ?? save ?? load) !== undefined;
+  if (!hasCustomStorage || (save !== undefined && load !== undefined)) return;
+  const reason = 'is required, because a machine with open, save or load needs both save and load';
+  throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+}

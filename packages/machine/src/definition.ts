@@ -1,0 +1,262 @@
+/** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
+import type {
+  CallOptions,
+  ProposeOptions,
+  ReadLevel,
+  Role,
+  SessionId,
+  Slot,
+  StoredPosition,
+} from '@rsl/core';
+import type { Classes } from './values/class-table.ts';
+
+/**
+ * Describes the executing slot to a hook such as `beginSlot`. Only `live` differs between replicas.
+ */
+export interface MachineContext {
+  /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
+  readonly now: Date;
+  /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
+  readonly timeMs: number;
+  /**
+   * A deterministic replacement for `Math.random`. It is predictable, so never use it for secrets.
+   */
+  readonly random: () => number;
+  /** The position in the log. One slot can hold many commands. */
+  readonly slot: Slot;
+  /** The application version that the group runs. */
+  readonly version: number;
+  /** False while the log is replayed at startup. The state and results must not depend on it. */
+  readonly live: boolean;
+  /** Makes every replica save a snapshot of the state at the end of this slot. */
+  readonly requestSnapshot: () => void;
+}
+
+/** The third argument of a command's handler. */
+export interface CommandContext extends MachineContext {
+  /** The command's index within its slot. `(slot, offset)` orders all commands. */
+  readonly offset: number;
+  /** The session that sent the command. Commands of remote clients always have one. */
+  readonly session: SessionId | undefined;
+}
+
+/** A validator from any library that implements https://standardschema.dev, such as zod. */
+export interface Schema<Input = unknown, Output = unknown> {
+  readonly '~standard': {
+    /** Must return its result synchronously. */
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** What a `Schema` returns: the valid value, or what is wrong with the input. */
+export type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | {
+      readonly issues: readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[];
+    };
+
+/** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
+export type CommandHandlers<S, V> = {
+  /** If a command has no schema, annotate the type of `args` in its handler. */
+  readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
+} & {
+  readonly [K in keyof V]: (
+    state: S,
+    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
+    context: CommandContext,
+  ) => unknown;
+};
+
+/** The handlers of queries. */
+export type QueryHandlers<S> = Readonly<Record<string, (state: S, args: never) => unknown>>;
+
+/** Turns a handler that returns a promise into a type error. */
+export type Synchronous<H> = {
+  readonly [K in keyof H]: H[K] extends (...args: never) => infer R
+    ? 0 extends 1 & R // True only if `R` is `any`.
+      ? unknown
+      : [Extract<R, PromiseLike<unknown>>] extends [never]
+        ? unknown
+        : 'a handler must be synchronous, so it cannot be async or return a promise'
+    : unknown;
+};
+
+/** A hook's return type. The value is ignored, but unlike `void`, this type rejects async hooks. */
+export type NotPromise =
+  | void
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | (object & { readonly then?: never });
+
+/** A mistake that the development checks report without failing a call. */
+export interface MachineWarning {
+  /**
+   * - `RSL_UNSUPPORTED_VALUE`: the state holds a value that no snapshot can save.
+   * - `RSL_PARTIAL_COMMAND`: a command changed the state and then threw.
+   * - `RSL_SHARED_OBJECT`: the states of two replicas hold the same object, such as a constant.
+   */
+  readonly code: 'RSL_UNSUPPORTED_VALUE' | 'RSL_PARTIAL_COMMAND' | 'RSL_SHARED_OBJECT';
+  readonly message: string;
+}
+
+/**
+ * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
+ * on its arguments. Every function except `open` must also be synchronous.
+ *
+ * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
+ * `schemas`.
+ */
+export interface MachineDefinition<S, C, Q, V> {
+  /**
+   * Creates the initial state, at version 1. Every call must return a new object with the same
+   * data. Once a group has run, do not change what this function returns; use `migrate` instead.
+   */
+  readonly state: () => S;
+  /**
+   * The classes whose instances may appear in the state, in arguments and in results. An instance
+   * is restored from its fields, without running the constructor.
+   */
+  readonly classes?: Classes;
+  /**
+   * Validators for the arguments of commands, by command name. A replica runs the validator before
+   * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
+   */
+  readonly schemas?: V;
+  /**
+   * The functions that change the state: `(state, args, context) => result`. Throw an
+   * ApplicationError to give the caller an error. Changes made before an exception remain.
+   */
+  readonly commands: C & Synchronous<C>;
+  /** The functions that read the state: `(state, args) => result`. They must not change it. */
+  readonly queries?: Q & Synchronous<Q>;
+  /**
+   * What happens if a command throws something other than an ApplicationError.
+   * - `reject`, the default: the caller gets RSL_COMMAND_EXCEPTION, the exception is logged, and
+   *   the replica continues.
+   * - `stop`: the replica stops with RSL_STATE_MACHINE_FAILED. One bad command then stops the whole
+   *   group, so use this only if a partly executed command is worse than an outage.
+   */
+  readonly onException?: 'reject' | 'stop';
+  /**
+   * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you add a
+   * command or change what one does. See docs/guide/upgrades.md.
+   */
+  readonly version?: number;
+  /**
+   * The version that introduced each command or query; 1 by default. Calls fail with
+   * RSL_VERSION_NOT_ACTIVE until all voters run that version.
+   */
+  readonly introducedIn?: {
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: number;
+  };
+  /**
+   * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
+   * default a command needs `read-write`, and a query `read-only`. Local calls are not checked.
+   */
+  readonly roles?: {
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: Role;
+  };
+  /**
+   * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
+   * slot on every replica, when the group moves to version n. A new group runs every migration.
+   */
+  readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
+  /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
+  readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
+  /**
+   * Runs last in each slot, after `sessionEnded`. An exception stops the replica. A machine with
+   * `open` stores the context's `slot`, `version` and `history` here.
+   */
+  readonly endSlot?: (state: S, context: MachineContext & StoredPosition) => NotPromise;
+  /**
+   * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
+   * slot at that time, so that `beginSlot` runs even if nobody sends a command. While the time
+   * is in the past, further slots follow. A machine that stays due without making progress gets a
+   * backoff and the alarm `timer-stuck`.
+   */
+  readonly wakeAtMs?: (state: S) => number | undefined;
+  /**
+   * Returns the number of items that timers have yet to process. A number that falls shows
+   * progress while `wakeAtMs` stays the same. By default, any collection in the state that shrinks
+   * and any count that falls shows progress. Define it if the items are elsewhere, as on disk.
+   */
+  readonly backlog?: (state: S) => number;
+  /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
+  readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => NotPromise;
+  /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
+  readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
+  /**
+   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the position that
+   * `endSlot` or `load` stored last. If its history matches the log, execution resumes after its
+   * slot. Otherwise the replica replaces the state with a snapshot, or fails with RSL_WRONG_STATE
+   * if it can get none.
+   */
+  readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
+  /**
+   * Returns the whole state as plain data, for a snapshot. Define it if the library cannot encode
+   * the state itself, for example because the state is in a database.
+   */
+  readonly save?: (state: S) => unknown;
+  /** Replaces the contents of `state` with a value that `save` returned at `position`. */
+  readonly load?: (state: S, saved: never, position: StoredPosition) => NotPromise;
+}
+
+/** A definition whose types have been erased, as the library uses it. */
+export type AnyDefinition = MachineDefinition<
+  unknown,
+  Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
+  Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
+  Readonly<Record<string, Schema>>
+>;
+
+/** A call of a command or query: its name and its argument. */
+export interface Invocation {
+  readonly name: string;
+  readonly args?: unknown;
+}
+
+/** Options for a query. */
+export interface QueryCallOptions extends CallOptions {
+  /** Defaults to `linearizable`. */
+  readonly consistency?: ReadLevel;
+}
+
+/**
+ * A function `(args, options?)` that calls a handler. `args` is optional if it may be undefined.
+ */
+export type Call<Args, Result, Options> = [Args] extends [never]
+  ? (args?: undefined, options?: Options) => Promise<Result>
+  : undefined extends Args
+    ? (args?: Args, options?: Options) => Promise<Result>
+    : (args: Args, options?: Options) => Promise<Result>;
+
+/** The type of a handler's argument; `never` if it takes none. */
+export type ArgumentOf<H> = H extends (state: never, ...rest: infer P) => unknown
+  ? P extends readonly []
+    ? never
+    : P[0]
+  : never;
+
+/** The type of a handler's result. */
+export type ResultOf<H> = H extends (...args: never) => infer R ? R : never;
+
+/** The functions that call the command handlers `C`, whose schemas are `V`. */
+export type CommandCalls<C, V> = {
+  readonly [K in keyof C]: Call<
+    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<C[K]>,
+    ResultOf<C[K]>,
+    ProposeOptions
+  >;
+};
+
+/** The functions that call the query handlers `Q`. */
+export type QueryCalls<Q> = {
+  readonly [K in keyof Q]: Call<ArgumentOf<Q[K]>, ResultOf<Q[K]>, QueryCallOptions>;
+};

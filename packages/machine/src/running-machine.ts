@@ -1,0 +1,471 @@
+/**
+ * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
+ * batch is either a single call of a handler or a *bundle* of many calls.
+ */
+import {
+  ApplicationError,
+  type Batch,
+  type BatchResults,
+  InvalidOptionError,
+  QueryFailedError,
+  type Replica,
+  type Role,
+  type SessionId,
+  type Slot,
+  type SlotContext,
+  type StateMachine,
+  type StoredPosition,
+  VersionNotActiveError,
+} from '@rsl/core';
+import { type BundleTarget, checkInteger } from '@rsl/core/internal';
+import { coreModuleUrl } from '@rsl/core/protocol';
+import { type ClassTable, UnknownClassError } from './values/class-table.ts';
+import { workBetweenPauses, saveState, StateLoader } from './values/state-codec.ts';
+import { copyValue } from './values/value-codec.ts';
+import { estimateBacklog } from './backlog-estimate.ts';
+import { BundleResults } from './bundles/bundle-results.ts';
+import { CallBundler } from './bundles/call-bundler.ts';
+import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
+import { runDeterministically } from './checks/determinism.ts';
+import type { MachineChecks } from './checks/machine-checks.ts';
+import type { SampledChecks } from './checks/sampled-checks.ts';
+import { saveVerified } from './checks/verified-save.ts';
+import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
+import { createCommandContext, createHookContext, type HookName } from './context.ts';
+import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
+import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
+import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
+import {
+  applicationErrorOf,
+  type BundledCalls,
+  callNameOf,
+  type ErrorFields,
+  type Invocation,
+  isBundle,
+  MachineCodec,
+  resultKinds,
+  withoutErrorData,
+} from './machine-codec.ts';
+import { checkSynchronous } from './synchronous.ts';
+
+type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
+
+const callFailed = Symbol('call failed');
+const emptyBytes = new Uint8Array(0);
+
+export class RunningMachine implements StateMachine {
+  /** Identifies the copy of @rsl/core that created this machine. */
+  readonly coreModuleUrl = coreModuleUrl;
+  readonly version: number;
+  readonly codec: MachineCodec;
+  /** Defined only if the definition has `open`, which means that the state is stored on disk. */
+  declare readonly open?: () => Promise<StoredPosition>;
+  /**
+   * These two methods return the role that a client needs for a call. They exist only if the
+   * definition has `roles`, because they decode each call an extra time.
+   */
+  declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
+  declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
+  readonly #definition: AnyDefinition;
+  readonly #classes: ClassTable;
+  readonly #commands: HandlerTable;
+  readonly #queries: HandlerTable;
+  /** The development checks, such as the one for determinism, if they are enabled. */
+  readonly #checks: MachineChecks | undefined;
+  /** The few checks that run while the development checks are off. */
+  readonly #sampledChecks: SampledChecks | undefined;
+  readonly #bundler: CallBundler;
+  #state: object;
+  /** The application version to which the state has been migrated. */
+  #stateVersion = 1;
+  /** The last slot that the machine has executed. */
+  #slot: Slot = 0;
+  /**
+   * The slot of the last call to `execute`, used to detect a slot that executes twice. Reset to 0
+   * by `open` and `load`, after which execution may resume at any slot.
+   */
+  #lastBatchSlot: Slot = 0;
+  /** How many calls have run, and how many sessions have ended, in the current slot. */
+  #callCount = 0;
+  #endedSessionCount = 0;
+  /**
+   * True while commands, a hook or `load` change the state. It stays true if an exception
+   * interrupts the change and stops the replica.
+   */
+  #isMutatingState = false;
+
+  constructor(
+    definition: AnyDefinition,
+    classes: ClassTable,
+    checks: MachineChecks | undefined,
+    sampledChecks: SampledChecks | undefined,
+  ) {
+    this.#definition = definition;
+    this.#classes = classes;
+    this.#checks = checks;
+    this.#sampledChecks = sampledChecks;
+    this.version = definition.version ?? 1;
+    this.#commands = new HandlerTable(definition, 'command');
+    this.#queries = new HandlerTable(definition, 'query');
+    this.codec = new MachineCodec(classes, this.#commands);
+    this.#bundler = new CallBundler(this.codec, this.#commands);
+    // If the state is on disk, run `state()` without the determinism check. Opening a database may
+    // read the clock without affecting the replicated data.
+    const create =
+      checks === undefined || definition.open !== undefined
+        ? () => definition.state()
+        : () => runDeterministically('state', () => definition.state());
+    const usesDefaultSave = definition.save === undefined;
+    this.#state = usesDefaultSave ? createPlainState(create, classes) : createState(create);
+    if (definition.open !== undefined) this.open = () => this.#open();
+    const roles = new Map(Object.entries(definition.roles ?? {}));
+    if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
+  }
+
+  get state(): unknown {
+    return this.#state;
+  }
+
+  async editOffline(edit: (state: unknown) => unknown): Promise<void> {
+    checkChangedInPlace('edit', this.#state, await edit(this.#state));
+  }
+
+  async #open(): Promise<StoredPosition> {
+    const position = { ...(await this.#definition.open?.(this.#state)) };
+    const { slot = Number.NaN, version = Number.NaN, history } = position;
+    checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
+    checkInteger('open().version', version, 1, this.version);
+    this.#stateVersion = version;
+    this.#slot = slot;
+    this.#lastBatchSlot = 0;
+    return { slot, version, history };
+  }
+
+  // ---- commands
+
+  commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
+    // Calls are bundled only if `proposer` is a replica, recognized by `remainingCapacity`. A
+    // session cannot use bundles, because it numbers each command and caches each result.
+    const target =
+      'remainingCapacity' in proposer ? (proposer as unknown as BundleTarget) : undefined;
+    return callsByName(this.#commands.names, (call, options) => {
+      try {
+        if (options !== undefined) checkCommandOptions(options);
+        else if (target !== undefined) {
+          const bundled = this.#bundler.add(call, target, this.#stateVersion);
+          if (bundled !== undefined) return bundled;
+        }
+      } catch (error) {
+        return Promise.reject(error);
+      }
+      return proposer.propose(call, options);
+    });
+  }
+
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    // A bundle needs no version check, because each call was checked before it was bundled.
+    if (isBundle(bytes, start, end)) return 1;
+    return this.#commands.findEncoded(bytes, start, end)?.version;
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
+    this.#lastBatchSlot = batch.slot;
+    this.#migrate(batch);
+    this.#runHook('beginSlot', batch, /* index */ 0, this.#definition.beginSlot);
+    this.#isMutatingState = true;
+    const { count } = batch;
+    this.#callCount = 0;
+    if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
+    for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
+    this.#isMutatingState = false;
+    this.#slot = batch.slot;
+    this.#endedSessionCount = 0;
+  }
+
+  get lastBatchCommands(): number {
+    return this.#callCount;
+  }
+
+  #migrate(slot: SlotContext): void {
+    while (this.#stateVersion < slot.version) {
+      const version = this.#stateVersion + 1;
+      this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
+      this.#stateVersion = version;
+    }
+  }
+
+  /** Runs `hook` if it is defined. `index` distinguishes repeated calls within one slot. */
+  #runHook(
+    name: HookName,
+    slot: SlotContext,
+    index: number,
+    hook: ((state: unknown, context: MachineContext) => unknown) | undefined,
+  ): void {
+    if (hook === undefined) return;
+    const context = createHookContext(slot, name, index);
+    const run = (): unknown => hook.call(this.#definition, this.#state, context);
+    this.#isMutatingState = true;
+    const result = this.#checks === undefined ? run() : runDeterministically(name, run);
+    checkSynchronous(name, result);
+    if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
+    this.#isMutatingState = false;
+  }
+
+  #executeCommand(batch: Batch, i: number, results: BatchResults): void {
+    let decoded: Invocation | BundledCalls;
+    try {
+      decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
+    } catch (exception) {
+      if (exception instanceof UnknownClassError)
+        throw unknownCommandError(exception.message, { cause: exception });
+      this.#callCount += 1;
+      return pushDecodeError(exception, this.codec, results);
+    }
+    if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
+    const result = this.#executeCall(
+      this.#handlerOf(decoded.name),
+      decoded.args,
+      batch,
+      i,
+      results,
+    );
+    if (result === callFailed) return;
+    const isWanted = results.isWanted(i);
+    results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
+  }
+
+  #executeBundle(calls: BundledCalls, batch: Batch, i: number, batchResults: BatchResults): void {
+    const results = new BundleResults(this.#bundler, batchResults, i, this.#callCount);
+    for (const { label, values } of calls) {
+      const handler = this.#handlerOf(label);
+      for (const args of values) {
+        const result = this.#executeCall(handler, args, batch, i, results);
+        if (result !== callFailed) results.pushValue(result);
+      }
+    }
+    results.end();
+  }
+
+  #handlerOf(name: string): Handler {
+    const handler = this.#commands.find(name);
+    if (handler === undefined) throw unknownCommandError(`no command is named ${name}`);
+    return handler;
+  }
+
+  /**
+   * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
+   * pushes the error to `results` and returns `callFailed`.
+   *
+   * Do not encode the result inside this `try`. Replicas compare the errors caught here to detect
+   * divergence. Only the replicas that need a result encode it, so only they would record an
+   * encoding error, and the comparison would fail.
+   */
+  #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+    const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
+    try {
+      return checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
+    } catch (exception) {
+      if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
+      if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
+      if (this.#definition.onException === 'stop') throw exception;
+      pushException(exception, batch.slot, this.codec, results);
+      return callFailed;
+    }
+  }
+
+  #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {
+    const checks = this.#checks;
+    const offset = this.#callCount;
+    this.#callCount += 1;
+    // Do not create an unused context, which often takes longer than running the handler.
+    if (handler.ignoresContext && checks === undefined)
+      return (handler.run as ContextFreeHandler)(this.#state, args);
+    const context = createCommandContext(batch, offset, batch.session(i));
+    return checks === undefined
+      ? handler.run(this.#state, args, context)
+      : checks.runCommand(handler, this.#state, args, context);
+  }
+
+  wakeAtMs(): number | undefined {
+    const definition = this.#definition;
+    if (definition.wakeAtMs === undefined) return undefined;
+    const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
+    return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
+  }
+
+  backlog(): readonly number[] {
+    const { backlog, save } = this.#definition;
+    if (backlog === undefined) {
+      // A state that needs `save` may keep any amount of work where the estimate cannot see it.
+      return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
+    }
+    const read = (): number => backlog.call(this.#definition, this.#state);
+    return [this.#checks?.runReadOnly('backlog', this.#state, read) ?? read()];
+  }
+
+  sessionEnded(session: SessionId, slot: SlotContext): void {
+    this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
+      this.#definition.sessionEnded?.(state, session, context),
+    );
+    this.#endedSessionCount += 1;
+  }
+
+  endSlot(slot: SlotContext): void {
+    this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
+    this.#checks?.onSlotEnded(this.#state, this.#callCount);
+  }
+
+  timeReset(previousTimeMs: number, slot: SlotContext): void {
+    this.#migrate(slot);
+    this.#runHook('timeReset', slot, /* index */ 0, (state, context) =>
+      this.#definition.timeReset?.(state, previousTimeMs, context),
+    );
+    // Record the slot here too. A slot that an operator has skipped can still reset the time, and
+    // `execute` is not called for it.
+    this.#slot = slot.slot;
+  }
+
+  // ---- queries
+
+  queries(replica: Pick<Replica, 'barrier'>): object {
+    // Any other state machine may be a wrapper around this instance.
+    const running: unknown = Reflect.get(replica, 'stateMachine');
+    if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
+    const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
+      const level = consistencyOf(options);
+      const { consistency: _, ...callOptions } = options;
+      checkArgument(this.#queries.get(name), args);
+      const call = { name, args: copyValue(args, 'args', this.#classes) };
+      await replica.barrier(level, callOptions);
+      // The caller gets a copy, so that it can neither change the state nor see it change.
+      return copyValue(this.#runQuery(call), 'result', this.#classes);
+    };
+    return callsByName(this.#queries.names, invoke);
+  }
+
+  query(bytes: Uint8Array): Uint8Array {
+    const call = this.codec.decodeCommand(bytes);
+    checkArgument(this.#queries.get(call.name), call.args);
+    try {
+      return this.codec.encodeResult(resultKinds.value, this.#runQuery(call));
+    } catch (error) {
+      const fields = applicationErrorOf(error);
+      if (fields === undefined) throw error;
+      return this.codec.encodeResult(resultKinds.applicationError, fields);
+    }
+  }
+
+  #runQuery({ name, args }: Invocation): unknown {
+    const handler = this.#queries.get(name);
+    const { run, version } = handler;
+    // Do not expose a partly updated state. While the query was waiting to run, a slot may have
+    // failed partway through.
+    if (this.#isMutatingState)
+      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
+    if (version > this.#stateVersion) {
+      throw new VersionNotActiveError(
+        `the query ${name} needs application version ${version}, but the group runs version ` +
+          `${this.#stateVersion}; retry once every voter has been upgraded`,
+      );
+    }
+    try {
+      const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
+      return checkSynchronous(name, this.#runReadOnly(handler, read));
+    } catch (cause) {
+      const fields = applicationErrorOf(cause);
+      if (fields === undefined)
+        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause });
+      const { code, message, data } = this.#copyError(fields);
+      throw new ApplicationError(code, message, data);
+    }
+  }
+
+  #runReadOnly(query: Handler, read: () => unknown): unknown {
+    if (this.#sampledChecks !== undefined)
+      return this.#sampledChecks.runQuery(query, this.#state, read);
+    if (this.#checks === undefined) return read();
+    return this.#checks.runReadOnly(`the query ${query.name}`, this.#state, read);
+  }
+
+  #copyError(fields: ErrorFields): ErrorFields {
+    try {
+      return { ...fields, data: copyValue(fields.data, 'error.data', this.#classes) };
+    } catch (error) {
+      return withoutErrorData(fields, (error as Error).message);
+    }
+  }
+
+  // ---- snapshots
+
+  save(): Iterable<Uint8Array> {
+    const { save } = this.#definition;
+    const version = this.#stateVersion;
+    const versioned =
+      save === undefined
+        ? { state: this.#state, version }
+        : { state: { saved: save(this.#state) }, version, slot: this.#slot };
+    return this.#checks === undefined
+      ? saveState(versioned, this.#classes, workBetweenPauses)
+      : saveVerified(versioned, this.#classes);
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const loader = new StateLoader(this.#classes);
+    for await (const chunk of chunks) loader.add(chunk);
+    const { slot, state, version } = loader.end();
+    const { load } = this.#definition;
+    const usedCustomSave = slot !== undefined;
+    if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
+    if (load === undefined || slot === undefined) this.#state = state as object;
+    else {
+      const { saved } = state as { saved: never };
+      this.#isMutatingState = true;
+      checkSynchronous('load', load(this.#state, saved, { slot, version }));
+      this.#isMutatingState = false;
+      this.#slot = slot;
+    }
+    this.#lastBatchSlot = 0;
+    this.#stateVersion = version;
+    this.#checks?.onLoaded();
+  }
+}
+
+/**
+ * The error that stops a replica when a decided command has an unknown name or class. The proposing
+ * replica accepted the command, so this replica must be running different code. Failing only the
+ * command would silently drop a write that may have been acknowledged.
+ */
+const unknownCommandError = (reason: string, options?: ErrorOptions): Error =>
+  new Error(
+    `the log holds a command that this code cannot execute (${reason}). Run the code that ` +
+      'defines it. A new command needs `version` and `introducedIn`, and an old one must remain',
+    options,
+  );
+
+const reusedInstanceError = (slot: Slot): Error =>
+  new Error(
+    `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
+      'has used it. Call create() for each start of each replica',
+  );
+
+const otherInstanceError = (): Error =>
+  new InvalidOptionError(
+    'replica',
+    'runs another instance of the machine, so queries would not see its commands. Call queries() ' +
+      'on the instance that was passed to startReplica',
+  );
+
+const saveMismatchError = (usedCustomSave: boolean): Error =>
+  new Error(
+    `the snapshot was saved by a machine ${usedCustomSave ? 'with' : 'without'} \`save\`, unlike ` +
+      'this one. A release cannot add or remove `save` and `load`; run the earlier code',
+  );
+
+function textOf(exception: unknown): string {
+  try {
+    return String(exception);
+  } catch {
+    return 'a value that cannot be printed';
+  }
+}

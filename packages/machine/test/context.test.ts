@@ -1,0 +1,240 @@
+/** Tests the context of handlers, and the hooks for timers, sessions and state on disk. */
+import { runInThisContext } from 'node:vm';
+import type { StoredPosition } from '@rsl/core';
+import { defineMachine, type MachineContext } from '@rsl/machine';
+import { expect, test } from 'vitest';
+import { clock, until } from '../../core/test/cluster.ts';
+import { errorWith, MachineGroup, Solo } from './fixture.ts';
+
+const dice = defineMachine({
+  state: () => ({ rolls: [] as { now: Date; numbers: number[] }[] }),
+  commands: {
+    roll(state, _, { now, random }) {
+      const numbers = [random(), random()];
+      state.rolls.push({ now, numbers });
+      return numbers;
+    },
+    describe(_state, _args, context) {
+      const { random, ...rest } = { ...context };
+      return { ...rest, random: typeof random, requestSnapshot: typeof rest.requestSnapshot };
+    },
+    spoilNow: (_state, _args, { now }) => now.setTime(0),
+  },
+});
+const roll = { name: 'roll' };
+
+test('now and random are equal on all replicas and in a replay, and vary by command', async () => {
+  const group = await new MachineGroup(dice).bootstrap();
+  const startMs = clock.wallMs();
+  const calls = Array.from({ length: 30 }, (_, i) => group.commands(1 + (i % 3)).roll());
+  expect(new Set((await Promise.all(calls)).flat()).size).toBe(60);
+  const [first] = structuredClone(await group.states());
+  expect(Math.abs(Number(first?.rolls[0]?.now) - startMs)).toBeLessThan(1_000);
+  await group.restart(2);
+  expect(await group.states()).toEqual([first, first, first]);
+});
+
+test('a restored replica draws the same numbers as one that was not restored', async () => {
+  const live = new Solo(dice.create());
+  live.execute(roll, roll);
+  const restored = await new Solo(dice.create()).restoreFrom(live);
+  expect(restored.execute(roll, roll)).toEqual(live.execute(roll, roll));
+});
+
+test('the numbers never change, because replicated states contain them', () => {
+  const solo = new Solo(dice.create());
+  const early = solo.execute(roll, roll);
+  solo.slot = 2 ** 40;
+  expect([early, solo.execute(roll)]).toMatchInlineSnapshot(`
+    [
+      [
+        [
+          0.7654640408843204,
+          0.8793882291494464,
+        ],
+        [
+          0.3710609129680328,
+          0.023657666947733635,
+        ],
+      ],
+      [
+        [
+          0.034195938823696426,
+          0.47351100903983323,
+        ],
+      ],
+    ]
+  `);
+});
+
+test('the first numbers of neighboring commands are spread evenly', () => {
+  const solo = new Solo(dice.create({ checks: false }));
+  const buckets = Array.from({ length: 10 }, () => 0);
+  for (let slot = 0; slot < 500; slot += 1) {
+    for (const [first = 0] of solo.execute(roll, roll, roll, roll) as number[][])
+      (buckets[Math.floor(first * 10)] as number) += 1;
+  }
+  expect(buckets.filter((count) => count > 150 && count < 250)).toHaveLength(10);
+});
+
+test("the context can be spread, and one command cannot change another's time", () => {
+  const solo = new Solo(dice.create());
+  const [, context] = solo.execute({ name: 'spoilNow' }, { name: 'describe' });
+  const now = new Date(solo.timeMs);
+  expect(context).toEqual({
+    ...solo.context,
+    now,
+    offset: 1,
+    random: 'function',
+    requestSnapshot: 'function',
+  });
+});
+
+test("each hook has its own numbers, which do not depend on the release's other hooks", () => {
+  const draw = (...hooks: string[]): Record<string, number> => {
+    const drawn: Record<string, number> = {};
+    const hook =
+      (name: string) =>
+      (_: object, ...rest: unknown[]) => {
+        const session = rest.length > 1 ? String(rest[0]) : '';
+        drawn[name + session] = (rest.at(-1) as MachineContext).random();
+      };
+    const definition = {
+      state: () => ({}),
+      commands: {},
+      version: 3,
+      ...Object.fromEntries(hooks.map((name) => [name, hook(name)])),
+      migrate: hooks.includes('migrate') ? { 2: hook('migrate2'), 3: hook('migrate3') } : {},
+    };
+    const { machine, context } = new Solo(defineMachine(definition).create());
+    const slot = { ...context, slot: 1, version: 3 };
+    machine.timeReset?.(0, slot);
+    Object.assign(new Solo(machine), { version: 3 }).execute();
+    for (const session of ['a', 'b']) machine.sessionEnded?.(session, slot);
+    return drawn;
+  };
+  const hooks = ['migrate', 'timeReset', 'beginSlot', 'sessionEnded', 'endSlot'];
+  const all = draw(...hooks);
+  expect(new Set(Object.values(all)).size).toBe(7);
+  expect(Object.assign({}, ...hooks.map((hook) => draw(hook)))).toEqual(all);
+  expect(all).toMatchInlineSnapshot(`
+    {
+      "beginSlot": 0.9231234950774074,
+      "endSlot": 0.05874706328187773,
+      "migrate2": 0.1638074643785159,
+      "migrate3": 0.07245105676942132,
+      "sessionEndeda": 0.186593494526326,
+      "sessionEndedb": 0.05814276140877306,
+      "timeReset0": 0.4035739103947329,
+    }
+  `);
+});
+
+test('a timer fires in one slot on all replicas, without any command', async () => {
+  const timers = defineMachine({
+    state: () => ({ dueMs: undefined as number | undefined, firedIn: 0, lateMs: -1 }),
+    commands: { set: (state, ms: number, { timeMs }) => (state.dueMs = timeMs + ms) },
+    wakeAtMs: (state) => state.dueMs,
+    beginSlot(state, { slot, timeMs }) {
+      if (state.dueMs === undefined || timeMs < state.dueMs) return;
+      Object.assign(state, { dueMs: undefined, firedIn: slot, lateMs: timeMs - state.dueMs });
+    },
+  });
+  const group = await new MachineGroup(timers).bootstrap();
+  await group.commands().set(500);
+  await until('the timer to fire', () => group.machine(1).state.firedIn > 0);
+  const [first, ...others] = await group.states();
+  expect(others).toEqual([first, first]);
+  expect(first?.lateMs).toBeLessThan(100);
+});
+
+/** What a replica has on disk: the state as of the last `endSlot`. */
+interface Disk extends StoredPosition {
+  readonly events: string[];
+}
+
+function machineOnDisk(disk: { committed: Disk }) {
+  return defineMachine({
+    version: 2,
+    state: () => ({ database: { events: [] as string[], close() {} } }),
+    commands: {
+      log: ({ database }, text: string, { session }) => database.events.push(`${text} ${session}`),
+    },
+    migrate: { 2: ({ database }) => database.events.push('migrated') },
+    sessionEnded: ({ database }, session) => database.events.push(`ended ${session}`),
+    endSlot({ database }, { slot, version }) {
+      disk.committed = { slot, version, events: [...database.events] };
+    },
+    async open({ database }) {
+      database.events = [...disk.committed.events];
+      return disk.committed;
+    },
+    save: ({ database }) => [...database.events],
+    load({ database }, events: string[], position) {
+      database.events = events;
+      disk.committed = { ...position, events: [...events] };
+    },
+  });
+}
+
+const newDisk = (): { committed: Disk } => ({ committed: { slot: 0, version: 1, events: [] } });
+
+test('what endSlot commits includes the ended sessions, and nothing runs twice', async () => {
+  const group = new MachineGroup(machineOnDisk(newDisk()));
+  for (const id of group.cluster.ids) group.releases.set(id, machineOnDisk(newDisk()));
+  await group.bootstrap();
+  await until('version 2', () => group.replica(1).status().settings.applicationVersion === 2);
+  const session = await group.replica(1).openSession();
+  await group.machine(1).commands(session).log('a');
+  await session.close();
+  await group.states();
+  await group.restart(2);
+  await group.commands(2).log('b');
+  for (const { database } of await group.states())
+    expect(database.events).toEqual([
+      'migrated',
+      `a ${session.id}`,
+      `ended ${session.id}`,
+      'b undefined',
+    ]);
+});
+
+test('load receives what save returned, with its slot and version', async () => {
+  const live = new Solo(machineOnDisk(newDisk()).create());
+  live.version = 2;
+  await live.commands.log('a');
+  const disk = newDisk();
+  const restored = await new Solo(machineOnDisk(disk).create()).restoreFrom(live);
+  expect(disk.committed).toEqual({ slot: 1, version: 2, events: ['migrated', 'a undefined'] });
+  expect(restored.save()).toEqual(live.save());
+  expect(await restored.commands.log('b')).toBe(3);
+});
+
+test.each([
+  ['open().slot', undefined],
+  ['open().version', { slot: 5 }],
+  ['open().version', { slot: 5, version: 2 }],
+])('refuses a wrong %s', async (text, position) => {
+  const storage = { open: () => position as StoredPosition, save() {}, load() {} };
+  const machine = defineMachine({ state: () => ({}), commands: {}, ...storage });
+  await expect(machine.create().open?.()).rejects.toEqual(errorWith('RSL_INVALID_OPTION', text));
+});
+
+test.each([
+  '(state, args, context) => context.slot',
+  '(state, { a, b: c }, { slot }) => slot',
+  '(state, args = {}, context) => context.slot',
+  '(state, args /* ) */, context) => context.slot',
+  '(state, { a = String(1) }, context) => context.slot',
+  '(state, { inner: { a } }, context) => context.slot',
+  '(...all) => all[2].slot',
+  '(state, ...rest) => rest[1].slot',
+  'function (state) { return arguments[2].slot; }',
+  '((state, args, context) => context.slot).bind(null)',
+  'new Proxy((state) => 0, { apply: (_, __, all) => all[2].slot })',
+])('the handler %s receives its context', (source) => {
+  const slotOf = runInThisContext(`(${source})`) as () => number;
+  const machine = defineMachine({ state: () => ({}), commands: { slotOf } });
+  const solo = new Solo(machine.create({ checks: false }));
+  expect(solo.execute({ name: 'slotOf', args: { inner: {} } })).toEqual([1]);
+});

@@ -1,0 +1,107 @@
+/** Tests that mistakes in a definition fail when it is defined, or when a replica is created. */
+import { defineMachine } from '@rsl/machine';
+import { expect, test } from 'vitest';
+import { errorWith, MachineGroup, Solo } from './fixture.ts';
+
+const define = (overrides: object) =>
+  defineMachine({ state: () => ({}), commands: { add() {} }, ...overrides });
+const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
+
+test.each<[string, object]>([
+  ['querys: unknown option; did you mean queries?', { querys: {} }],
+  ['state: expected a function', { state: {} }],
+  ['state: must be synchronous', { state: async () => ({}) }],
+  ['commands.add: must be synchronous', { commands: { async add() {} } }],
+  ['commands.add: must be synchronous', { commands: { *add() {} } }],
+  ['queries.get: must be synchronous', { queries: { get: async () => 1 } }],
+  ['endSlot: must be synchronous', { async endSlot() {} }],
+  ['migrate.2: must be synchronous', { version: 2, migrate: { async 2() {} } }],
+  [
+    'commands: expected a plain object',
+    {
+      commands: new (class {
+        add() {}
+      })(),
+    },
+  ],
+  ['commands.then: await would call it', { commands: { then() {} } }],
+  ['queries.toJSON: JSON.stringify would call it', { queries: { toJSON() {} } }],
+  ['exceeds 64 bytes', { commands: { ['é'.repeat(33)]() {} } }],
+  ['schemas.ad: no handler has this name; did you mean add?', { schemas: { ad: {} } }],
+  ['schemas.add: expected a Standard Schema', { schemas: { add: () => true } }],
+  ['schemas: expected a plain object', { schemas: null }],
+  ['introducedIn.add: is above version 1', { introducedIn: { add: 2 } }],
+  ['introducedIn: expected a plain object', { introducedIn: 2 }],
+  ['migrate.2: is above version 1', { migrate: { 2() {} } }],
+  ['migrate.1', { version: 2, migrate: { 1() {} } }],
+  ['migrate: expected functions by version', { version: 2, migrate() {} }],
+  ['onException: expected reject or stop', { onException: 'ignore' }],
+  ['load: is required', { save() {} }],
+  ['save: is required', { open() {} }],
+])('refuses a definition with "%s"', (text, overrides) => {
+  expect(() => define(overrides)).toThrow(invalid(text));
+});
+
+test('refuses an unknown option of create', () => {
+  expect(() => define({}).create({ check: true } as never)).toThrow(
+    invalid('did you mean checks?'),
+  );
+});
+
+const shared = { users: new Map<string, number>(), tags: ['a'] };
+let calls = 0;
+
+test.each<[string, () => unknown]>([
+  ['the same object for state on', () => shared],
+  ['the same object for state.users on', () => ({ ...shared })],
+  ['the same object for state.a[0] on', () => ({ a: [shared.tags] })],
+  ['the same object for state.a on', ((a) => () => ({ a }))(Object.freeze(new Set()))],
+  ['the same object for state.a.b on', ((a) => () => ({ a }))(Object.freeze({ b: [] }))],
+  ['but state.id varies', () => ({ id: (calls += 1) })],
+  ['must return an object', () => 0],
+])('refuses to create a replica whose state() is wrong: %s', (text, state) => {
+  expect(() => define({ state }).create({ checks: false })).toThrow(invalid(text));
+});
+
+test('accepts a frozen constant in the initial state', () => {
+  const limits = Object.freeze({ sizes: Object.freeze([1, 2]) });
+  expect(define({ state: () => ({ limits }) }).create().state).toEqual({ limits });
+});
+
+test('calls state() once for a machine that saves its own state, and refuses a shared one', () => {
+  const database = { opens: 0 };
+  const state = () => ((database.opens += 1), database);
+  const machine = define({ state, save() {}, load() {} });
+  machine.create();
+  expect(database.opens).toBe(1);
+  expect(() => machine.create()).toThrow(invalid('replicas would share it'));
+});
+
+test('names the path of an unsupported value in the initial state', () => {
+  const machine = define({ state: () => ({ accounts: new Map([['alice', { onChange() {} }]]) }) });
+  const text = 'state.accounts.get("alice").onChange is a function';
+  expect(() => machine.create()).toThrow(errorWith('RSL_UNSUPPORTED_VALUE', text));
+});
+
+test('one definition serves the replicas of several groups', async () => {
+  const counter = defineMachine({
+    state: () => ({ total: 0 }),
+    commands: { add: (state, n: number) => (state.total += n) },
+  });
+  const [a, b] = [new MachineGroup(counter), new MachineGroup(counter)];
+  await Promise.all([a.bootstrap(), b.bootstrap()]);
+  expect(await Promise.all([a.commands(1).add(1), b.commands(2).add(10)])).toEqual([1, 10]);
+  expect(await a.states()).toEqual([{ total: 1 }, { total: 1 }, { total: 1 }]);
+  expect(await b.states()).toEqual([{ total: 10 }, { total: 10 }, { total: 10 }]);
+});
+
+test('names of any length and those of Object.prototype are ordinary commands', async () => {
+  const names = ['__proto__', 'constructor', 'toString', 'é'.repeat(32), 'a'.repeat(32), 'a'];
+  const commands = Object.fromEntries(names.map((name) => [name, () => name]));
+  const solo = new Solo(defineMachine({ state: () => ({}), commands }).create());
+  for (const name of names) {
+    expect(await solo.commands[name]?.()).toBe(name);
+    const bytes = solo.machine.codec.encodeCommand({ name });
+    expect(solo.machine.commandVersion?.(bytes, 0, bytes.length)).toBe(1);
+  }
+});

@@ -1,0 +1,98 @@
+/** Passes every executed batch, durable record and sent frame of a simulation to the checkers. */
+import type { LogRecord } from '@rsl/core/protocol';
+import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
+import { CallChecker } from './calls.ts';
+import { DecisionChecker } from './decisions.ts';
+import { OutcomeChecker } from './outcomes.ts';
+import { PlacementChecker } from './placement.ts';
+import { ReadChecker } from './reads.ts';
+import { DurabilityChecker } from './durability.ts';
+import { SnapshotChecker } from './snapshots.ts';
+import { TimeChecker } from './time.ts';
+import { VersionChecker } from './versions.ts';
+import { WastedBytesChecker } from './wasted-bytes.ts';
+import type { SimProcess } from '../process.ts';
+
+export class CheckerSet {
+  readonly agreement = new AgreementChecker();
+  readonly outcomes = new OutcomeChecker();
+  readonly exclusiveCommands = new PlacementChecker();
+  readonly reads = new ReadChecker();
+  readonly calls = new CallChecker();
+  readonly decisions = new DecisionChecker();
+  readonly time = new TimeChecker();
+  readonly versions = new VersionChecker();
+  readonly wastedBytes = new WastedBytesChecker();
+  readonly snapshots = new SnapshotChecker((id, { membership, slot }) =>
+    this.decisions.checkSnapshotMembership(id, slot, membership),
+  );
+  readonly #durability = new DurabilityChecker(this.decisions);
+  /** The checksums of the decided values that a fault has altered to make a replica diverge. */
+  readonly alteredChecksums = new Set<number>();
+  /** Called once per configuration, with the first process that persists it. */
+  onNewConfiguration: (process: SimProcess) => void = () => {};
+  readonly #onFailure: (error: unknown) => void;
+
+  constructor(onFailure: (error: unknown) => void) {
+    this.#onFailure = onFailure;
+  }
+
+  /** Starts observing a process's disks. Must be called again whenever the disks are replaced. */
+  attachDisks(process: SimProcess): void {
+    const { disk } = process;
+    disk.onPersisted = (record) =>
+      this.runGuarded(() => this.#onRecord(process, disk.store, record));
+    this.snapshots.attachDisks(process, (run) => this.runGuarded(run));
+  }
+
+  onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
+    this.runGuarded(() => {
+      this.versions.checkVersionSupported(id, executed);
+      if (!this.alteredChecksums.has(executed.checksum))
+        this.decisions.onExecuted(id, executed.slot, executed.checksum);
+      // Stop comparing digests once a fault has changed a value, because that alters all later
+      // digests of the replica.
+      const comparesDigests = this.alteredChecksums.size === 0;
+      const isFirstToExecuteSlot = this.agreement.onExecuted(id, executed, { comparesDigests });
+      if (!isFirstToExecuteSlot) return;
+      const quorum = this.decisions.quorumAt(executed.slot);
+      this.time.onExecuted(executed, quorum);
+      this.versions.onExecuted(executed, quorum);
+      this.exclusiveCommands.onExecuted(executed.slot, commands);
+      for (const [offset, command] of commands.entries()) {
+        this.outcomes.onExecuted(command, { slot: executed.slot, offset });
+      }
+    });
+  }
+
+  onFrame(process: SimProcess, frame: Uint8Array): void {
+    this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
+  }
+
+  /** True if the replica has sent a leader's heartbeat at some point of the run. */
+  hasEverLed(id: number): boolean {
+    return this.#durability.leaders.has(id);
+  }
+
+  /** Runs a check. A failure goes to `onFailure`, and is not thrown into the code under test. */
+  runGuarded(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      this.#onFailure(error);
+    }
+  }
+
+  #onRecord(process: SimProcess, store: string | undefined, record: LogRecord): void {
+    const { id } = process;
+    if (record.kind === 'decided' && this.alteredChecksums.has(record.value.checksum)) return;
+    const isNewConfiguration =
+      record.kind === 'configuration' &&
+      record.membership.number > this.decisions.configurations.length;
+    if (record.kind === 'promise') this.decisions.checkIsVoter(id, store, record.ballot);
+    if (record.kind === 'vote') this.decisions.checkIsVoter(id, store, record.vote.ballot);
+    if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
+    this.decisions.onPersisted(id, record);
+    if (isNewConfiguration) this.onNewConfiguration(process);
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Checks the outcomes reported to callers. No command may execute twice, an acknowledged command
+ * must have executed, and a command that failed with the outcome `not-executed` must never execute.
+ */
+import type { RslError } from '@rsl/core';
+import { noCommandId } from '../recording-state-machine.ts';
+import { check } from './check.ts';
+
+export interface CommandPosition {
+  readonly slot: number;
+  readonly offset: number;
+}
+
+export class OutcomeChecker {
+  readonly #executed = new Map<number, CommandPosition>();
+  readonly #acknowledged = new Set<number>();
+  readonly #notExecuted = new Set<number>();
+  /** Totals for the commands that are too short to hold an ID, and so cannot be told apart. */
+  readonly #withoutId = { allowedToExecute: 0, executed: 0, acknowledged: 0 };
+  /** The number of failed commands that may or may not have executed. */
+  unknownCount = 0;
+
+  get acknowledged(): number {
+    return this.#acknowledged.size;
+  }
+
+  get notExecuted(): number {
+    return this.#notExecuted.size;
+  }
+
+  get executed(): number {
+    return this.#executed.size;
+  }
+
+  /** Records an execution. Called only for the first replica that reaches `position`. */
+  onExecuted(commandId: number, position: CommandPosition): void {
+    if (commandId === noCommandId) return this.countCommandWithoutId('executed');
+    const previous = this.#executed.get(commandId);
+    check(previous === undefined, () => {
+      return `command ${commandId} executed twice: ${format(previous)} and ${format(position)}`;
+    });
+    check(!this.#notExecuted.has(commandId), () => {
+      return `command ${commandId} executed at ${format(position)} after a not-executed outcome`;
+    });
+    this.#executed.set(commandId, position);
+  }
+
+  /** Counts an event for a command that has no ID, and checks that the totals are consistent. */
+  countCommandWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
+    const counts = this.#withoutId;
+    if (event === 'proposed') counts.allowedToExecute += 1;
+    else if (event === 'not-executed') counts.allowedToExecute -= 1;
+    else counts[event] += 1;
+    check(
+      counts.acknowledged <= counts.executed && counts.executed <= counts.allowedToExecute,
+      () => {
+        return `inconsistent counts of commands without an ID: ${JSON.stringify(counts)}`;
+      },
+    );
+  }
+
+  /** Records an acknowledgement and returns where the command was executed. */
+  onResult(commandId: number): CommandPosition {
+    const position = this.#executed.get(commandId);
+    check(position !== undefined, () => `command ${commandId} was acknowledged but not executed`);
+    check(!this.#acknowledged.has(commandId), () => `command ${commandId} was acknowledged twice`);
+    this.#acknowledged.add(commandId);
+    return position as CommandPosition;
+  }
+
+  onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
+    const { code, outcome } = error;
+    // An unreadable command is reported as `not-executed`, but may still be in `#executed`, because
+    // the simulator records a command before the state machine decodes it.
+    if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
+    if (code === 'RSL_COMMAND_EXCEPTION') {
+      const isExecuted = this.#executed.has(commandId);
+      return check(isExecuted, () => `command ${commandId} threw, but was not executed`);
+    }
+    if (outcome !== 'not-executed') {
+      this.unknownCount += 1;
+      return;
+    }
+    check(!this.#executed.has(commandId), () => {
+      const where = format(this.#executed.get(commandId));
+      return `command ${commandId} has a not-executed outcome, but executed at ${where}`;
+    });
+    this.#notExecuted.add(commandId);
+  }
+}
+
+const format = (position: CommandPosition | undefined): string =>
+  position === undefined ? 'nowhere' : `slot ${position.slot}, offset ${position.offset}`;

@@ -1,0 +1,162 @@
+/** The kinds of faults, and the choice of their intensity for each seed. */
+import { InvalidOptionError } from '@rsl/core';
+import { suggestName } from '@rsl/core/internal';
+import type { SeededRandom } from '@rsl/testing';
+
+/** Every kind of fault. Reordering the keys changes which faults a given seed produces. */
+export const faultKinds = {
+  loss: 'a frame is dropped',
+  duplicate: 'a frame is delivered twice',
+  delay: 'a frame is delayed by up to 1.5 s, and so reordered',
+  heavyTail: 'a few frames take hundreds of times longer than most',
+  slowLink: 'some connections gain up to 0.4 s of latency for a while',
+  isolate: 'a replica is cut off from most of its peers for a while',
+  oneWayPartition: 'a replica cannot send, or cannot receive, for a while',
+  partition: 'the network splits in two for a while',
+  flap: 'a replica is repeatedly disconnected and reconnected',
+  connectionReset: 'a connection between replicas is reset',
+  clientConnectionReset: "a replica's client connections are reset",
+  crash: 'a process crashes and restarts',
+  powerLoss: 'all processes crash at once',
+  crashMidTurn: 'a process crashes between two actions in one pass of its event loop',
+  crashAfterSend: 'a process crashes right after sending a 1a, 1b, 2b or lease grant',
+  leaderChurn: 'a leader is isolated, its successor crashes, and the old leader returns',
+  restart: 'a replica shuts down cleanly and restarts',
+  pause: 'a process is paused',
+  blockEventLoop: 'a state machine blocks the event loop',
+  clockRate: 'a clock changes speed',
+  clockJump: 'a machine is suspended, its monotonic clock jumps ahead, or its wall clock is reset',
+  slowDisk: 'a log write takes up to 0.8 s',
+  diskStall: 'a log disk stalls for up to 3 s',
+  writeFailure: 'a log write fails, possibly after persisting some of its appends',
+  diskFull: 'a log disk is full for a while',
+  lowDiskSpace: 'log or snapshot disks are low on space for a while',
+  readError: 'log reads fail for a while',
+  logCorruption: 'a replica restarts with some values in its log corrupted',
+  wipe: 'a replica restarts with empty disks',
+  storeRollback: "a replica's disks are restored from an old backup",
+  snapshotCorruption: 'one bit of a snapshot is flipped',
+  snapshotLoss: 'all snapshots of a replica with a truncated log are corrupted',
+  snapshotDiskFull: 'a snapshot disk runs out of space for a while',
+  snapshotWriteFailure: 'snapshot writes, commits and removals fail for a while',
+  snapshotReadError: 'snapshot reads fail for a while',
+  crashMidSave: 'a process crashes while committing a snapshot',
+  snapshotDiskStall: 'a snapshot disk stalls for up to 5 s',
+  slowSnapshotDisk: 'a snapshot read or write takes up to 0.3 s longer',
+  membershipChange: 'members are added, removed, replaced, promoted or demoted',
+  replicaLoss: 'a replica and its disks are lost permanently',
+  lostTail: 'a replica restarts without the newest records of its log',
+  wrongClock: 'one wall clock, or most of them, is years ahead or behind for a while',
+  limitsChange: 'replicas restart with a different commandBytesMax',
+  versionChange: 'replicas restart with a newer or an older application version',
+  throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
+  divergence: 'some replicas get a different result, error or decided value than the others',
+  forgery: 'an outsider or a removed member sends forged and replayed messages of every kind',
+  leadershipTransfer: 'a replica calls transferLeadership or campaign',
+  gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
+  exclusiveCommand: 'a command requests its own slot, or the last slot of the current ballot',
+  veto: 'one replica, or every replica, is barred from leading for a while',
+  eviction: 'some replicas withhold their votes from a member for a while',
+  priorityChange: "a replica's priority changes",
+  electionTimeoutChange: "a replica's election timeout changes",
+  stuckSlot: '2a or 2b messages are lost for a while, but heartbeats still arrive',
+  bandwidthDrop: 'a replica sends or receives up to 128 times more slowly for a while',
+} as const;
+
+/** The name of a kind of fault. */
+export type FaultKind = keyof typeof faultKinds;
+
+/** 0 disables a fault; 1 to 3 make it increasingly frequent. */
+export type FaultLevel = 0 | 1 | 2 | 3;
+
+/** The level of every kind of fault in one simulation. */
+export type FaultProfile = Readonly<Record<FaultKind, FaultLevel>>;
+
+/** These faults destroy durable data, so `LossBudget` limits how many replicas they affect. */
+const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback', 'lostTail'];
+
+/** These faults need spare replicas and a protocol extension that changes the membership. */
+const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];
+
+/** These faults need the simulator's default state machine and workload. */
+const builtInMachineKinds: readonly FaultKind[] = [
+  'versionChange',
+  'throwingCommand',
+  'divergence',
+  'exclusiveCommand',
+];
+
+export const hasDataLossFaults = (profile: FaultProfile): boolean =>
+  dataLossKinds.some((kind) => profile[kind] > 0);
+
+/** The faults that affect individual frames. Every other kind is a discrete event. */
+export const frameFaultKinds: readonly FaultKind[] = ['loss', 'duplicate', 'delay', 'heavyTail'];
+
+/** These faults have an effect only if the replicas save snapshots. */
+export const snapshotFaultKinds: readonly FaultKind[] = [
+  'snapshotCorruption',
+  'snapshotLoss',
+  'snapshotDiskFull',
+  'snapshotWriteFailure',
+  'snapshotReadError',
+  'crashMidSave',
+  'snapshotDiskStall',
+  'slowSnapshotDisk',
+];
+
+const kinds = Object.keys(faultKinds) as FaultKind[];
+
+export const faultFreeProfile: FaultProfile = Object.fromEntries(
+  kinds.map((kind) => [kind, 0]),
+) as FaultProfile;
+
+/**
+ * Enables a random subset of the faults. This reaches rarer states than enabling all faults at once
+ * (swarm testing, Groce et al.).
+ */
+export function randomFaultProfile(random: SeededRandom): FaultProfile {
+  const enabledPercent = random.pick([15, 30, 30, 60]);
+  const randomLevel = (): FaultLevel =>
+    random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
+  const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
+  // These kinds may cause few fault events or none. If no other kind is enabled, add crashes.
+  const infrequentKinds = [
+    frameFaultKinds,
+    dataLossKinds,
+    snapshotFaultKinds,
+    membershipKinds,
+  ].flat();
+  infrequentKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
+  const hasFrequentEvents = kinds.some(
+    (kind) => profile[kind] > 0 && !infrequentKinds.includes(kind),
+  );
+  return hasFrequentEvents ? profile : { ...profile, crash: 2 };
+}
+
+/**
+ * Returns a random profile, overridden by the `faults` option. Throws RSL_INVALID_OPTION for an
+ * invalid kind or level.
+ */
+export function chooseFaultProfile(
+  random: SeededRandom,
+  faults: Partial<FaultProfile> | 'none',
+  supports: { readonly builtInMachine: boolean; readonly limitsChange: boolean },
+): FaultProfile {
+  if (faults === 'none') return faultFreeProfile;
+  const unavailable = supports.builtInMachine ? [] : [...builtInMachineKinds];
+  if (!supports.limitsChange) unavailable.push('limitsChange');
+  for (const [kind, level] of Object.entries(faults)) {
+    if (!Object.hasOwn(faultKinds, kind))
+      throw new InvalidOptionError(`faults.${kind}`, `is unknown; ${suggestName(kind, kinds)}`);
+    if (![0, 1, 2, 3].includes(level))
+      throw new InvalidOptionError(`faults.${kind}`, `must be 0, 1, 2 or 3, got ${String(level)}`);
+    if (level === 0 || !unavailable.includes(kind as FaultKind)) continue;
+    const reason =
+      kind === 'limitsChange'
+        ? 'cannot be combined with `boundaryLimits`, or with size limits in `limits`'
+        : 'needs the default state machine and workload';
+    throw new InvalidOptionError(`faults.${kind}`, reason);
+  }
+  const disabled = Object.fromEntries(unavailable.map((kind) => [kind, 0]));
+  return { ...randomFaultProfile(random), ...disabled, ...faults };
+}

@@ -1,0 +1,222 @@
+/**
+ * Simulates an attacker that sends well-formed messages to a replica. The attacker is either an
+ * unknown peer (a *stranger*) or a removed member that uses its real identity. It knows the group's
+ * ID and configuration, and has recorded the group's traffic. This file checks that the replies
+ * leak no data. The usual checkers detect a forged value that takes effect.
+ */
+import type { Membership, ReplicaId } from '@rsl/core';
+import {
+  channels,
+  type EngineMessage,
+  engineMessageKinds,
+  fingerprintOf,
+  messageKinds,
+  readEngineMessage,
+  readMessage,
+  writeEngineMessage,
+  writeMessage,
+} from '@rsl/core/internal';
+import {
+  encodeMembership,
+  type Envelope,
+  FrameWriter,
+  type Message,
+  noGroup,
+  type PeerIdentity,
+  readFrame,
+  type Value,
+} from '@rsl/core/protocol';
+import type { SeededRandom } from '@rsl/testing';
+import { concatBytes, type MemoryEndpoint, MemoryTransport } from '@rsl/testing/internal';
+import { check } from '../checkers/check.ts';
+import { memoryAddress, type SimProcess } from '../process.ts';
+import type { FaultContext } from './fault-context.ts';
+
+const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
+/** How long the attacker waits for replies. */
+const attackMs = 30;
+/** The size limit for a frame that carries neither values nor part of a snapshot. */
+const controlFrameBytesMax = 64;
+
+interface Attack {
+  readonly attacker: PeerIdentity;
+  readonly victim: MemoryEndpoint;
+  readonly membership: Membership;
+}
+
+export class ForgeryFaults {
+  readonly #context: FaultContext;
+  readonly #configurations: () => readonly Membership[];
+  readonly #random: SeededRandom;
+  /** The latest frame of each message kind, including the kinds of protocol extensions. */
+  readonly #recordedFrames = new Map<number, Uint8Array>();
+  #attack: Attack | undefined;
+
+  constructor(context: FaultContext, configurations: () => readonly Membership[]) {
+    this.#context = context;
+    this.#configurations = configurations;
+    this.#random = context.random.fork('forgery');
+  }
+
+  /** Called for every frame that a replica sends. */
+  onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
+    if (this.#context.faultProfile.forgery === 0) return;
+    const attack = this.#attack;
+    // Remember ordinary traffic. Check only the frames that the victim sends to the attacker.
+    if (attack?.attacker.id !== to || attack.victim.local.id !== from)
+      return void this.#recordedFrames.set(codeOfFrame(frame), frame);
+    if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
+    // Skip the check if the removed member may have been added again since the attack began.
+    if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)
+      checkFrameToRemovedMember(from, frame, attack.membership);
+  }
+
+  tick(): void {
+    const { network, processes } = this.#context;
+    if (this.#attack !== undefined || !this.#context.shouldInject('forgery', this.#random)) return;
+    const process = this.#random.pick(processes);
+    const [victim] = network.transports.get(memoryAddress(process.id))?.endpoints.values() ?? [];
+    const membership = this.#configurations().at(-1);
+    // Do not attack a replica that was started without a list of peers. By design, such a replica
+    // trusts the first group that contacts it.
+    if (!victim || !membership || !process.replica || process.peers.length === 0) return;
+    const removed = this.#removedMembers(process, victim, membership);
+    const attacker = this.#random.pick([stranger, ...removed]);
+    this.#context.recordFault('forgery', process.id);
+    this.#run({ attacker, victim, membership }, process.replica.executedThrough + 1);
+  }
+
+  /**
+   * Returns the former members that the attacker may impersonate. They are not running, the victim
+   * knows of their removal, and the victim no longer dials them.
+   */
+  #removedMembers(process: SimProcess, victim: MemoryEndpoint, latest: Membership): PeerIdentity[] {
+    if (process.replica?.status().configuration !== latest.number) return [];
+    return this.#configurations()
+      .flatMap(({ members }) => members)
+      .filter(({ id }) => !latest.members.some((member) => member.id === id))
+      .filter(({ id }) => !this.#context.allProcesses[id - 1]?.isUp && !isDialedBy(victim, id))
+      .map(({ id, store }) => ({ id, store }));
+  }
+
+  #run(attack: Attack, nextSlot: number): void {
+    const { attacker, victim } = attack;
+    const { network, world } = this.#context;
+    const victimTransport = network.transports.get(memoryAddress(victim.local.id));
+    if (victimTransport === undefined) return;
+    const transport = new MemoryTransport(
+      network,
+      'attacker',
+      victimTransport.clock,
+      victimTransport.limits,
+    );
+    const local = { ...attacker, group: victim.local.group, instance: 0 };
+    const endpoint = transport.open(local, { frame() {}, peer() {}, drain() {} }) as MemoryEndpoint;
+    this.#attack = attack;
+    endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
+    endpoint.link(victim);
+    // Do not replay `store-version` as a removed member, which is allowed to send that message.
+    const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
+    const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
+    for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
+      victim.receive(attacker.id, frame);
+    world.schedule(attackMs, () => {
+      this.#attack = undefined;
+      void transport.close();
+    });
+  }
+
+  /** Builds the most harmful messages, with fields that match the victim's state. */
+  #forge({ attacker, membership }: Attack, fromSlot: number): Uint8Array[] {
+    const { group, number, members } = membership;
+    const envelope = { group, configuration: number, fingerprint: fingerprintOf(membership) };
+    const takeover: Membership = {
+      ...membership,
+      number: number + 2,
+      members: [{ ...attacker, role: 'voter', addresses: {} }],
+      previous: members,
+    };
+    const values = this.#recordedValues();
+    const messages: (Message | EngineMessage)[] = [
+      { kind: 'discover' },
+      { kind: 'bootstrapped', membership: takeover },
+      { kind: 'reconfiguration-complete', membership: takeover },
+      { kind: 'learn-reply', fromSlot, values, firstSlot: 1, decidedThrough: fromSlot },
+      { kind: 'learn-request', fromSlot: Math.max(1, fromSlot - 2), bytesMax: 1_000 },
+      { kind: 'learn-request', fromSlot: Math.max(1, membership.firstSlot - 1), bytesMax: 1_000 },
+      { kind: 'subscribe' },
+      { kind: 'read-request', number: 1 },
+    ];
+    return messages.map((message) => encode(message, envelope));
+  }
+
+  /**
+   * Returns the value of the last recorded 2a, if any. It is well-formed, so it makes a plausible
+   * forgery for another slot.
+   */
+  #recordedValues(): Value[] {
+    const frame = this.#recordedFrames.get(codeOf(messageKinds['2a']));
+    const message = frame === undefined ? undefined : readMessage(readFrame(frame));
+    return message?.kind === '2a' ? [message.value] : [];
+  }
+}
+
+const codeOf = ([channel, kind]: readonly [number, number]): number => channel * 256 + kind;
+/** Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel. */
+const codeOfFrame = (frame: Uint8Array): number => codeOf([frame[2] ?? 0, frame[3] ?? 0]);
+
+const isDialedBy = ({ knownPeers }: MemoryEndpoint, id: ReplicaId): boolean =>
+  knownPeers.some((peer) => peer.id === id && peer.addresses.memory !== undefined);
+
+const isPaxosMessage = (message: Message | EngineMessage): message is Message =>
+  Object.hasOwn(messageKinds, message.kind);
+
+function encode(message: Message | EngineMessage, envelope: Envelope): Uint8Array {
+  const writer = new FrameWriter();
+  if (isPaxosMessage(message)) {
+    writer.begin(...messageKinds[message.kind], envelope);
+    writeMessage(message, writer);
+  } else {
+    writer.begin(...engineMessageKinds[message.kind], envelope);
+    writeEngineMessage(message, writer);
+  }
+  const parts = writer.end();
+  return concatBytes(
+    parts,
+    parts.reduce((sum, { length }) => sum + length, 0),
+  );
+}
+
+function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
+  const frame = readFrame(bytes);
+  const kind = readEngineMessage(frame)?.kind;
+  check(
+    (kind === 'discover' || kind === 'not-admitted') && frame.group === noGroup,
+    () =>
+      `replica ${from} sent frame ${frame.channel}/${frame.kind} to a stranger, ` +
+      `with group ID ${frame.group}`,
+  );
+}
+
+/**
+ * Checks a frame sent to a removed member. The member may learn only the configuration that removed
+ * it and the slots before that configuration.
+ */
+function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
+  const frame = readFrame(bytes);
+  const problem = `replica ${from} sent frame ${frame.channel}/${frame.kind} to a removed member`;
+  if (frame.channel === channels.bootstrap) return;
+  // A `link-echo` leaks nothing: it only returns a timestamp that the removed member sent.
+  if (readEngineMessage(frame)?.kind === 'link-echo') return;
+  const message = readMessage(frame);
+  if (message?.kind === 'learn-reply') {
+    const end = message.fromSlot + message.values.length;
+    return check(end <= latest.firstSlot, () => `${problem}, with slots up to ${end - 1}`);
+  }
+  // Any other frame must belong to a protocol extension. It must also be small, unless it announces
+  // the latest configuration.
+  const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
+  const isSmall = bytes.length <= controlFrameBytesMax;
+  const isFromExtension = frame.channel > channels.clients;
+  check(isFromExtension && (isSmall || isAnnouncement), () => problem);
+}

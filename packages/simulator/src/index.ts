@@ -1,0 +1,46 @@
+/**
+ * A deterministic simulator that runs a whole group under injected faults, and a linearizability
+ * checker.
+ *
+ * @module @rsl/simulator
+ */
+export type { LogBounds } from './checkers/bounds.ts';
+export { CheckFailedError, type FailureKind } from './checkers/check.ts';
+export {
+  type Operation,
+  type SequentialModel,
+  type RemainingOperations,
+  type LinearizabilityOptions,
+  type LinearizabilityViolation,
+  type LinearizabilityResult,
+  checkLinearizability,
+  explainViolation,
+} from './checkers/linearizability.ts';
+export type { SnapshotCounts } from './checkers/snapshots.ts';
+export {
+  type Workload,
+  ReplicaDownError,
+  ClientTurn,
+  type ClientTurnOptions,
+} from './client-turn.ts';
+export type { DivergenceCounts } from './faults/divergence-faults.ts';
+export {
+  type FaultKind,
+  faultKinds,
+  type FaultLevel,
+  frameFaultKinds,
+  type FaultProfile,
+} from './faults/fault-profile.ts';
+export type { SimLayerFactory, SimLayersContext } from './process.ts';
+export type { ClockConfig } from './random-config.ts';
+export type { ResourceOptions } from './resources/resource-plan.ts';
+export { Simulation, type SimulationOptions } from './simulation.ts';
+export type { SimulationReport } from './simulation-report.ts';
+export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
+export type {
+  CommandCounts,
+  GeneratedCall,
+  MachineReport,
+  SimulateMachineOptions,
+} from './user-machine/options.ts';
+export { simulateMachine } from './user-machine/simulate-machine.ts';

@@ -1,0 +1,90 @@
+/** Derives the limits, timings and clocks of a simulation from its seed. */
+import { defaultTimings, type LeaseOptions, type Limits, type Timings } from '@rsl/core';
+import { leaseMsMax, leaseMsMin } from '@rsl/core/internal';
+import type { SeededRandom } from '@rsl/testing';
+
+const KiB = 1024;
+
+/** Returns random limits, some so small that the simulation reaches them constantly. */
+export function randomLimits(random: SeededRandom): Partial<Limits> {
+  const isSmall = random.chance(50);
+  return {
+    slotsInFlightMax: random.pick([1, 4, 64]),
+    replyValueBytesMax: random.pick([64, 4 * KiB]),
+    cacheBytesMax: random.pick([1, 2_000, 1_000_000]),
+    batchCommandsMax: random.pick([1, 4, 8_192]),
+    batchBytesMax: random.pick([256, 4 * KiB, 64 * KiB]),
+    commandBytesMax: 4 * KiB,
+    frameBytesMax: 256 * KiB,
+    sendQueueBytesMax: 256 * KiB,
+    forwardedBytesMax: 256 * KiB,
+    pendingCommandsMax: isSmall ? 128 : 10_000,
+    pendingReadsMax: isSmall ? 4 : 1_000,
+    forwardsInFlightMax: random.pick([1, 4, 64]),
+    // Far below the production limit, so that the queue fills and followers drop frames.
+    logQueueBytesMax: random.pick([1 * KiB, 4 * KiB, 1_024 * KiB]),
+    voteAheadSlotsMax: random.pick([128, 256]),
+  };
+}
+
+/**
+ * Returns random timings. Long (soak) runs use the slower timings of a geographically distributed
+ * group.
+ */
+export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Timings> {
+  const heartbeatMs = random.pick(isSoak ? [250, 500] : [50, 100, 150]);
+  return {
+    tickMs: random.pick(isSoak ? [50, 100] : [10, 20, 25]),
+    heartbeatMs,
+    electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
+    candidateTimeoutMsMin: random.pick(isSoak ? [500, 1_000] : [100, 200, 400]),
+    // Keep the default ratio between this interval and the heartbeat interval.
+    ...(isSoak ? { statusIntervalMs: 10 * heartbeatMs } : {}),
+  };
+}
+
+/** Returns the idle time after which heartbeats stop. Two thirds of seeds get 0, meaning never. */
+export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
+  const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
+  return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
+}
+
+/** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */
+export function shouldClientAct(
+  { isPaused, loadDivisor }: { readonly isPaused: boolean; readonly loadDivisor: number },
+  random: SeededRandom,
+): boolean {
+  return !isPaused && (loadDivisor === 1 || random.nextInt(loadDivisor) === 0);
+}
+
+/** The lease setting of a simulated group, and the clock rates that are safe with it. */
+export interface ClockConfig {
+  /** Undefined disables leases. */
+  readonly lease: LeaseOptions | undefined;
+  /** The clock rates that a machine may start with. A rate of 1 means no drift. */
+  readonly initialRates: readonly number[];
+  /** The rates that the `clockRate` fault may switch to. */
+  readonly changedRates: readonly number[];
+}
+
+/**
+ * Returns random lease and clock settings. With leases, clock rates stay within the drift that a
+ * lease tolerates.
+ */
+export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
+  const narrowRates = [0.95, 1, 1.05];
+  const wideRates = [0.8, 0.95, 1, 1.05, 1.25];
+  const isLeaseOff = random.chance(50);
+  const drift = random.pick([0.05, 0.25]);
+  const resolved = { ...defaultTimings, ...timings };
+  const durationMsMin = leaseMsMin(drift, resolved);
+  const durationMsMax = Math.min(leaseMsMax, resolved.electionTimeoutMsMin - 1);
+  if (isLeaseOff || durationMsMin > durationMsMax)
+    return { lease: undefined, initialRates: narrowRates, changedRates: wideRates };
+  const durationMs = random.pick([
+    durationMsMax,
+    durationMsMin + random.nextInt(durationMsMax - durationMsMin + 1),
+  ]);
+  const initialRates = drift === 0.25 ? wideRates : narrowRates;
+  return { lease: { durationMs, drift }, initialRates, changedRates: initialRates };
+}

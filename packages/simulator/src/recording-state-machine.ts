@@ -1,0 +1,263 @@
+/** Wraps the state machine under test and reports what it executes, saves and loads. */
+import { crc32 as crc32OfText } from 'node:zlib';
+import type { Batch, BatchResults, SessionId, SlotContext, StateMachine } from '@rsl/core';
+import { crc32, u32At } from '@rsl/core/internal';
+import type { ExecutedBatch } from './checkers/agreement.ts';
+
+/** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
+export const commandIdBytes = 4;
+/** Reported as the ID of any command that is shorter than `commandIdBytes`. */
+export const noCommandId = 0;
+
+export function withCommandId(id: number, command: Uint8Array): Uint8Array {
+  const bytes = Buffer.alloc(commandIdBytes + command.length);
+  bytes.writeUInt32LE(id);
+  bytes.set(command, commandIdBytes);
+  return bytes;
+}
+
+export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;
+
+/** Identifies a saved or loaded state. */
+export interface StateSummary {
+  /** The last executed slot that held a batch. */
+  readonly slot: number;
+  /** A running checksum of the execution history. */
+  readonly digest: number;
+  /** CRC-32 of the bytes that the wrapped state machine saved or loaded. */
+  readonly stateChecksum: number;
+}
+
+export type OnState = (event: 'saved' | 'loaded', state: StateSummary) => void;
+
+export class RecordingStateMachine implements StateMachine {
+  readonly #machine: StateMachine;
+  readonly #onExecuted: OnExecuted;
+  readonly #onState: OnState;
+  readonly #batch = new UnprefixedBatch();
+  /** The last executed slot that held a batch. */
+  slot = 0;
+  /** A running checksum of every batch executed and every session ended so far. */
+  digest = 0;
+  /** The group's application version as of `slot`. */
+  groupVersion = 1;
+  readonly version: number;
+  readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
+  declare readonly open?: NonNullable<StateMachine['open']>;
+  #timeResetSlot = 0;
+
+  /**
+   * `previous` is the recorder of the process's previous run. If `machine` persists its own state,
+   * and opens at the slot that `previous` reached, the digest continues from there.
+   */
+  constructor(
+    machine: StateMachine,
+    onExecuted: OnExecuted,
+    onState: OnState = () => {},
+    previous?: RecordingStateMachine,
+  ) {
+    this.#machine = machine;
+    this.#onExecuted = onExecuted;
+    this.#onState = onState;
+    this.version = machine.version ?? 1;
+    const open = machine.open?.bind(machine);
+    if (open !== undefined) {
+      const { digest = 0, slot = 0 } = previous ?? {};
+      this.open = async () => {
+        const position = await open();
+        const openedSlot = typeof position === 'number' ? position : position.slot;
+        if (openedSlot === slot) Object.assign(this, { digest, slot });
+        return position;
+      };
+    }
+    if (machine.commandVersion === undefined) return;
+    this.commandVersion = (bytes, start, end) =>
+      machine.commandVersion?.(bytes, Math.min(start + commandIdBytes, end), end);
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    const { slot, timeMs, version } = batch;
+    const checksum = crc32(batch.bytes);
+    this.slot = slot;
+    this.groupVersion = version;
+    const isTimeReset = this.#timeResetSlot === slot;
+    this.digest = crc32OfText(`${slot} ${timeMs} ${version} ${checksum}`, this.digest);
+    const commandIds: number[] = [];
+    for (let i = 0; i < batch.count; i += 1) {
+      const hasId = batch.end(i) - batch.start(i) >= commandIdBytes;
+      commandIds.push(hasId ? u32At(batch.bytes, batch.start(i)) : noCommandId);
+    }
+    const { digest } = this;
+    this.#onExecuted({ slot, timeMs, isTimeReset, version, checksum, digest }, commandIds);
+    this.#batch.inner = batch;
+    this.#machine.execute(this.#batch, results);
+  }
+
+  sessionEnded(session: SessionId, context: SlotContext): void {
+    const { slot, timeMs } = context;
+    this.digest = crc32OfText(`${session} ends in ${slot} at ${timeMs}`, this.digest);
+    this.#machine.sessionEnded?.(session, context);
+  }
+
+  endSlot(context: SlotContext): void {
+    this.#machine.endSlot?.(context);
+  }
+
+  timeReset(previousTimeMs: number, context: SlotContext): void {
+    this.#timeResetSlot = context.slot;
+    this.#machine.timeReset?.(previousTimeMs, context);
+  }
+
+  query(query: Uint8Array): Uint8Array {
+    if (this.#machine.query === undefined) throw new Error('the state machine has no query method');
+    return this.#machine.query(query);
+  }
+
+  wakeAtMs(): number | undefined {
+    return this.#machine.wakeAtMs?.();
+  }
+
+  backlog(): readonly number[] | undefined {
+    return this.#machine.backlog?.();
+  }
+
+  /** Prefixes the state with `slot` and `digest`, so that `load` can restore them. */
+  save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
+    const header = Buffer.alloc(headerBytes);
+    header.writeDoubleLE(this.slot);
+    header.writeUInt32LE(this.digest, 8);
+    const { digest, slot } = this;
+    const onChecksum = (stateChecksum: number): void =>
+      this.#onState('saved', { slot, digest, stateChecksum });
+    const saved = this.#machine.save(version);
+    if (Symbol.asyncIterator in saved) return withHeaderAsync(header, saved, onChecksum);
+    return withHeader(header, saved, onChecksum);
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
+    const iterator = chunks[Symbol.asyncIterator]();
+    let head = Buffer.alloc(0);
+    while (head.length < headerBytes) {
+      const next = await iterator.next();
+      if (next.done === true) throw new Error('the snapshot is too short for a slot and digest');
+      head = Buffer.concat([head, next.value]);
+    }
+    const rest = { [Symbol.asyncIterator]: () => iterator };
+    let stateChecksum = 0;
+    const onChecksum = (checksum: number): void => void (stateChecksum = checksum);
+    await this.#machine.load(
+      withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum),
+      version,
+    );
+    this.groupVersion = version;
+    this.slot = head.readDoubleLE();
+    this.digest = head.readUInt32LE(8);
+    this.#onState('loaded', { slot: this.slot, digest: this.digest, stateChecksum });
+  }
+}
+
+const headerBytes = 12; // The slot (8 bytes) and the digest (4 bytes).
+
+/** Yields the chunks, then reports their checksum. */
+async function* withChecksum(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  onChecksum: (checksum: number) => void,
+): AsyncGenerator<Uint8Array> {
+  let sum = 0;
+  for await (const chunk of chunks) {
+    sum = crc32(chunk, sum);
+    yield chunk;
+  }
+  onChecksum(sum);
+}
+
+/**
+ * Yields `header`, then the chunks, and reports the chunks' checksum. Pulls the first chunk before
+ * yielding `header`, because a `save` generator captures its state only when it is first pulled.
+ */
+function* withHeader(
+  header: Uint8Array,
+  chunks: Iterable<Uint8Array>,
+  onChecksum: (checksum: number) => void,
+): Generator<Uint8Array> {
+  const pendingHeader = [header];
+  let sum = 0;
+  for (const chunk of chunks) {
+    yield* pendingHeader.splice(0); // Empty after the first iteration.
+    sum = crc32(chunk, sum);
+    yield chunk;
+  }
+  yield* pendingHeader;
+  onChecksum(sum);
+}
+
+async function* withHeaderAsync(
+  header: Uint8Array,
+  chunks: AsyncIterable<Uint8Array>,
+  onChecksum: (checksum: number) => void,
+): AsyncGenerator<Uint8Array> {
+  const pendingHeader = [header];
+  for await (const chunk of withChecksum(chunks, onChecksum))
+    yield* [...pendingHeader.splice(0), chunk];
+  yield* pendingHeader;
+}
+
+async function* prepend(
+  first: Uint8Array,
+  rest: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  if (first.length > 0) yield first;
+  yield* rest;
+}
+
+/** A view of a batch that hides the command ID prefixes. */
+class UnprefixedBatch implements Batch {
+  inner: Batch | undefined;
+
+  get slot(): number {
+    return this.#current().slot;
+  }
+
+  get timeMs(): number {
+    return this.#current().timeMs;
+  }
+
+  get version(): number {
+    return this.#current().version;
+  }
+
+  get history(): string | undefined {
+    return this.#current().history;
+  }
+
+  get live(): boolean {
+    return this.#current().live;
+  }
+
+  readonly requestSnapshot = (): void => this.#current().requestSnapshot();
+
+  get count(): number {
+    return this.#current().count;
+  }
+
+  get bytes(): Uint8Array {
+    return this.#current().bytes;
+  }
+
+  start(i: number): number {
+    return Math.min(this.#current().start(i) + commandIdBytes, this.end(i));
+  }
+
+  end(i: number): number {
+    return this.#current().end(i);
+  }
+
+  session(i: number): SessionId | undefined {
+    return this.#current().session(i);
+  }
+
+  #current(): Batch {
+    if (this.inner === undefined) throw new Error('no batch is being executed');
+    return this.inner;
+  }
+}

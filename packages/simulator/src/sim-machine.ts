@@ -1,0 +1,169 @@
+/**
+ * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
+ * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
+ * an *instruction*, which makes the command throw, require a version, or behave differently on some
+ * replicas.
+ */
+import type { Batch, BatchResults, ReplicaId, Slot, StateMachine } from '@rsl/core';
+import {
+  ClassTable,
+  MachineCodec,
+  pushDecodeError,
+  pushException,
+  resultKinds,
+} from '@rsl/machine/internal';
+import { DigestMachine } from '@rsl/testing';
+import { check } from './checkers/check.ts';
+
+export type Instruction =
+  /** Throws an exception, or cannot be decoded, on every replica. */
+  | { readonly kind: 'throw' | 'undecodable' }
+  | { readonly kind: 'version'; readonly version: number }
+  /** Produces a wrong result or error on each replica in `victims`. `origin` is the proposer. */
+  | {
+      readonly kind: 'other-result' | 'other-error';
+      readonly victims: readonly ReplicaId[];
+      readonly origin: ReplicaId;
+    }
+  /**
+   * Simulates a corrupt decided value. `copy` is the ID of the replica whose copy of the command
+   * was corrupted, or 0 if the command is intact.
+   */
+  | { readonly kind: 'value'; readonly copy: ReplicaId };
+
+/** The point at which a state first differed from the correct state. It is saved in snapshots. */
+export interface Deviation {
+  readonly kind: 'other-result' | 'other-error' | 'value';
+  readonly slot: Slot;
+  /** The replica on which the difference arose. Its snapshots can spread the difference. */
+  readonly source: ReplicaId;
+}
+
+const marker = Buffer.from('\0instruction ');
+
+export const encodeInstruction = (instruction: Instruction): Buffer =>
+  Buffer.concat([marker, Buffer.from(JSON.stringify(instruction))]);
+
+function readInstruction(
+  bytes: Uint8Array,
+  start = 0,
+  end = bytes.length,
+): Instruction | undefined {
+  if (end - start < marker.length) return undefined;
+  for (let i = 0; i < marker.length; i += 1) if (bytes[start + i] !== marker[i]) return undefined;
+  const text = Buffer.from(bytes.subarray(start + marker.length, end)).toString();
+  return JSON.parse(text) as Instruction;
+}
+
+const codec = new MachineCodec(new ClassTable());
+const emptyBytes = new Uint8Array(0);
+
+const discardedResults: BatchResults = { isWanted: () => false, push() {}, recordError() {} };
+
+export interface SimMachineOptions {
+  readonly id: ReplicaId;
+  readonly version: number;
+  /** Called if this instance executes a command differently from the correct replicas. */
+  readonly onDeviation: (deviation: Deviation) => void;
+}
+
+export class SimMachine implements StateMachine {
+  readonly version: number;
+  readonly #options: SimMachineOptions;
+  readonly #digest = new DigestMachine();
+  deviation: Deviation | undefined;
+
+  constructor(options: SimMachineOptions) {
+    this.#options = options;
+    this.version = options.version;
+  }
+
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    const instruction = readInstruction(bytes, start, end);
+    if (instruction?.kind !== 'version') return 1;
+    return instruction.version <= this.version ? instruction.version : undefined;
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    for (let i = 0; i < batch.count; i += 1) {
+      const instruction = readInstruction(batch.bytes, batch.start(i), batch.end(i));
+      const required = instruction?.kind === 'version' ? instruction.version : 1;
+      check(required <= batch.version, () => {
+        return `a command of version ${required} executed at version ${batch.version}`;
+      });
+    }
+    this.#digest.execute(batch, discardedResults);
+    for (let i = 0; i < batch.count; i += 1) this.#executeCommand(batch, i, results);
+  }
+
+  #executeCommand(batch: Batch, offset: number, results: BatchResults): void {
+    const { slot } = batch;
+    const instruction = readInstruction(batch.bytes, batch.start(offset), batch.end(offset));
+    if (instruction?.kind === 'undecodable')
+      return pushDecodeError(new SyntaxError('an undecodable command'), codec, results);
+    const isWanted = results.isWanted(offset);
+    let result = `${slot}.${offset}`;
+    try {
+      if (instruction !== undefined) result += this.#runInstruction(instruction, slot, isWanted);
+    } catch (exception) {
+      return pushException(exception, slot, codec, results);
+    }
+    results.push(isWanted ? codec.encodeResult(resultKinds.value, result) : emptyBytes);
+  }
+
+  /** Carries out an instruction. Returns the text to append to the command's result. */
+  #runInstruction(instruction: Instruction, slot: Slot, isWanted: boolean): string {
+    const { id } = this.#options;
+    if (instruction.kind === 'throw') throw new TypeError('a command that throws');
+    if (instruction.kind === 'value' && instruction.copy !== 0)
+      this.#deviate({ kind: 'value', slot, source: instruction.copy });
+    if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
+    const { kind, origin } = instruction;
+    // Produce a wrong result only if the replicas will compare it, which they do in some slots.
+    // `isWanted` identifies those slots, except on the proposer, whose caller also wants results.
+    const isSureToBeCompared = isWanted && id !== origin;
+    if (kind === 'other-result' && !isSureToBeCompared) return '';
+    this.#deviate({ kind, slot, source: id });
+    if (kind === 'other-result') return ` on ${id}`;
+    throw Object.assign(new Error('a command that throws on one replica'), { name: `Error${id}` });
+  }
+
+  #deviate(deviation: Deviation): void {
+    this.deviation ??= deviation;
+    this.#options.onDeviation(deviation);
+  }
+
+  query(): Uint8Array {
+    return this.#digest.query();
+  }
+
+  /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */
+  *save(version: number): Iterable<Uint8Array> {
+    const { digest, slot } = this.#digest;
+    yield Buffer.from(JSON.stringify({ version, slot, digest, deviation: this.deviation }));
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
+    const parts: Uint8Array[] = [];
+    for await (const chunk of chunks) parts.push(chunk);
+    const saved = JSON.parse(Buffer.concat(parts).toString()) as SavedState;
+    check(saved.version === version && version <= this.version, () => {
+      const state = `a state saved at version ${saved.version} was loaded as version ${version}`;
+      return `${state}; the machine supports up to version ${this.version}`;
+    });
+    this.#digest.slot = saved.slot;
+    this.#digest.digest = saved.digest;
+    this.deviation = saved.deviation;
+  }
+}
+
+interface SavedState {
+  readonly version: number;
+  readonly slot: Slot;
+  readonly digest: number;
+  readonly deviation?: Deviation;
+}
+
+/** Returns how a state differs from the correct one, if an injected fault has made it differ. */
+export const injectedDeviationOf = (machine: StateMachine | undefined): Deviation | undefined =>
+  machine instanceof SimMachine ? machine.deviation : undefined;

@@ -1,0 +1,167 @@
+/**
+ * Wraps the user's state machine on one simulated replica, and passes every call through a
+ * `MachineChecker`. A *step* is one batch of commands or one call of a hook. A *finding* is a
+ * failed check.
+ */
+import type { Batch, BatchResults, SessionId, Slot, SlotContext, StateMachine } from '@rsl/core';
+import type { MachineInstance } from '@rsl/machine';
+import { Finding, showError } from './failure.ts';
+import {
+  type MachineChecker,
+  readWakeTime,
+  type StepRecord,
+  type InstanceUnderTest,
+} from './machine-checker.ts';
+import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
+import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
+
+export class CheckedMachine implements StateMachine, InstanceUnderTest {
+  readonly instance: MachineInstance;
+  readonly replica: number;
+  readonly version: number;
+  readonly #checker: MachineChecker;
+  readonly #onFinding: (finding: unknown) => void;
+  isRestored = false;
+  #stateVersion = 1;
+  #slot: Slot = 0;
+  #stepsInSlot = 0;
+  /** The step that led to the current state. Unknown right after a restore. */
+  #lastStep: StepRecord | undefined;
+
+  constructor(checker: MachineChecker, replica: number, onFinding: (finding: unknown) => void) {
+    this.instance = checker.createInstance();
+    this.replica = replica;
+    this.version = this.instance.version ?? 1;
+    this.#checker = checker;
+    this.#onFinding = onFinding;
+  }
+
+  /** True once the state has been migrated to the machine's latest version. */
+  get isMigrated(): boolean {
+    return this.#stateVersion === this.version;
+  }
+
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    return this.instance.commandVersion?.(bytes, start, end);
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    this.#stateVersion = batch.version;
+    for (const { bytes, errorCode } of this.#runAndCheckStep(stepOfBatch(batch), batch.live)) {
+      if (errorCode !== undefined) results.recordError(errorCode);
+      results.push(bytes);
+    }
+  }
+
+  sessionEnded(session: SessionId, slot: SlotContext): void {
+    this.#runHook('sessionEnded', slot, (machine, context) =>
+      machine.sessionEnded?.(session, context),
+    );
+  }
+
+  endSlot(slot: SlotContext): void {
+    this.#runHook('endSlot', slot, (machine, context) => machine.endSlot?.(context));
+  }
+
+  timeReset(previousTimeMs: number, slot: SlotContext): void {
+    this.#runHook('timeReset', slot, (machine, context) =>
+      machine.timeReset?.(previousTimeMs, context),
+    );
+  }
+
+  #runHook(
+    hook: NonNullable<Step['hook']>,
+    slot: SlotContext,
+    call: (machine: MachineInstance, context: SlotContext) => void,
+  ): void {
+    const context = contextOf(slot);
+    const run: Step['run'] = (machine, live) => call(machine, { ...context, live });
+    this.#runAndCheckStep({ context, commands: [], hook, run }, slot.live);
+  }
+
+  #runAndCheckStep(step: Step, live: boolean): Result[] {
+    const { slot } = step.context;
+    this.#stepsInSlot = slot === this.#slot ? this.#stepsInSlot + 1 : 1;
+    this.#slot = slot;
+    const key = `${slot} ${this.#stepsInSlot}`;
+    const [record, results] = this.#reportErrors(() =>
+      this.#checker.runAndCheckStep(this, key, step, live),
+    );
+    this.#lastStep = record;
+    return results;
+  }
+
+  wakeAtMs(): number | undefined {
+    return this.#reportErrors(() => readWakeTime(this.instance));
+  }
+
+  backlog(): readonly number[] | undefined {
+    return this.#reportErrors(() => this.instance.backlog?.());
+  }
+
+  /** Saves the state. Checks that commands executed during the save do not affect the snapshot. */
+  *save(): Iterable<Uint8Array> {
+    const slot = this.#slot;
+    const expected = this.#reportErrors(() =>
+      this.#lastStep === undefined
+        ? SavedState.of(this.instance)
+        : this.#checker.saveAndCompareState(this, this.#lastStep),
+    );
+    const saved = new SavedState();
+    try {
+      for (const chunk of chunksOf(this.instance)) {
+        saved.add(new Uint8Array(chunk));
+        yield chunk;
+      }
+    } catch (cause) {
+      this.#onFinding(snapshotFailureFinding(cause));
+      throw cause;
+    }
+    this.#reportErrors(() => {
+      if (saved.equals(expected)) return;
+      const difference = expected.describeDifference(saved, ['in the state', 'in the snapshot']);
+      const message = `The snapshot of slot ${slot} is not the state at that slot: ${difference}.`;
+      throw new Finding('snapshot', message);
+    });
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
+    // Read all chunks first, so that an injected disk fault is not blamed on the machine's `load`.
+    const received: Uint8Array[] = [];
+    for await (const chunk of chunks) received.push(new Uint8Array(chunk));
+    const loaded = new SavedState();
+    for (const chunk of received) loaded.add(chunk);
+    const failure = await this.instance.load(toAsync(received), version).catch((cause: unknown) => {
+      const message = `Restoring the state from a snapshot threw ${showError(cause)}`;
+      return new Finding('snapshot', message, { cause });
+    });
+    this.isRestored = true;
+    this.#stateVersion = version;
+    this.#lastStep = undefined;
+    // If the check below fails, report the last slot after which a replica had this state.
+    this.#slot = this.#checker.slotOf(loaded) ?? 0;
+    this.#reportErrors(() => {
+      if (failure !== undefined) throw failure;
+      this.#checker.checkRestore(this, loaded);
+    });
+    this.#slot = 0;
+  }
+
+  /**
+   * Calls `run`. If it throws, reports the error to the simulation before the replica can handle
+   * it. Then rethrows the error to stop the replica.
+   */
+  #reportErrors<T>(run: () => T): T {
+    try {
+      return run();
+    } catch (error) {
+      if (error instanceof Finding && this.#slot > 0) error.slot = this.#slot;
+      this.#onFinding(error);
+      throw error;
+    }
+  }
+}
+
+async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}

@@ -1,0 +1,75 @@
+/** The error with which a simulation reports a bug in a machine from `defineMachine`. */
+import { inspect } from 'node:util';
+import type { Slot } from '@rsl/core';
+
+/**
+ * What a simulation has found.
+ * - `invariant`: the invariant threw or returned false.
+ * - `exception`: a handler or hook threw something other than an ApplicationError, or returned a
+ *   result that cannot be encoded.
+ * - `nondeterminism`: the machine depends on something other than its state and arguments.
+ * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
+ * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
+ * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
+ * - `test`: the `command`, `query` or `invariant` option is itself wrong.
+ * - `vacuous`: no command executed.
+ * - `replication`: one of the simulator's checks of the library failed.
+ */
+export type MachineFailureKind =
+  | 'invariant'
+  | 'exception'
+  | 'nondeterminism'
+  | 'snapshot'
+  | 'query'
+  | 'timer'
+  | 'test'
+  | 'vacuous'
+  | 'replication';
+
+/** A failed check. `SimulationFailedError` later adds the seed and the most recent commands. */
+export class Finding extends Error {
+  override readonly name = 'Finding';
+  readonly kind: MachineFailureKind;
+  /** The last slot that can have contributed to the failure, if that is known. */
+  slot: Slot | undefined;
+
+  constructor(kind: MachineFailureKind, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.kind = kind;
+  }
+}
+
+/** Thrown by `simulateMachine`. `cause` is the original exception, or else the failed check. */
+export class SimulationFailedError extends Error {
+  override readonly name = 'SimulationFailedError';
+  readonly kind: MachineFailureKind;
+  readonly seed: number;
+
+  constructor(finding: Finding, seed: number, lastCommands: readonly string[]) {
+    const commands = lastCommands.map((line) => `\n  ${line}`).join('');
+    const paragraphs = [
+      finding.message,
+      ...(commands === '' ? [] : [`The last commands, oldest first:${commands}`]),
+      `This is seed ${seed}. To replay it, pass the option \`seed: ${seed}\`, or set ` +
+        `RSL_SEED=${seed} in the environment.`,
+    ];
+    super(paragraphs.join('\n\n'), { cause: finding.cause ?? finding });
+    this.kind = finding.kind;
+    this.seed = seed;
+  }
+}
+
+const shownCharactersMax = 200;
+
+/** Formats a value on one short line. */
+export function show(value: unknown): string {
+  const text = inspect(value, { breakLength: Infinity, compact: true, depth: 4 });
+  return text.length > shownCharactersMax ? `${text.slice(0, shownCharactersMax)}…` : text;
+}
+
+/** Formats an exception without its stack trace. */
+export const showError = (error: unknown): string =>
+  error instanceof Error ? `${error.name}: ${error.message}` : show(error);
+
+export const showCall = ({ name, args }: { name: string; args?: unknown }): string =>
+  `${name}(${args === undefined ? '' : show(args)})`;

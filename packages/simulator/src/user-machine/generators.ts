@@ -1,0 +1,92 @@
+/**
+ * Calls the user's generators of commands and queries, and encodes what they return. A failure is
+ * thrown as a `Finding`: an error that the simulation reports to the user.
+ */
+import { defaultLimits, InvalidArgumentError } from '@rsl/core';
+import { suggestName } from '@rsl/core/internal';
+import type { Invocation, MachineInstance } from '@rsl/machine';
+import type { SeededRandom } from '@rsl/testing';
+import { commandIdBytes } from '../recording-state-machine.ts';
+import { Finding, show, showCall, showError } from './failure.ts';
+import type { AnyOptions } from './options.ts';
+
+type Generate = AnyOptions['command'];
+type Kind = 'command' | 'query';
+
+/** The simulation fails if the schemas reject this many generated commands in a row. */
+const attemptsMax = 1_000;
+
+/**
+ * Returns the names of the machine's commands or queries. `commands()` and `queries()` expect a
+ * replica, but `{}` is enough, because only the keys of their result are used.
+ */
+export const operationNamesOf = (instance: MachineInstance, kind: Kind): string[] =>
+  Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
+
+const generatorMistake = (message: string, options?: ErrorOptions): Finding =>
+  new Finding('test', message, options);
+
+function generate(
+  kind: Kind,
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Invocation {
+  let call: Invocation | undefined;
+  try {
+    call = generator(random, instance.state);
+  } catch (cause) {
+    throw generatorMistake(`The ${kind} generator threw ${showError(cause)}`, { cause });
+  }
+  const names = operationNamesOf(instance, kind);
+  // A promise is reported below as an invalid result. Avoid an unhandled rejection as well.
+  if (call instanceof Promise) call.catch(() => {});
+  const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
+  if (typeof call?.name !== 'string' || hasOtherKey)
+    throw generatorMistake(`The ${kind} generator must return { name, args }, not ${show(call)}.`);
+  if (names.includes(call.name)) return call;
+  const advice = suggestName(call.name, names);
+  throw generatorMistake(`The ${kind} generator returned the unknown name ${call.name}; ${advice}`);
+}
+
+const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
+  generatorMistake(`The generated ${showCall(call)} cannot be sent: ${showError(cause)}`, {
+    cause,
+  });
+
+/** Generates commands until one passes schema validation, and returns its encoding. */
+export function generateCommand(
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Uint8Array {
+  let cause: unknown;
+  for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    const call = generate('command', generator, random, instance);
+    try {
+      const bytes = instance.codec.encodeCommand(call);
+      const { commandBytesMax } = defaultLimits;
+      if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
+      throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
+    } catch (error) {
+      if (!(error instanceof InvalidArgumentError)) throw unsendableFinding(call, error);
+      cause = error;
+    }
+  }
+  const reason = `the schemas rejected ${attemptsMax} generated commands in a row`;
+  throw new Finding('vacuous', `No command can execute: ${reason}. ${showError(cause)}`, { cause });
+}
+
+/** Generates and encodes a query. Throws a `Finding` on failure. */
+export function generateQuery(
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Uint8Array {
+  const call = generate('query', generator, random, instance);
+  try {
+    return instance.codec.encodeQuery?.(call) as Uint8Array;
+  } catch (error) {
+    throw unsendableFinding(call, error);
+  }
+}

@@ -1,0 +1,386 @@
+/**
+ * Checks a machine from `defineMachine` during one simulation. A *step* executes one slot's
+ * commands or calls one hook. The checker records the outcome on the first replica that runs a
+ * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
+ */
+import { type Slot, UnsupportedValueError } from '@rsl/core';
+import type { MachineInstance, MachineWarning } from '@rsl/machine';
+import type { SeededRandom } from '@rsl/testing';
+import { Finding, show, showError } from './failure.ts';
+import { generateQuery } from './generators.ts';
+import type { AnyMachine, AnyOptions } from './options.ts';
+import { SavedState, snapshotFailureFinding } from './saved-state.ts';
+import {
+  checkResult,
+  exceptionFinding,
+  type Result,
+  runStep,
+  showEncodedCall,
+  showResult,
+  type Step,
+} from './step.ts';
+
+/** An instance of the machine under test. A replica gets a new instance at every start. */
+export interface InstanceUnderTest {
+  readonly instance: MachineInstance;
+  readonly replica: number;
+  /** True if the state comes from a snapshot. */
+  readonly isRestored: boolean;
+  /** True once the state has been migrated to the machine's latest version. */
+  readonly isMigrated: boolean;
+}
+
+/** A value, and the replica that produced it. */
+interface Observed<T> {
+  readonly value: T;
+  readonly replica: number;
+  readonly isRestored: boolean;
+}
+
+export interface StepRecord {
+  readonly step: Step;
+  results?: Observed<readonly Result[]>;
+  wakeAtMs?: Observed<number | undefined>;
+  state?: Observed<SavedState>;
+  /** True if every replica compares its state after this step. */
+  comparesState?: boolean;
+  query?: { readonly call: Uint8Array; readonly answer: Observed<Uint8Array> };
+}
+
+/**
+ * How many bytes of state to compare per slot on average. Larger states are compared less often.
+ */
+const comparedBytesPerSlot = 1_024;
+/** The percentage of slots after which a random query is run. */
+const queryPercent = 50;
+const shownCommandsMax = 10;
+
+export class MachineChecker {
+  readonly options: AnyOptions;
+  readonly #machine: AnyMachine;
+  readonly #random: SeededRandom;
+  /** The steps in execution order, keyed by slot and by the step's number within that slot. */
+  readonly #records = new Map<string, StepRecord>();
+  /**
+   * States are compared only while this is positive. Each slot adds `comparedBytesPerSlot`, and
+   * each compared slot subtracts the size of the state.
+   */
+  #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
+  /** The messages that the machine has passed to `onWarning`. They do not fail the run. */
+  readonly warnings = new Set<string>();
+  queryCount = 0;
+
+  constructor(machine: AnyMachine, options: AnyOptions, random: SeededRandom) {
+    this.#machine = machine;
+    this.options = options;
+    this.#random = random;
+  }
+
+  createInstance(): MachineInstance {
+    const onWarning = ({ message }: MachineWarning): void => void this.warnings.add(message);
+    try {
+      return this.#machine.create({ checks: true, onWarning });
+    } catch (cause) {
+      if (cause instanceof UnsupportedValueError) throw snapshotFailureFinding(cause);
+      throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
+    }
+  }
+
+  /**
+   * Runs and checks a step on one replica. `live` is false during log replay. Returns the step's
+   * record and results.
+   */
+  runAndCheckStep(
+    subject: InstanceUnderTest,
+    key: string,
+    step: Step,
+    live: boolean,
+  ): [StepRecord, Result[]] {
+    const isFirstRun = !this.#records.has(key);
+    const record = this.#records.get(key) ?? { step };
+    this.#records.set(key, record);
+    const results = runStep(step, subject.instance, live);
+    this.#compareResults(subject, record, results);
+    // Check the state only at the end of a slot, because queries and snapshots see it only then.
+    if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirstRun);
+    return [record, results];
+  }
+
+  #checkSlot(subject: InstanceUnderTest, record: StepRecord, isFirstRun: boolean): void {
+    if (isFirstRun) {
+      this.#comparisonBudgetBytes += comparedBytesPerSlot;
+      record.comparesState = this.#comparisonBudgetBytes > 0;
+    }
+    const saved =
+      record.comparesState === true ? this.saveAndCompareState(subject, record) : undefined;
+    if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
+    this.#compareWakeTime(subject, record);
+    if (!subject.isMigrated) return;
+    const when = `after slot ${record.step.context.slot}`;
+    this.#checkInvariant(subject, when, isFirstRun ? saved : undefined);
+    if (isFirstRun) this.#recordQuery(subject, record, saved);
+    else this.#repeatQuery(subject, record);
+  }
+
+  #compareResults(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    results: readonly Result[],
+  ): void {
+    const { instance } = subject;
+    const isFirstRun = record.results === undefined;
+    const first = (record.results ??= observe(subject, results));
+    for (const [i, { bytes }] of results.entries()) {
+      const call = record.step.commands[i] as Uint8Array;
+      if (isFirstRun) checkResult(instance, call, bytes);
+      else
+        this.#compareCallResult(
+          subject,
+          record,
+          call,
+          { ...first, value: first.value[i]?.bytes },
+          bytes,
+        );
+    }
+  }
+
+  #compareCallResult(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    call: Uint8Array,
+    first: Observed<Uint8Array | undefined>,
+    result: Uint8Array,
+  ): void {
+    const { instance } = subject;
+    const { value: expected = new Uint8Array(0) } = first;
+    if (Buffer.compare(expected, result) === 0) return;
+    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
+      const [value, other] = [expected, result].map((bytes) => showResult(instance, bytes));
+      const source = showEncodedCall(instance, call);
+      return `the result of ${source} is ${value} ${onFirst}, but ${other} ${onThis}`;
+    });
+  }
+
+  /**
+   * Saves and returns the state of a replica whose latest step is `record`. Checks that it equals
+   * the state that other replicas had after that step.
+   */
+  saveAndCompareState(subject: InstanceUnderTest, record: StepRecord): SavedState {
+    const saved = SavedState.of(subject.instance);
+    const first = (record.state ??= observe(subject, saved));
+    if (first.value.equals(saved)) return saved;
+    throw this.#mismatchFinding(subject, record, first, (labels) =>
+      first.value.describeDifference(saved, labels),
+    );
+  }
+
+  #compareWakeTime(subject: InstanceUnderTest, record: StepRecord): void {
+    const wakeAtMs = readWakeTime(subject.instance);
+    const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
+    if (Object.is(first.value, wakeAtMs)) return;
+    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
+      return `wakeAtMs returns ${show(first.value)} ${onFirst}, but ${show(wakeAtMs)} ${onThis}`;
+    });
+  }
+
+  /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
+  #checkInvariant(
+    { instance, replica }: InstanceUnderTest,
+    when: string,
+    before?: SavedState,
+  ): void {
+    // Renamed because the production build must contain no call to `invariant`, which is also the
+    // name of a development-only assertion.
+    const { invariant: checkState } = this.options;
+    if (checkState === undefined) return;
+    const prefix = `The invariant failed on replica ${replica} ${when}`;
+    let verdict: unknown;
+    try {
+      verdict = checkState(instance.state);
+    } catch (cause) {
+      throw new Finding('invariant', `${prefix}: ${showError(cause)}`, { cause });
+    }
+    if (verdict === false)
+      throw new Finding('invariant', `${prefix}: it returned false for ${show(instance.state)}`);
+    if (verdict instanceof Promise) {
+      verdict.catch(() => {});
+      throw new Finding('test', 'The invariant returned a promise, but it must be synchronous.');
+    }
+    const change = describeChange(instance, before);
+    if (change !== undefined)
+      throw new Finding('test', `The invariant changed the state: ${change}. It may only read.`);
+  }
+
+  #recordQuery(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    before: SavedState | undefined,
+  ): void {
+    const { instance } = subject;
+    const { query } = this.options;
+    if (query === undefined || !this.#random.chance(queryPercent)) return;
+    const call = generateQuery(query, this.#random, instance);
+    const answer = runQuery(instance, call, before);
+    checkResult(instance, call, answer);
+    record.query = { call, answer: observe(subject, answer) };
+    this.queryCount += 1;
+  }
+
+  #repeatQuery(subject: InstanceUnderTest, record: StepRecord): void {
+    if (record.query === undefined) return;
+    const { answer, call } = record.query;
+    this.#compareCallResult(subject, record, call, answer, runQuery(subject.instance, call));
+  }
+
+  /**
+   * Checks that a replica's state equals `loaded`, the snapshot that it has just restored, and that
+   * the state satisfies the invariant.
+   */
+  checkRestore(subject: InstanceUnderTest, loaded: SavedState): void {
+    const restored = SavedState.of(subject.instance);
+    if (!restored.equals(loaded)) {
+      const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
+      throw new Finding('snapshot', `The state does not survive a snapshot: ${difference}.`);
+    }
+    if (!subject.isMigrated) return;
+    try {
+      this.#checkInvariant(subject, 'after it restored a snapshot');
+    } catch (error) {
+      const { cause, message } = error as Finding;
+      const advice = 'It held before the save, so the state does not survive a snapshot.';
+      throw new Finding('snapshot', `${message}\n${advice}`, { cause });
+    }
+  }
+
+  /** Returns the last slot after which a replica had this state. */
+  slotOf(saved: SavedState): Slot | undefined {
+    const records = [...this.#records.values()];
+    return records.findLast(({ state }) => state?.value.equals(saved))?.step.context.slot;
+  }
+
+  /** Returns a `Finding` that attributes a mismatch to either a snapshot or nondeterminism. */
+  #mismatchFinding(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    first: Observed<unknown>,
+    describe: (labels: readonly [string, string]) => string,
+  ): Finding {
+    const onFirst = labelOf(first);
+    const onThis = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
+    const difference = `at slot ${record.step.context.slot}, ${describe([onFirst, onThis])}`;
+    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
+      return new Finding(
+        'snapshot',
+        `The state does not survive a snapshot: ${difference}.\n${snapshotAdvice}`,
+      );
+    return new Finding(
+      'nondeterminism',
+      `The machine is not deterministic: ${difference}.\n${determinismAdvice}`,
+    );
+  }
+
+  /**
+   * Tests whether the machine is deterministic when no snapshot is involved. Replays all steps
+   * through `last` on two new instances, one with `context.live` set and one without, and returns
+   * true if they behave identically.
+   */
+  #isRepeatable(last: StepRecord): boolean {
+    const replay = (live: boolean): number => {
+      const instance = this.createInstance();
+      const output = new SavedState();
+      for (const record of this.#records.values()) {
+        for (const { bytes } of runStep(record.step, instance, live)) output.add(bytes);
+        if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
+        if (record === last) break;
+      }
+      if (last.step.hook !== 'endSlot') instance.endSlot?.({ ...last.step.context, live });
+      output.add(Buffer.from(`${readWakeTime(instance)} ${SavedState.of(instance).checksum}`));
+      return output.checksum;
+    };
+    try {
+      return replay(/* live */ true) === replay(/* live */ false);
+    } catch {
+      return false; // The first run did not throw, so this replay behaved differently.
+    }
+  }
+
+  /** Yields the name of every executed command, and whether it threw an ApplicationError. */
+  *outcomes({ codec }: MachineInstance): Generator<[name: string, isRejected: boolean]> {
+    for (const { step, results } of this.#records.values())
+      for (const [i, { errorCode }] of results?.value.entries() ?? []) {
+        const call = codec.decodeCommand?.(step.commands[i] as Uint8Array);
+        yield [call?.name ?? '', errorCode !== undefined];
+      }
+  }
+
+  /** Describes the most recent commands and hooks up to slot `through`, one per line. */
+  lastCommands(instance: MachineInstance, through: Slot = Infinity): string[] {
+    const lines: string[] = [];
+    for (const { step, results } of [...this.#records.values()].reverse()) {
+      const { slot } = step.context;
+      if (slot > through) continue;
+      if (lines.length >= shownCommandsMax) break;
+      const calls = step.commands.map((call, i) => {
+        const result = results?.value[i];
+        const text = showEncodedCall(instance, call);
+        return result === undefined ? text : `${text} → ${showResult(instance, result.bytes)}`;
+      });
+      const texts = step.hook === undefined || step.hook === 'endSlot' ? calls : [`(${step.hook})`];
+      lines.unshift(...texts.map((text) => `slot ${slot}: ${text}`));
+    }
+    return lines;
+  }
+}
+
+const determinismAdvice =
+  'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
+  'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
+  'or random source other than context.now and context.random, an order that comes from outside ' +
+  'the state, uses of context.live, and a command or query generator that changes the state.';
+
+const snapshotAdvice =
+  'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +
+  'the machine uses. Look for a field that `save` or `load` omits, a variable or WeakMap outside ' +
+  'the state, and a comparison by identity with an object outside the state.';
+
+function observe<T>({ isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
+  return { value, replica, isRestored };
+}
+
+const labelOf = ({
+  isRestored,
+  replica,
+}: Pick<InstanceUnderTest, 'isRestored' | 'replica'>): string =>
+  `on replica ${replica}${isRestored ? ' (restored from a snapshot)' : ''}`;
+
+function describeChange(instance: MachineInstance, before?: SavedState): string | undefined {
+  if (before === undefined) return undefined;
+  const after = SavedState.of(instance);
+  return before.equals(after) ? undefined : before.describeDifference(after, ['before', 'after']);
+}
+
+export function readWakeTime(instance: MachineInstance): number | undefined {
+  try {
+    return instance.wakeAtMs?.();
+  } catch (exception) {
+    throw exceptionFinding('wakeAtMs', exception, 'This stops every replica.');
+  }
+}
+
+/** Runs a query. If `before` is given, also checks that the state did not change. */
+function runQuery(instance: MachineInstance, call: Uint8Array, before?: SavedState): Uint8Array {
+  let answer: Uint8Array | undefined;
+  let cause: unknown;
+  try {
+    answer = instance.query?.(call);
+  } catch (error) {
+    cause = error instanceof Error ? (error.cause ?? error) : error;
+  }
+  const change = describeChange(instance, before);
+  if (change === undefined && answer !== undefined) return new Uint8Array(answer);
+  const source = `The query ${showEncodedCall(instance, call)}`;
+  if (change === undefined)
+    throw exceptionFinding(source, cause, 'To reject a query, throw an ApplicationError.');
+  const advice = 'A query runs on one replica only, so a change makes the replicas differ.';
+  throw new Finding('query', `${source} changed the state: ${change}.\n${advice}`, { cause });
+}

@@ -1,0 +1,143 @@
+/**
+ * A *step* is one call that may change a machine's state: it either executes a slot's commands or
+ * calls a hook. Every replica takes the same steps in the same order.
+ */
+import {
+  ApplicationError,
+  type Batch,
+  type BatchResults,
+  CommandExceptionError,
+  RslError,
+  type SlotContext,
+} from '@rsl/core';
+import type { MachineInstance } from '@rsl/machine';
+import { NondeterminismError, StateChangedError } from '@rsl/machine/internal';
+import { Finding, show, showCall, showError } from './failure.ts';
+
+export interface Step {
+  readonly context: Omit<SlotContext, 'live'>;
+  /** The encoded commands. */
+  readonly commands: readonly Uint8Array[];
+  /** The hook that the step calls, if it executes no commands. */
+  readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
+  /**
+   * Runs the step. May be called again later, on any instance of the machine. `live` is false while
+   * a replica replays its log at startup.
+   */
+  readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
+}
+
+/**
+ * Copies a slot's context. The copy's `requestSnapshot` does nothing, because the step may be
+ * replayed later.
+ */
+export const contextOf = ({ slot, timeMs, version }: SlotContext): Step['context'] => {
+  return { slot, timeMs, version, requestSnapshot: () => {} };
+};
+
+/**
+ * Returns the step that executes `batch`. Copies the batch's fields, because a `Batch` is valid
+ * only during the call that received it.
+ */
+export function stepOfBatch(batch: Batch): Step {
+  const { bytes, count } = batch;
+  const context = contextOf(batch);
+  const starts = Array.from({ length: count }, (_, i) => batch.start(i));
+  const ends = starts.map((_, i) => batch.end(i));
+  const sessions = starts.map((_, i) => batch.session(i));
+  const copy: Omit<Batch, 'live'> = {
+    ...context,
+    bytes,
+    count,
+    start: (i) => starts[i] as number,
+    end: (i) => ends[i] as number,
+    session: (i) => sessions[i],
+  };
+  return {
+    context,
+    commands: starts.map((start, i) => bytes.subarray(start, ends[i])),
+    run: (instance, live, results) => instance.execute({ ...copy, live }, results),
+  };
+}
+
+/** The encoded result of a command, and the error code if the command threw an ApplicationError. */
+export interface Result {
+  readonly bytes: Uint8Array;
+  readonly errorCode: string | undefined;
+}
+
+/**
+ * Runs a step and returns the results of its commands. On an unexpected exception, throws a
+ * `Finding`: an error that the simulation reports to the user.
+ */
+export function runStep(step: Step, instance: MachineInstance, live: boolean): Result[] {
+  const results: Result[] = [];
+  let errorCode: string | undefined;
+  let finding: Finding | undefined;
+  const collector: BatchResults = {
+    isWanted: () => true,
+    push(bytes) {
+      results.push({ bytes: new Uint8Array(bytes), errorCode });
+      errorCode = undefined;
+    },
+    recordError(code, exception) {
+      errorCode = code;
+      if (exception === undefined) return;
+      const call = showEncodedCall(instance, step.commands[results.length] as Uint8Array);
+      const thrown = exception instanceof CommandExceptionError ? exception.cause : exception;
+      finding ??= exceptionFinding(`The command ${call}`, thrown, commandAdvice);
+    },
+  };
+  try {
+    step.run(instance, live, collector);
+  } catch (exception) {
+    const source = `${step.hook ?? 'A hook or command'}, in slot ${step.context.slot},`;
+    throw finding ?? exceptionFinding(source, exception, 'This stops every replica.');
+  }
+  if (finding !== undefined) throw finding;
+  return results;
+}
+
+const commandAdvice =
+  'To reject a command, throw an ApplicationError before changing the state. Any other exception ' +
+  'counts as a bug.';
+
+export function exceptionFinding(source: string, cause: unknown, advice: string): Finding {
+  if (cause instanceof NondeterminismError)
+    return new Finding('nondeterminism', `The machine is not deterministic: ${cause.message}.`, {
+      cause,
+    });
+  if (cause instanceof StateChangedError)
+    return new Finding('query', `A read-only function changed the state: ${cause.message}.`, {
+      cause,
+    });
+  return new Finding('exception', `${source} threw ${showError(cause)}\n${advice}`, { cause });
+}
+
+export const showEncodedCall = ({ codec }: MachineInstance, bytes: Uint8Array): string =>
+  showCall(codec.decodeCommand?.(bytes) ?? { name: 'unknown' });
+
+export function showResult({ codec }: MachineInstance, bytes: Uint8Array): string {
+  try {
+    return show(codec.decodeResult(bytes));
+  } catch (error) {
+    if (!(error instanceof ApplicationError)) return showError(error);
+    const data = error.data === undefined ? [] : [error.data];
+    return `ApplicationError(${[error.code, error.message, ...data].map(show).join(', ')})`;
+  }
+}
+
+/**
+ * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
+ * RslError, and counts as a valid result.
+ */
+export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
+  try {
+    instance.codec.decodeResult(result);
+  } catch (cause) {
+    if (!(cause instanceof RslError)) return;
+    const source = showEncodedCall(instance, call);
+    const message = `The result of ${source} cannot be sent to its caller: ${cause.message}`;
+    throw new Finding('exception', message, { cause });
+  }
+}

@@ -1,0 +1,161 @@
+/** Short simulations of wrong clocks, throwing commands, divergence, mixed versions and limits. */
+import { defineMachine, machineCodec } from '@rsl/machine';
+import {
+  type FaultProfile,
+  Simulation,
+  type SimulationOptions,
+  type SimulationReport,
+} from '@rsl/simulator';
+import { expect, test } from 'vitest';
+
+const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
+const seedsMax = 20;
+
+/**
+ * Runs seeds with only the given faults until each goal has been true of some report. Fixed seeds
+ * would stop reaching the goals whenever a change to the protocol alters their traces.
+ */
+async function simulateUntil(
+  faults: Partial<FaultProfile>,
+  goals: readonly ((report: SimulationReport) => boolean)[],
+  options: Partial<SimulationOptions> = {},
+): Promise<void> {
+  let missing = goals;
+  for (let seed = 1; seed <= seedsMax && missing.length > 0; seed += 1) {
+    const report = await new Simulation({
+      seed,
+      replicas: 3,
+      clients: 1,
+      durationMs: 1,
+      faultPhaseMs: 4_000,
+      safetyOnly: false,
+      timings: { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 400, quiesceAfterMs: 0 },
+      faults: { ...noFaults, ...faults },
+      ...options,
+    }).run();
+    missing = missing.filter((goal) => !goal(report));
+  }
+  expect(missing.map(String)).toEqual([]);
+}
+
+test('only a quorum of wrong clocks moves replicated time, and resetTime restores it', async () => {
+  await simulateUntil({ wrongClock: 3 }, [
+    ({ timeResets }) => timeResets > 0,
+    ({ faults, timeResets }) => (faults['wrongClock'] ?? 0) >= 3 && timeResets === 0,
+  ]);
+});
+
+test('commands that throw or cannot be decoded leave the group running', async () => {
+  const goal = ({ faults }: SimulationReport): boolean => (faults['throwingCommand'] ?? 0) >= 8;
+  await simulateUntil({ throwingCommand: 3 }, [goal], { clients: 4 });
+});
+
+test.for([false, true])(
+  'transfers keep leases and commands safe (worker: %s)',
+  async (useWorker) => {
+    const lease = { durationMs: 350, drift: 0.001 };
+    await simulateUntil(
+      {
+        leadershipTransfer: 3,
+        gracefulRestart: 2,
+        exclusiveCommand: 3,
+        delay: 2,
+        duplicate: 2,
+        loss: 1,
+      },
+      [({ transfers }) => transfers >= 2, ({ exclusiveCommands }) => exclusiveCommands >= 5],
+      { clients: 4, clocks: { lease, initialRates: [1], changedRates: [1] }, useWorker },
+    );
+  },
+);
+
+test('a replica with another result, error or value stops, and the others continue', async () => {
+  await simulateUntil(
+    { divergence: 1 },
+    (['results', 'errors', 'values'] as const).map(
+      (kind) => (report) => report.divergence[kind] === 1 && report.divergence.stopped === 1,
+    ),
+    { faultPhaseMs: 500 },
+  );
+});
+
+test('replicas refuse reads if more of them diverge than a quorum tolerates', async () => {
+  const options = { safetyOnly: true, faultPhaseMs: 500 };
+  await simulateUntil({ divergence: 1 }, [({ divergence }) => divergence.refusing === 3], options);
+});
+
+test('the version rises when all voters support it, and older replicas then stop', async () => {
+  await simulateUntil(
+    { versionChange: 3 },
+    [
+      ({ faults, version }) => (faults['versionChange'] ?? 0) > 0 && version === 1,
+      ({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0,
+    ],
+    { clients: 3, faultPhaseMs: 8_000 },
+  );
+});
+
+test('a group keeps working while its replicas restart with other size limits', async () => {
+  const hasChangedOften = ({ faults }: { faults: Record<string, number> }): boolean =>
+    (faults['limitsChange'] ?? 0) > 1;
+  await simulateUntil({ limitsChange: 3 }, [hasChangedOften], { clients: 4 });
+});
+
+test('worker engines withstand the same faults', async () => {
+  await simulateUntil(
+    { wrongClock: 3, versionChange: 3, limitsChange: 2, throwingCommand: 3, divergence: 1 },
+    [({ divergence }) => divergence.stopped > 0, ({ version }) => version > 1],
+    { useWorker: true },
+  );
+});
+
+test('a custom state machine gets its version, its command versions and time resets', async () => {
+  const seen = { versions: new Set<number>(), codes: new Set<unknown>(), timeResets: 0 };
+  const machine = defineMachine({
+    version: 2,
+    state: () => ({}),
+    commands: { record: (_, __: undefined, { version }) => void seen.versions.add(version) },
+    introducedIn: { record: 2 },
+    timeReset: () => void (seen.timeResets += 1),
+  });
+  const codec = machineCodec();
+  await simulateUntil({ wrongClock: 3 }, [({ timeResets }) => timeResets > 0], {
+    stateMachine: () => machine.create(),
+    workload: async (turn) => {
+      const command = codec.encodeCommand({ name: turn.random.pick(['record', 'unknown']) });
+      await turn.propose(command).catch(({ code }: { code: unknown }) => seen.codes.add(code));
+    },
+  });
+  expect([...seen.versions]).toEqual([2]);
+  expect(seen.codes).toContain('RSL_VERSION_NOT_ACTIVE');
+  expect(seen.timeResets).toBeGreaterThanOrEqual(3);
+});
+
+test.each([
+  [{ faults: { crashes: 1 } }, /faults\.crashes.*unknown/],
+  [{ faults: { crash: 4 } }, /faults\.crash.*got 4/],
+  [{ faults: { divergence: 1 }, workload: async () => {} }, /default state machine and workload/],
+  [{ faults: { limitsChange: 1 }, limits: { commandBytesMax: 100 } }, /size limits/],
+])('rejects the options %j', (options, message) => {
+  expect(() => new Simulation({ seed: 1, ...options } as SimulationOptions)).toThrow(message);
+});
+
+test('a group of 25 replicas survives crashes and partitions', async () => {
+  const isLong = process.env['RSL_LONG'] === '1';
+  const timings = {
+    tickMs: 100,
+    heartbeatMs: 200,
+    electionTimeoutMsMin: 800,
+    statusIntervalMs: 2_000,
+    quiesceAfterMs: 0,
+  };
+  await simulateUntil(
+    { crash: 3, partition: 3 },
+    (['crash', 'partition'] as const).map(
+      (kind) =>
+        ({ acknowledged, faults, voterCounts }) =>
+          voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
+    ),
+    { replicas: 25, timings, ...(isLong && { durationMs: 120_000, clients: 4 }) },
+  );
+});

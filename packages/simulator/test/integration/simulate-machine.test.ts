@@ -1,0 +1,284 @@
+/** `simulateMachine` with its default options: correct machines, and bugs that need a restore. */
+import { ApplicationError, type SessionId } from '@rsl/core';
+import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { describe, expect, test, vi } from 'vitest';
+import { simulateMachine } from '@rsl/simulator';
+import { bank, bankOptions, failureOf } from '../buggy-machines.ts';
+
+const add = () => ({ name: 'add' }) as const;
+
+describe('a correct machine passes', () => {
+  test('a bank', async () => {
+    const report = await simulateMachine(bank, bankOptions);
+    expect(report.seeds).toEqual([1, 2, 3]);
+    expect(report.transfers).toBeGreaterThanOrEqual(3);
+    expect(report.restores).toBeGreaterThanOrEqual(3);
+    expect(report.faults['crash']).toBeGreaterThan(0);
+  });
+
+  test('on many seeds, and with the same report each time', async () => {
+    const options = { ...bankOptions, replicas: 5, seeds: 1 };
+    expect(await simulateMachine(bank, options)).toEqual(await simulateMachine(bank, options));
+    vi.stubEnv('RSL_SEEDS', '15');
+    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(15);
+  });
+
+  test.each([{}, { wrongClock: 3 }] as const)('timers, with the faults %j', async (faults) => {
+    const machine = defineMachine({
+      state: () => ({ deadlines: new Map<number, number>(), nowMs: 0, fired: 0 }),
+      commands: {
+        start(state, id: number, { timeMs, random }) {
+          state.deadlines.set(id, timeMs + 1 + Math.floor(random() * 500));
+        },
+      },
+      beginSlot(state, { timeMs }) {
+        state.nowMs = timeMs;
+        for (const [id, atMs] of state.deadlines)
+          if (atMs <= timeMs && state.deadlines.delete(id)) state.fired += 1;
+      },
+      wakeAtMs: ({ deadlines }) =>
+        deadlines.size > 0 ? Math.min(...deadlines.values()) : undefined,
+      timeReset({ deadlines }, previousTimeMs, { timeMs }) {
+        for (const [id, atMs] of deadlines) deadlines.set(id, atMs - previousTimeMs + timeMs);
+      },
+    });
+    let fired = 0;
+    await simulateMachine(machine, {
+      command: (random) => ({ name: 'start', args: random.nextInt(20) }),
+      invariant(state) {
+        fired = Math.max(fired, state.fired);
+        return [...state.deadlines.values()].every((atMs) => atMs > state.nowMs);
+      },
+      faults,
+    });
+    expect(fired).toBeGreaterThan(10);
+  });
+
+  test('timers that are already due, and take many slots', async () => {
+    const machine = defineMachine({
+      state: () => ({ deadlines: [] as number[] }),
+      commands: {
+        start({ deadlines }, count: number, { timeMs }) {
+          for (let i = 0; i < count; i += 1) deadlines.push(timeMs);
+        },
+      },
+      beginSlot({ deadlines }, { timeMs }) {
+        if ((deadlines[0] ?? Infinity) <= timeMs) deadlines.shift();
+      },
+      wakeAtMs: ({ deadlines }) => deadlines[0],
+    });
+    const report = await simulateMachine(machine, {
+      command: (random) => ({ name: 'start', args: random.nextInt(4) }),
+    });
+    expect(report.commands['start']?.succeeded).toBeGreaterThan(100);
+  });
+
+  test('sessions', async () => {
+    const machine = defineMachine({
+      state: () => ({ owners: new Map<number, SessionId>(), ended: new Set<SessionId>() }),
+      commands: {
+        lock({ owners }, key: number, { session }) {
+          if (session === undefined) throw new ApplicationError('no-session', 'use a session');
+          if (!owners.has(key)) owners.set(key, session);
+          return owners.get(key) === session;
+        },
+      },
+      sessionEnded({ ended, owners }, session) {
+        ended.add(session);
+        for (const [key, owner] of owners) if (owner === session) owners.delete(key);
+      },
+    });
+    let endedMax = 0;
+    const { commands } = await simulateMachine(machine, {
+      command: (random) => ({ name: 'lock', args: random.nextInt(10) }),
+      invariant({ ended, owners }) {
+        endedMax = Math.max(endedMax, ended.size);
+        return [...owners.values()].every((owner) => !ended.has(owner));
+      },
+    });
+    expect(Math.min(endedMax, commands.lock.succeeded, commands.lock.rejected)).toBeGreaterThan(0);
+  });
+
+  test('versions, of which the options see only the last', async () => {
+    const machine = defineMachine({
+      version: 3,
+      state: (): { count: number; history?: number[] } => ({ count: 0 }),
+      migrate: {
+        2: (state) => void (state.history = []),
+        3: (state) => void state.history?.push(state.count),
+      },
+      introducedIn: { record: 3, last: 3 },
+      commands: {
+        add: (state) => (state.count += 1),
+        record: (state) => void state.history?.splice(0, 1, state.count),
+      },
+      queries: { last: ({ history }) => history?.[0] },
+    });
+    const { commands } = await simulateMachine(machine, {
+      command(random, { history }) {
+        expect(history).toHaveLength(1);
+        return { name: random.pick(['add', 'record'] as const) };
+      },
+      query: () => ({ name: 'last' }),
+      invariant: ({ history }) => history?.length === 1,
+    });
+    expect(commands.record.succeeded).toBeGreaterThan(0);
+  });
+
+  test('a SnapshotMap that is saved in several parts while its values change', async () => {
+    const machine = defineMachine({
+      state() {
+        const rows = new SnapshotMap<number, { hits: number; text: string }>();
+        for (let key = 0; key < 100; key += 1) rows.set(key, { hits: 0, text: 'x'.repeat(2_000) });
+        return { rows, hits: 0 };
+      },
+      commands: {
+        hit(state, key: number) {
+          const row = state.rows.get(key) ?? { hits: 0, text: '' };
+          state.rows.set(key, row);
+          row.hits += 1;
+          state.hits += 1;
+        },
+      },
+    });
+    const { transfers } = await simulateMachine(machine, {
+      command: (random) => ({ name: 'hit', args: random.nextInt(120) }),
+      invariant: ({ hits, rows }) => [...rows].reduce((sum, [, row]) => sum + row.hits, 0) === hits,
+    });
+    expect(transfers).toBeGreaterThan(0);
+  });
+
+  test('whose invariant holds only at the end of a slot', async () => {
+    const machine = defineMachine({
+      state: () => ({ pending: 0 }),
+      commands: { add: (state) => (state.pending += 1) },
+      endSlot: (state) => void (state.pending = 0),
+    });
+    const { commands, faults } = await simulateMachine(machine, {
+      command: add,
+      invariant: ({ pending }) => pending === 0,
+      seeds: 1,
+      faults: 'none',
+    });
+    expect(commands.add.succeeded).toBeGreaterThan(0);
+    expect(faults).toEqual({});
+  });
+
+  test('with a warning, if a command changes the state and then rejects', async () => {
+    const machine = defineMachine({
+      state: () => ({ count: 0 }),
+      commands: {
+        add(state) {
+          state.count += 1;
+          throw new ApplicationError('refused', 'refused');
+        },
+      },
+    });
+    const { warnings } = await simulateMachine(machine, { command: add, seeds: 1 });
+    expect(warnings).toEqual([expect.stringContaining('changed state.count and then threw')]);
+  });
+});
+
+describe('finds a state that does not survive a snapshot', () => {
+  type Totals = { count: number; total: number };
+  const withStorage = (
+    save: (state: Totals) => object,
+    load: (state: Totals, saved: never) => void,
+  ) =>
+    defineMachine({
+      state: (): Totals => ({ count: 0, total: 0 }),
+      commands: { add: (state) => (state.count += 1) + (state.total += 2) },
+      save,
+      load,
+    });
+  const loadCount = (state: Totals, { count }: Totals): void => void (state.count = count);
+  const forgetful = withStorage(({ count }) => ({ count }), loadCount);
+
+  test('because `save` omits a field', async () => {
+    const { kind, message, seed } = await failureOf(simulateMachine(forgetful, { command: add }));
+    expect(message).toMatch(/does not survive.*the result of add\(\).*restored from a snapshot/);
+    expect(kind).toBe('snapshot');
+    const replay = await failureOf(simulateMachine(forgetful, { command: add, seed }));
+    expect(replay.message).toBe(message);
+  });
+
+  test('by checking the invariant right after a restore', async () => {
+    const invariant = ({ count, total }: Totals) => total === 2 * count;
+    const { message } = await failureOf(simulateMachine(forgetful, { command: add, invariant }));
+    expect(message).toMatch(/invariant failed on replica \d after it restored a snapshot/);
+  });
+
+  test('because `load` omits a field', async () => {
+    const machine = withStorage((state) => ({ ...state }), loadCount);
+    const { message } = await failureOf(simulateMachine(machine, { command: add }));
+    expect(message).toMatch(/total is \d+ in the snapshot, but \d+ once restored/);
+  });
+
+  test('because `load` throws', async () => {
+    const machine = withStorage(
+      (state) => ({ ...state }),
+      () => void JSON.parse('{'),
+    );
+    const { cause, kind } = await failureOf(simulateMachine(machine, { command: add }));
+    expect(kind).toBe('snapshot');
+    expect(cause).toBeInstanceOf(SyntaxError);
+  });
+
+  test('because a handler compares an object by identity', async () => {
+    const open = Object.freeze({ name: 'open' });
+    const machine = defineMachine({
+      state: () => ({ status: undefined as object | undefined, count: 0 }),
+      commands: {
+        add(state) {
+          state.status ??= open;
+          state.count += state.status === open ? 1 : 0;
+        },
+      },
+    });
+    const { kind, message } = await failureOf(simulateMachine(machine, { command: add }));
+    expect(message).toMatch(/state\.count is \d+ on replica/);
+    expect(kind).toBe('snapshot');
+  });
+});
+
+describe('finds nondeterminism', () => {
+  test('that depends on `live`', async () => {
+    const machine = defineMachine({
+      state: () => ({ sent: 0 }),
+      commands: { add: (state, _: undefined, { live }) => void (state.sent += live ? 1 : 0) },
+    });
+    const run = simulateMachine(machine, { command: add });
+    expect(await failureOf(run)).toMatchObject({ kind: 'nondeterminism' });
+  });
+
+  test('that begins late, when replicas have been restored', async () => {
+    let calls = 0;
+    const machine = defineMachine({
+      state: () => ({ count: 0 }),
+      commands: { add: (state) => ((state.count += 1) > 200 ? calls++ : 0) },
+    });
+    const run = simulateMachine(machine, { command: add });
+    expect(await failureOf(run)).toMatchObject({ kind: 'nondeterminism' });
+  });
+
+  test('in a state that is too large to compare after every slot', async () => {
+    let calls = 0;
+    const machine = defineMachine({
+      state: () => ({ padding: 'x'.repeat(300_000), count: 0, last: 0 }),
+      commands: { add: (state) => void (state.last = (state.count += 1) > 30 ? calls++ : 0) },
+    });
+    const { message } = await failureOf(simulateMachine(machine, { command: add }));
+    expect(message).toMatch(/not deterministic.*state\.last is/);
+  });
+});
+
+test('rejects a machine whose state is on disk', async () => {
+  const machine = defineMachine({
+    state: () => ({}),
+    commands: { add() {} },
+    open: () => ({ slot: 0, version: 1 }),
+    save: () => 0,
+    load() {},
+  });
+  await expect(simulateMachine(machine, { command: add })).rejects.toThrow(/without `open`/);
+});

@@ -1,0 +1,40 @@
+/** Multi-seed and soak simulations. The smoke tests are in ../simulate.test.ts. */
+import { crc32 } from 'node:zlib';
+import { type FaultProfile, Simulation } from '@rsl/simulator';
+import { expect, test } from 'vitest';
+
+const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000 };
+
+test('seeds 1 to 20 pass and produce the golden traces', async () => {
+  // The hash is the same on every machine and in every build, since contracts must not affect
+  // behaviour. If a protocol change alters it, update it in the same commit.
+  let hash = 0;
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const report = await new Simulation({ seed, ...shortRun }).run();
+    if (!report.safetyOnly) expect(report.acknowledged).toBeGreaterThan(20);
+    hash = crc32(report.traceHash, hash);
+  }
+  expect(hash.toString(16).padStart(8, '0')).toBe('7cbd7abc');
+});
+
+test('a soak run with rare faults passes', async () => {
+  const faults = { crash: 3, isolate: 3 } satisfies Partial<FaultProfile>;
+  const soakMsMax = 1_200_000;
+  const { simulatedMs, executed, ...report } = await new Simulation({
+    seed: 2,
+    faults,
+    soakMsMax,
+  }).run();
+  expect(simulatedMs).toBeGreaterThan(soakMsMax / 4);
+  expect(executed).toBeGreaterThanOrEqual(500);
+  expect(report.faults['crash']).toBeGreaterThan(0);
+});
+
+test('seeds 1 to 20 pass with worker engines', async () => {
+  // These buffers are small enough to fill up whenever a state machine stalls.
+  const limits = { slotRingBytesMax: 4_096, stagedBytesMax: 4_096 };
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const report = await new Simulation({ seed, ...shortRun, useWorker: true, limits }).run();
+    if (!report.safetyOnly) expect(report.acknowledged, `seed ${seed}`).toBeGreaterThan(20);
+  }
+});

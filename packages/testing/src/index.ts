@@ -1,0 +1,57 @@
+/**
+ * In-memory stores and transports, a simulated clock, and conformance tests for custom stores,
+ * transports and state machines, usable with any test runner. Nothing here is durable.
+ *
+ * @module @rsl/testing
+ */
+export { startReplicaWithInProcessWorker } from './in-process-worker.ts';
+export * from './digest-machine.ts';
+export { StandaloneLog, StandaloneMachine } from './standalone-machine.ts';
+export { type PendingAppend, MemoryDisk } from './memory-disk.ts';
+export type { ClientDirection } from './memory-client-connection.ts';
+export { MemoryClientNetwork, type MemoryClientNetworkOptions } from './memory-client-network.ts';
+export { memoryLog, type MemoryLogOptions } from './memory-log-store.ts';
+export { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
+export { memorySnapshots, type IoDelay } from './memory-snapshot-store.ts';
+export {
+  type DeliveryPolicy,
+  MemoryNetwork,
+  type MemoryNetworkOptions,
+  memoryTransport,
+} from './memory-transport.ts';
+export * from './seeded-random.ts';
+export { SimulatedClock } from './simulated-clock.ts';
+export { overrideLimits } from './override-limits.ts';
+export { type LinkClock, SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
+export type { ConformanceCase } from './conformance/case.ts';
+export { clientTransportCases } from './conformance/client-transport-cases.ts';
+export type {
+  ClientNetworkFactory,
+  ClientNetworkUnderTest,
+} from './conformance/client-transport-fixture.ts';
+export { transportCases } from './conformance/transport-cases.ts';
+export type { TransportUnderTest, TransportFactory } from './conformance/transport-fixture.ts';
+export {
+  failingLogStoreCases,
+  fullDiskLogCases,
+  logStoreCases,
+} from './conformance/log-store-cases.ts';
+export { type LostTailLogStore, lostTailLogCases } from './conformance/log-store-tail-cases.ts';
+export type {
+  FailingLogStore,
+  FillableLogStore,
+  FailingLogStoreFactory,
+  FillableLogStoreFactory,
+  LogStoreFactory,
+} from './conformance/log-store-fixture.ts';
+export { fullDiskSnapshotCases, snapshotStoreCases } from './conformance/snapshot-store-cases.ts';
+export type {
+  FillableSnapshotStore,
+  FillableSnapshotStoreFactory,
+  SnapshotStoreFactory,
+} from './conformance/snapshot-store-fixture.ts';
+export {
+  type StateMachineUnderTest,
+  type StateMachineFactory,
+  stateMachineCases,
+} from './conformance/state-machine-cases.ts';

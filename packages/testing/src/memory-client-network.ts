@@ -1,0 +1,165 @@
+/** The in-memory client transport. */
+import { defaultLimits, InvalidOptionError, ListenError } from '@rsl/core';
+import type {
+  ClientConnection,
+  ClientConnectionEvents,
+  ClientConnector,
+  ClientListener,
+  ClientTransportLimits,
+  Clock,
+  Factory,
+} from '@rsl/core/protocol';
+import {
+  type ClientDirection,
+  type ConnectionProcess,
+  MemoryClientConnection,
+} from './memory-client-connection.ts';
+
+/** Controls the latency of a `MemoryClientNetwork`. */
+export interface MemoryClientNetworkOptions {
+  /** Calls `run` after a delay. By default, frames arrive on the next pass of the event loop. */
+  readonly schedule?: (delayMs: number, run: () => void) => void;
+  /**
+   * Returns a frame's latency in milliseconds (default 0). Ignored unless `schedule` is set. Frames
+   * are never reordered within a connection. Opening or closing a connection has the latency of an
+   * empty frame.
+   */
+  readonly delayMs?: (direction: ClientDirection, frame: Uint8Array) => number;
+}
+
+type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
+
+/**
+ * Connects clients and replicas within one process, for tests, examples and the simulator. Any
+ * string is a valid address. The network itself uses neither time nor randomness.
+ */
+export class MemoryClientNetwork {
+  readonly #options: MemoryClientNetworkOptions;
+  readonly #listeners = new Map<string, MemoryClientListener>();
+
+  constructor(options: MemoryClientNetworkOptions = {}) {
+    this.#options = options;
+  }
+
+  /** Returns a listener factory. Its `open` rejects (RSL_LISTEN_FAILED) if `address` is in use. */
+  listener(address: string): Factory<ClientListener> {
+    return {
+      open: async ({ clock, limits }) => {
+        if (this.#listeners.has(address)) {
+          throw new ListenError(address, new Error('another listener has this address'));
+        }
+        const listener = new MemoryClientListener(this, address, { clock, limits });
+        this.#listeners.set(address, listener);
+        return listener;
+      },
+    };
+  }
+
+  /** Returns a connector that can reach every listener on this network. */
+  connector(clock?: Clock, limits: ClientTransportLimits = defaultLimits): ClientConnector {
+    return {
+      connect: (address, handlers) => this.#connect(address, handlers, { clock, limits }),
+      isConfidential: () => true,
+    };
+  }
+
+  /** Resets a listener's connections and drops frames in flight. The listener keeps accepting. */
+  resetConnections(address: string): void {
+    this.#listeners.get(address)?.resetAll(new Error(`${address}: connection reset`));
+  }
+
+  /** Returns the number of open connections of the listener at `address`. */
+  connectionCountOf(address: string): number {
+    return this.#listeners.get(address)?.connections.size ?? 0;
+  }
+
+  /** Calls `run` when a frame sent now would arrive. */
+  transmit(
+    direction: ClientDirection,
+    frame: Uint8Array,
+    clock: Clock | undefined,
+    run: () => void,
+  ): void {
+    const { schedule, delayMs } = this.#options;
+    if (schedule !== undefined) schedule(delayMs?.(direction, frame) ?? 0, run);
+    else this.soon(clock, run);
+  }
+
+  /** Calls `run` asynchronously, with no simulated delay. */
+  soon(clock: Clock | undefined, run: () => void): void {
+    const { schedule } = this.#options;
+    if (schedule !== undefined) schedule(0, run);
+    else if (clock !== undefined) clock.defer(run);
+    else setImmediate(run);
+  }
+
+  /** Frees the listener's address. */
+  removeListener(listener: MemoryClientListener): void {
+    if (this.#listeners.get(listener.address) === listener) {
+      this.#listeners.delete(listener.address);
+    }
+  }
+
+  #connect(
+    address: string,
+    handlers: ClientConnectionEvents & { open(): void },
+    process: ConnectionProcess,
+  ): ClientConnection {
+    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, process);
+    client.setEventHandlers(handlers);
+    client.transmitControl(() => {
+      const listener = this.#listeners.get(address);
+      if (listener?.isServing === true) listener.accept(client, () => handlers.open());
+      else client.fail(new Error(`${address}: connection refused`));
+    });
+    return client;
+  }
+}
+
+class MemoryClientListener implements ClientListener {
+  readonly address: string;
+  readonly connections = new Set<MemoryClientConnection>();
+  readonly #network: MemoryClientNetwork;
+  readonly #process: ConnectionProcess;
+  #acceptHandler: AcceptHandler | undefined;
+  #acceptedCount = 0;
+
+  constructor(network: MemoryClientNetwork, address: string, process: ConnectionProcess) {
+    this.#network = network;
+    this.address = address;
+    this.#process = process;
+  }
+
+  get isServing(): boolean {
+    return this.#acceptHandler !== undefined;
+  }
+
+  serve(accept: AcceptHandler): void {
+    if (this.isServing) throw new InvalidOptionError('accept', 'serve was already called');
+    this.#acceptHandler = accept;
+  }
+
+  accept(client: MemoryClientConnection, onOpen: () => void): void {
+    const accept = this.#acceptHandler;
+    if (accept === undefined || client.isClosed) return;
+    this.#acceptedCount += 1;
+    const { address } = this;
+    const direction = { address, toward: 'client' } as const;
+    const connection = new MemoryClientConnection(this.#network, direction, this.#process);
+    connection.remote = `client ${this.#acceptedCount} of ${address}`;
+    connection.onClosed = () => this.connections.delete(connection);
+    this.connections.add(connection);
+    connection.pairWith(client, onOpen);
+    connection.setEventHandlers(accept(connection));
+  }
+
+  resetAll(error: Error): void {
+    for (const connection of this.connections) connection.reset(error);
+  }
+
+  async close(): Promise<void> {
+    this.#acceptHandler = undefined;
+    this.#network.removeListener(this);
+    for (const connection of this.connections) connection.close();
+  }
+}

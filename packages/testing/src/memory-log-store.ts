@@ -1,0 +1,212 @@
+/** The in-memory LogStore. */
+import {
+  CorruptionError,
+  LogTruncatedError,
+  type RslError,
+  type Slot,
+  StorageError,
+} from '@rsl/core';
+import { crc32 } from '@rsl/core/internal';
+import {
+  coreModuleUrl,
+  type Factory,
+  type LogInfo,
+  type LogRecord,
+  type LogStore,
+  type OpenContext,
+  type Random,
+  type StoredValue,
+} from '@rsl/core/protocol';
+import { type PendingAppend, MemoryDisk, valueBytesOf } from './memory-disk.ts';
+
+/** Options for `memoryLog`. */
+export interface MemoryLogOptions {
+  /** The disk to open. Defaults to a new, empty one. */
+  readonly disk?: MemoryDisk;
+  /** Simulates write latency: calls `run` to complete a write. Defaults to `clock.defer`. */
+  readonly scheduleWrite?: (run: () => void) => void;
+  /** Called before each append. If the callback simulates a disk crash, the append is dropped. */
+  readonly onAppend?: (records: readonly LogRecord[]) => void;
+}
+
+/**
+ * Returns a factory for a log on a `MemoryDisk`, for tests and examples. Its `open` rejects with
+ * RSL_STORAGE_LOCKED if the disk is already open.
+ */
+export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
+  const disk = options.disk ?? new MemoryDisk();
+  return {
+    coreModuleUrl,
+    open: async (context) => {
+      if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'the disk is already open');
+      return new MemoryLogStore(disk, context, options);
+    },
+  };
+}
+
+const noDamage: LogInfo['damaged'] = new Map();
+
+class MemoryLogStore implements LogStore {
+  readonly #disk: MemoryDisk;
+  readonly #scheduleWrite: (run: () => void) => void;
+  readonly #onAppend: (records: readonly LogRecord[]) => void;
+  readonly #random: Random;
+  readonly #diskGenerationAtOpen: number;
+  readonly #isNewStore: boolean;
+  #idleWaiters: (() => void)[] = [];
+  #isWriting = false;
+  #failure: RslError | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(disk: MemoryDisk, context: OpenContext, options: MemoryLogOptions) {
+    this.#disk = disk;
+    this.#scheduleWrite = options.scheduleWrite ?? ((run) => context.clock.defer(run));
+    this.#onAppend = options.onAppend ?? (() => {});
+    this.#diskGenerationAtOpen = disk.generation;
+    this.#isNewStore = disk.store === undefined;
+    this.#random = context.random;
+    disk.store ??= this.#newStoreId();
+    disk.isOpen = true;
+  }
+
+  async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
+    const { firstSlot } = this.#disk;
+    for (const record of this.#disk.records) {
+      const hasSlot = record.kind === 'vote' || record.kind === 'decided';
+      if (!hasSlot || record.slot >= firstSlot) visit(record);
+    }
+    return this.info();
+  }
+
+  append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
+    this.#onAppend(records);
+    if (!this.#ownsDisk) return;
+    this.#disk.pending.push({ records, done });
+    if (!this.#isWriting) this.#writeNext();
+  }
+
+  async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
+    const { firstSlot, values } = this.#disk;
+    if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
+    const result: StoredValue[] = [];
+    let bytes = 0;
+    for (let slot = from; slot <= to; slot += 1) {
+      const stored = values.get(slot);
+      if (this.#disk.damaged.has(slot) || (stored !== undefined && this.#disk.isUnreadable(slot))) {
+        throw new CorruptionError('memory', slot, `the value of slot ${slot} cannot be read`);
+      }
+      if (stored === undefined) break;
+      if (crc32(stored.value.bytes) !== stored.value.checksum) {
+        throw new CorruptionError('memory', slot, `the value of slot ${slot} is damaged`);
+      }
+      bytes += stored.value.bytes.length;
+      if (result.length > 0 && bytes > bytesMax) break;
+      result.push(stored);
+    }
+    return result;
+  }
+
+  async changeStoreId(): Promise<string> {
+    if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+    const store = this.#newStoreId();
+    if (this.#ownsDisk) this.#disk.changeStoreId(store);
+    return store;
+  }
+
+  #newStoreId(): string {
+    const parts = Array.from({ length: 4 }, () => this.#random.nextInt(2 ** 16));
+    return parts.map((part) => part.toString(16).padStart(4, '0')).join('');
+  }
+
+  truncate(before: Slot): void {
+    if (this.#ownsDisk) this.#disk.truncate(before);
+  }
+
+  info(): LogInfo {
+    const { store, firstSlot, lastSlot, bytes, bytesFree, copyStatus, damaged, position } =
+      this.#disk;
+    return {
+      store: store as string,
+      created: this.#isNewStore,
+      firstSlot,
+      lastSlot,
+      bytesUsed: bytes,
+      bytesFree: Math.min(bytesFree, this.#unusedBytes),
+      position,
+      copyStatus,
+      damaged: damaged.size === 0 ? noDamage : new Map(damaged),
+      lostTail: this.#disk.lostTail,
+      mode: 'memory',
+    };
+  }
+
+  get #unusedBytes(): number {
+    const disk = this.#disk;
+    if (disk.capacityBytes === Infinity) return Infinity;
+    return Math.max(0, disk.capacityBytes - disk.bytes - disk.pendingBytes);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+    if (!this.#ownsDisk) return;
+    this.#disk.isOpen = false;
+    this.#disk.hasFailed = false;
+    this.#disk.pending = [];
+    this.#disk.generation += 1;
+  }
+
+  /** Whether this store may use the disk. False once the store is closed or the disk crashes. */
+  get #ownsDisk(): boolean {
+    return this.#disk.generation === this.#diskGenerationAtOpen;
+  }
+
+  /** Runs one write at a time. Each write contains every append that is pending when it starts. */
+  #writeNext(): void {
+    const disk = this.#disk;
+    const appends = disk.pending;
+    if (appends.length === 0) {
+      this.#isWriting = false;
+      for (const resolve of this.#idleWaiters.splice(0)) resolve();
+      return;
+    }
+    this.#isWriting = true;
+    const count = appends.length;
+    this.#scheduleWrite(() => {
+      if (!this.#ownsDisk) return;
+      const written = appends.splice(0, this.#countAppendsThatFit(appends, count));
+      if (this.#failure === undefined && disk.failure !== undefined) {
+        this.#failure = disk.failure;
+        disk.hasFailed = true;
+        for (const { records } of written.slice(0, disk.appendsKeptOnFailure))
+          disk.persist(records);
+      }
+      for (const { records } of written) if (this.#failure === undefined) disk.persist(records);
+      for (const { done } of written) done(this.#failure);
+      if (written.length < count) this.#failAsFull(appends);
+      this.#writeNext();
+    });
+  }
+
+  /** Returns how many of the first `count` appends fit on the disk. */
+  #countAppendsThatFit(appends: readonly PendingAppend[], count: number): number {
+    const disk = this.#disk;
+    if (!disk.isFull && disk.capacityBytes === Infinity) return count;
+    let bytesLeft = Math.max(0, disk.capacityBytes - disk.bytes);
+    const firstRejected = appends.findIndex(({ records }) => {
+      bytesLeft -= valueBytesOf(records);
+      return records.length > 0 && (disk.isFull || bytesLeft < 0);
+    });
+    return firstRejected < 0 ? count : Math.min(firstRejected, count);
+  }
+
+  /** Fails the append that did not fit and all appends queued after it. */
+  #failAsFull(appends: PendingAppend[]): void {
+    const error = new StorageError('RSL_STORAGE_FULL', 'the disk is full; free some space');
+    for (const { done } of appends.splice(0)) done(error);
+  }
+}

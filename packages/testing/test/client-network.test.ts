@@ -1,0 +1,171 @@
+/** Tests MemoryClientNetwork: the conformance suite, then delays, resets and backpressure. */
+import { clientTransportCases, MemoryClientNetwork, SeededRandom } from '@rsl/testing';
+import { type ClientTransportLimits, defaultLimits, silentLogger } from '@rsl/core';
+import { describe, expect, test } from 'vitest';
+import { systemClock } from '@rsl/core/internal';
+import { ConnectionProbe } from '../src/conformance/client-transport-fixture.ts';
+import { EventQueue } from '../src/event-queue.ts';
+
+const context = (limits: Partial<ClientTransportLimits> = {}) => ({
+  group: 'conformance',
+  self: 1,
+  limits: { ...defaultLimits, ...limits },
+  clock: systemClock,
+  random: new SeededRandom(1),
+  logger: silentLogger,
+});
+
+describe('MemoryClientNetwork conformance', () => {
+  for (const { name, run } of clientTransportCases) {
+    test(name, () => {
+      const network = new MemoryClientNetwork();
+      let opened = 0;
+      return run((limits) => ({
+        listen(address) {
+          opened += 1;
+          return network.listener(address ?? `memory:${opened}`).open(context(limits));
+        },
+        connector: network.connector(systemClock, { ...defaultLimits, ...limits }),
+      }));
+    });
+  }
+});
+
+/** A network whose time advances only in `runUntil`. */
+class ManualNetwork {
+  readonly queue = new EventQueue();
+  nowMs = 0;
+  readonly network: MemoryClientNetwork;
+  /** The listeners' ends of the connections, in the order accepted. */
+  readonly accepted: ConnectionProbe[] = [];
+
+  constructor(delayMs: () => number = () => 1) {
+    const schedule = (ms: number, run: () => void): void => this.queue.push(this.nowMs + ms, run);
+    this.network = new MemoryClientNetwork({ schedule, delayMs });
+  }
+
+  async listen(address: string, limits?: Partial<ClientTransportLimits>): Promise<void> {
+    const listener = await this.network.listener(address).open(context(limits));
+    listener.serve((connection) => {
+      const probe = new ConnectionProbe();
+      probe.connection = connection;
+      this.accepted.push(probe);
+      return probe.handlers;
+    });
+  }
+
+  connect(address: string, limits: Partial<ClientTransportLimits> = {}): ConnectionProbe {
+    const client = new ConnectionProbe();
+    const connector = this.network.connector(undefined, { ...defaultLimits, ...limits });
+    client.connection = connector.connect(address, client.handlers);
+    return client;
+  }
+
+  runUntil(throughMs: number): void {
+    while (this.queue.size > 0 && this.queue.firstAtMs <= throughMs) {
+      this.nowMs = this.queue.firstAtMs;
+      this.queue.pop()();
+    }
+    this.nowMs = throughMs;
+  }
+}
+
+test('delivers frames in order despite random delays, and only as time advances', async () => {
+  const random = new SeededRandom(7);
+  const world = new ManualNetwork(() => random.nextInt(20));
+  await world.listen('a');
+  const client = world.connect('a');
+  world.runUntil(100);
+  const [replica] = world.accepted;
+  const sent = Array.from({ length: 200 }, (_, i) => `frame ${i}`);
+  for (const text of sent) expect(client.send(text)).toBe(true);
+  expect(replica?.texts).toEqual([]);
+  world.runUntil(109);
+  expect(replica?.frames.length).toBeLessThan(sent.length);
+  client.connection.close();
+  world.runUntil(200);
+  expect(replica?.texts).toEqual(sent);
+  expect(replica?.events.at(-1)).toBe('closed');
+});
+
+test('a reset drops the frames in flight in both directions', async () => {
+  const world = new ManualNetwork(() => 10);
+  await world.listen('a');
+  await world.listen('b');
+  const [first, second, other] = [world.connect('a'), world.connect('a'), world.connect('b')];
+  world.runUntil(50);
+  const [firstPeer, secondPeer, otherPeer] = world.accepted;
+  const probes = [first, second, other, firstPeer, secondPeer, otherPeer];
+  for (const probe of probes) probe?.send('arrives');
+  world.runUntil(70);
+  for (const probe of probes) probe?.send('in flight');
+  expect(world.network.connectionCountOf('a')).toBe(2);
+  world.network.resetConnections('a');
+  expect(world.network.connectionCountOf('a')).toBe(0);
+  world.runUntil(200);
+  for (const probe of [first, second, firstPeer, secondPeer]) {
+    expect(probe?.texts).toEqual(['arrives']);
+    expect(probe?.events.at(-1)).toBe('closed');
+    expect(probe?.error).toBeInstanceOf(Error);
+  }
+  for (const probe of [other, otherPeer]) expect(probe?.texts).toEqual(['arrives', 'in flight']);
+  // The listener still accepts connections.
+  const reconnected = world.connect('a');
+  world.runUntil(300);
+  expect(reconnected.events).toEqual(['open']);
+});
+
+test('a reset after the client has closed drops the frames that it sent last', async () => {
+  const world = new ManualNetwork(() => 10);
+  await world.listen('a');
+  const client = world.connect('a');
+  world.runUntil(50);
+  client.send('lost');
+  client.connection.close();
+  world.network.resetConnections('a');
+  world.runUntil(100);
+  expect(world.accepted[0]?.events).toEqual(['closed']);
+  expect(world.accepted[0]?.error).toBeInstanceOf(Error);
+  expect(client.events).toEqual(['open']);
+});
+
+test('the smaller frameBytesMax of the two ends applies to both', async () => {
+  const world = new ManualNetwork();
+  await world.listen('a', { frameBytesMax: 100 });
+  const client = world.connect('a');
+  world.runUntil(10);
+  const [replica] = world.accepted;
+  for (const probe of [client, replica]) {
+    expect(() => probe?.connection.send([new Uint8Array(101)])).toThrow(RangeError);
+    expect(probe?.connection.send([new Uint8Array(100)])).toBe(true);
+  }
+});
+
+test('copies frames, so the sender may reuse its buffer', async () => {
+  const world = new ManualNetwork();
+  await world.listen('a');
+  const client = world.connect('a');
+  world.runUntil(10);
+  const bytes = new TextEncoder().encode('before');
+  client.connection.send([bytes]);
+  bytes.fill(0);
+  world.runUntil(20);
+  expect(world.accepted[0]?.texts).toEqual(['before']);
+});
+
+test('delays drain until the refused frame fits, even if the queue is half empty', async () => {
+  let frames = 0;
+  const world = new ManualNetwork(() => 10 * (frames += 1));
+  await world.listen('a');
+  const client = world.connect('a', { frameBytesMax: 100, sendQueueBytesMax: 120 });
+  world.runUntil(100);
+  frames = 0;
+  for (let i = 0; i < 3; i++) expect(client.connection.send([new Uint8Array(20)])).toBe(true);
+  expect(client.connection.send([new Uint8Array(100)])).toBe(false);
+  world.runUntil(115);
+  expect([client.connection.queuedBytes, client.drainCount]).toEqual([40, 0]);
+  world.runUntil(125);
+  expect(client.connection.queuedBytes).toBe(20);
+  expect(client.drainCount).toBe(1);
+  expect(client.connection.send([new Uint8Array(100)])).toBe(true);
+});
