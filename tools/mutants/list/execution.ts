@@ -41,8 +41,8 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P7: serves linearizable reads before comparing checksums',
-    file: 'packages/core/src/engine/effect-performer.ts',
-    find: 'this.#components.memberMonitor.readGate.onReadReady(',
+    file: 'packages/core/src/engine/local-engine.ts',
+    find: 'this.#components.readGate.onReadReady(',
     replace: 'application.onReadReady(',
     killer: 'packages/core/test/divergence/restarts.test.ts',
   },

@@ -63,9 +63,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S2a: passes the rollback check before a quorum has confirmed',
     file: 'packages/core/src/engine/rollback-detector.ts',
-    find: `if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id])))
-      this.#passCheck();`,
-    replace: 'this.#passCheck();',
+    find: 'return hasQuorum ? this.#passCheck() : undefined;',
+    replace: 'return this.#passCheck();',
     killer: 'packages/core/src/engine/rollback-detector.test.ts',
   },
   {

@@ -16,6 +16,7 @@ import type {
 } from '../codec/engine-codec.ts';
 import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
 import { BootstrapError, InvalidOptionError } from '../errors/errors.ts';
+import type { LogRecord } from '../paxos/log-record.ts';
 import {
   type InitialState,
   type Member,
@@ -26,23 +27,34 @@ import {
 import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
-import type { EngineContext } from './engine-context.ts';
+import type { Admission } from './admission/admission.ts';
+import type { PeerTable } from './admission/peer-table.ts';
+import type { SendEngineMessage } from './forwarding.ts';
 import { listConnections } from './members/connection-report.ts';
+import type { RollbackDetector } from './rollback-detector.ts';
 
-type BootstrapperContext = Pick<
-  EngineContext,
-  | 'allConnectedPeers'
-  | 'groupName'
-  | 'hasPassedRollbackCheck'
-  | 'mayGroupAlreadyExist'
-  | 'onBootstrapped'
-  | 'onRollbackDetected'
-  | 'peerStatus'
-  | 'persist'
-  | 'self'
-  | 'send'
-  | 'setSeeds'
->;
+interface BootstrapperDeps {
+  readonly groupName: string;
+  readonly self: Identity;
+  /** The replica's `peers` option. */
+  readonly configuredPeers: readonly PeerAddress[];
+  readonly peers: Pick<PeerTable, 'all' | 'statusOf'>;
+  readonly send: SendEngineMessage;
+  readonly admission: Pick<Admission, 'mayGroupAlreadyExist' | 'setSeeds'>;
+  readonly rollbackDetector: Pick<RollbackDetector, 'isCheckComplete'>;
+}
+
+/**
+ * What the caller must do next:
+ * - `bootstrap`: write this log record, and call `onDurable`.
+ * - `configuration`: write this log record, enter the configuration, and call `onDurable`.
+ * - `resume`: enter the configuration, which is already in the log.
+ * - `rolled-back`: stop, because the log has been replaced by an older copy.
+ */
+export type BootstrapAction =
+  | Extract<LogRecord, { kind: 'bootstrap' | 'configuration' }>
+  | { readonly kind: 'resume'; readonly membership: Membership }
+  | { readonly kind: 'rolled-back' };
 
 export type BootstrapMessage =
   | DiscoverRequest
@@ -85,8 +97,7 @@ interface Attempt {
 }
 
 export class Bootstrapper {
-  readonly #context: BootstrapperContext;
-  readonly #configuredPeers: readonly PeerAddress[];
+  readonly #deps: BootstrapperDeps;
   /** True if the log already had a configuration when the replica started. */
   readonly #hasRestarted: boolean;
   /** The members that the latest `bootstrap` call listed. */
@@ -100,17 +111,13 @@ export class Bootstrapper {
   #attempt: Attempt | undefined;
   #areAllCaughtUp = false;
   #lastDiscoverMs = -Infinity;
-  /** True while a membership is being written to the log. No other membership is accepted then. */
-  #isWriting = false;
+  /** Set while a membership is being written to the log. No other membership is accepted then. */
+  #afterWrite: (() => void) | undefined;
+  /** The result of the current call. */
+  #action: BootstrapAction | undefined;
 
-  constructor(
-    context: BootstrapperContext,
-    membership: Membership | undefined,
-    acceptedMembership: Membership | undefined,
-    peers: readonly PeerAddress[] = [],
-  ) {
-    this.#configuredPeers = peers;
-    this.#context = context;
+  constructor(deps: BootstrapperDeps, membership?: Membership, acceptedMembership?: Membership) {
+    this.#deps = deps;
     this.#hasRestarted = membership !== undefined;
     this.#membership = membership;
     this.#accepted = acceptedMembership;
@@ -146,21 +153,40 @@ export class Bootstrapper {
   }
 
   /** Resumes in the newest known configuration, if there is one. */
-  start(): void {
+  start(): BootstrapAction | undefined {
     this.#updateSeeds();
     const current = this.#membership;
     const fromSnapshot = this.#snapshotMembership;
     if (fromSnapshot !== undefined && fromSnapshot.number > (current?.number ?? 0))
       this.#enterConfiguration(fromSnapshot);
-    else if (current !== undefined) this.#context.onBootstrapped(current);
+    else if (current !== undefined) this.#action = { kind: 'resume', membership: current };
+    return this.#takeAction();
+  }
+
+  /** Continues after the record of the last action has become durable. */
+  onDurable(): BootstrapAction | undefined {
+    const afterWrite = this.#afterWrite;
+    this.#afterWrite = undefined;
+    afterWrite?.();
+    return this.#takeAction();
+  }
+
+  get #isWriting(): boolean {
+    return this.#afterWrite !== undefined;
+  }
+
+  #takeAction(): BootstrapAction | undefined {
+    const action = this.#action;
+    this.#action = undefined;
+    return action;
   }
 
   /** Updates the *seeds*: the peers that may propose a new group or report an existing group. */
   #updateSeeds(): void {
     const acceptedMembers = this.#membership === undefined ? (this.#accepted?.members ?? []) : [];
-    const peers = [...acceptedMembers, ...this.#configuredPeers, ...this.#listedMembers];
+    const peers = [...acceptedMembers, ...this.#deps.configuredPeers, ...this.#listedMembers];
     const seeds = new Map(peers.map(({ id, addresses }) => [id, { id, addresses }]));
-    this.#context.setSeeds([...seeds.values()]);
+    this.#deps.admission.setSeeds([...seeds.values()]);
   }
 
   /** Creates the group unless it already exists. `deadlineMs` is on the monotonic clock. */
@@ -169,7 +195,7 @@ export class Bootstrapper {
     // Make that program fail at its first restart, while no harm has been done.
     if (this.#hasRestarted) {
       const message =
-        `replica ${this.#context.self.id} restarted with its group, which must not be created ` +
+        `replica ${this.#deps.self.id} restarted with its group, which must not be created ` +
         'again; create a group only once, because a program that does so at every start would ' +
         'create a second group after losing its disk';
       return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
@@ -179,8 +205,8 @@ export class Bootstrapper {
       return typeof outcome === 'string' ? Promise.resolve(outcome) : Promise.reject(outcome);
     }
     // An omitted peer never sees the proposal, so it could not object if it had a group.
-    const omitted = this.#configuredPeers.filter(({ id }) => !includes(addresses, id));
-    if (omitted.length > 0 && includes(addresses, this.#context.self.id)) {
+    const omitted = this.#deps.configuredPeers.filter(({ id }) => !includes(addresses, id));
+    if (omitted.length > 0 && includes(addresses, this.#deps.self.id)) {
       const reason =
         `omits ${idsOf(omitted)}, which this replica was started with and which may have a group ` +
         'already; list them too, or restart this replica without them';
@@ -219,21 +245,27 @@ export class Bootstrapper {
     this.#attempt = undefined;
   }
 
-  onTick(nowMs: number, intervalMs: number): void {
-    const context = this.#context;
+  onTick(nowMs: number, intervalMs: number): BootstrapAction | undefined {
+    const { peers, rollbackDetector, send } = this.#deps;
     const attempt = this.#attempt;
     // Stop sending `discover` once no `bootstrap` call is pending, the replica has a configuration,
     // and its peers have confirmed that its log was not rolled back.
-    if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
-      return;
+    if (attempt === undefined && this.#membership !== undefined && rollbackDetector.isCheckComplete)
+      return undefined;
     if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
-    if (nowMs - this.#lastDiscoverMs < intervalMs) return;
+    if (nowMs - this.#lastDiscoverMs < intervalMs) return undefined;
     this.#lastDiscoverMs = nowMs;
-    for (const { id } of context.allConnectedPeers()) context.send(id, { kind: 'discover' });
+    for (const { id } of peers.all) send(id, { kind: 'discover' });
     if (this.#attempt !== undefined) this.#advance(this.#attempt);
+    return this.#takeAction();
   }
 
-  onMessage(from: PeerIdentity, message: BootstrapMessage): void {
+  onMessage(from: PeerIdentity, message: BootstrapMessage): BootstrapAction | undefined {
+    this.#dispatch(from, message);
+    return this.#takeAction();
+  }
+
+  #dispatch(from: PeerIdentity, message: BootstrapMessage): void {
     switch (message.kind) {
       case 'discover':
         return this.#onDiscover(from);
@@ -261,9 +293,9 @@ export class Bootstrapper {
 
   #onDiscover(from: PeerIdentity): void {
     if (this.#membership === undefined) return;
-    this.#context.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
+    this.#deps.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
     if (!this.#areAllCaughtUp) return;
-    this.#context.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
+    this.#deps.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
   }
 
   /**
@@ -276,7 +308,7 @@ export class Bootstrapper {
   #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
     const attempt = this.#attempt;
     if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
-    const { id } = this.#context.self;
+    const { id } = this.#deps.self;
     if (reason !== 'not-initial-member' || !includes(attempt.addresses, id))
       return this.#finish('already-bootstrapped');
     attempt.conflict ??= { message: `replica ${from.id} has a group without replica ${id}` };
@@ -286,27 +318,27 @@ export class Bootstrapper {
     const { group } = membership;
     const reason = this.#refusalReason(membership);
     if (reason !== undefined) {
-      this.#context.send(from.id, { kind: 'bootstrap-refused', group, reason });
+      this.#deps.send(from.id, { kind: 'bootstrap-refused', group, reason });
     } else if (this.#accepted?.group === group) {
-      this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
+      this.#deps.send(from.id, { kind: 'bootstrap-accepted', group });
     } else if (!this.#isWriting) {
       this.#accept(membership, () =>
-        this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
+        this.#deps.send(from.id, { kind: 'bootstrap-accepted', group }),
       );
     }
   }
 
   #refusalReason(membership: Membership): string | undefined {
-    const { id, store } = this.#context.self;
+    const { id, store } = this.#deps.self;
     const current = this.#membership ?? this.#accepted;
     if (current !== undefined && current.group !== membership.group) {
       return `replica ${id} already belongs to another group`;
     }
-    if (current === undefined && this.#context.mayGroupAlreadyExist()) {
+    if (current === undefined && this.#deps.admission.mayGroupAlreadyExist) {
       return `replica ${id} is being contacted by an existing group; see its alarms`;
     }
-    if (!isInitialMembership(this.#context.groupName, membership)) {
-      return `group ${membership.group} was not created with the name “${this.#context.groupName}”`;
+    if (!isInitialMembership(this.#deps.groupName, membership)) {
+      return `group ${membership.group} was not created with the name “${this.#deps.groupName}”`;
     }
     if (current === undefined && !sameInitialState(membership.initialState, this.#initialState)) {
       const [local, required] = [this.#initialState, membership.initialState].map(describeState);
@@ -319,13 +351,12 @@ export class Bootstrapper {
   }
 
   #accept(membership: Membership, then: () => void): void {
-    this.#isWriting = true;
-    this.#context.persist({ kind: 'bootstrap', membership }, () => {
-      this.#isWriting = false;
+    this.#action = { kind: 'bootstrap', membership };
+    this.#afterWrite = () => {
       this.#accepted = membership;
       this.#updateSeeds();
       then();
-    });
+    };
   }
 
   #onAccepted(from: PeerIdentity, { group }: BootstrapAccepted): void {
@@ -360,17 +391,17 @@ export class Bootstrapper {
   #onPeerConfiguration({ membership }: BootstrappedMessage): void {
     if (this.#membership !== undefined)
       return this.#skipAheadIfSafe(membership, /* distanceMin */ 2);
-    const { id, store } = this.#context.self;
+    const { id, store } = this.#deps.self;
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
     const isInitial = membership.number === 1;
-    if (isInitial && !isInitialMembership(this.#context.groupName, membership)) return;
+    if (isInitial && !isInitialMembership(this.#deps.groupName, membership)) return;
     // Every initial member logged its acceptance of this membership. If this replica is one of them
     // but has no such record, its log was rolled back to an older copy.
     const isMember = memberOf(membership, id, store) !== undefined;
     if (isInitial && isMember && this.#accepted?.group !== membership.group) {
-      if (this.#accepted === undefined && !this.#isWriting) this.#context.onRollbackDetected();
+      if (this.#accepted === undefined && !this.#isWriting) this.#action = { kind: 'rolled-back' };
       return;
     }
     this.#enterConfiguration(membership);
@@ -390,7 +421,7 @@ export class Bootstrapper {
     const current = this.#membership;
     if (
       current === undefined ||
-      this.#context.hasPassedRollbackCheck() ||
+      this.#deps.rollbackDetector.isCheckComplete ||
       later.group !== current.group
     )
       return;
@@ -419,24 +450,24 @@ export class Bootstrapper {
       if (!this.#isWriting) this.#accept(membership, () => this.#advance(attempt));
       return;
     }
-    attempt.acceptedBy.add(this.#context.self.id);
+    attempt.acceptedBy.add(this.#deps.self.id);
     const missing = membership.members.filter((member) => !attempt.acceptedBy.has(member.id));
-    for (const { id } of missing) this.#context.send(id, { kind: 'bootstrap-request', membership });
+    for (const { id } of missing) this.#deps.send(id, { kind: 'bootstrap-request', membership });
     if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
   #mayPropose({ addresses }: Attempt): boolean {
-    const isListed = includes(addresses, this.#context.self.id);
+    const isListed = includes(addresses, this.#deps.self.id);
     if (!isListed || this.#membership !== undefined) return false;
     // If a peer's messages suggest that the group exists, do not risk creating a second one.
-    return !this.#context.mayGroupAlreadyExist();
+    return !this.#deps.admission.mayGroupAlreadyExist;
   }
 
   /** Builds the initial membership. Returns undefined until every member is connected. */
   #buildMembership(addresses: readonly PeerAddress[]): Membership | undefined {
-    const { self } = this.#context;
+    const { self } = this.#deps;
     const stores = new Map([[self.id, self.store]]);
-    for (const peer of this.#context.allConnectedPeers()) stores.set(peer.id, peer.store);
+    for (const peer of this.#deps.peers.all) stores.set(peer.id, peer.store);
     const members: Member[] = [];
     for (const peer of [...addresses].sort((a, b) => a.id - b.id)) {
       const store = stores.get(peer.id);
@@ -444,7 +475,7 @@ export class Bootstrapper {
       members.push({ id: peer.id, store, role: 'voter', addresses: peer.addresses });
     }
     const initialState = this.#initialState;
-    const group = groupIdOf(this.#context.groupName, members, initialState);
+    const group = groupIdOf(this.#deps.groupName, members, initialState);
     const firstSlot = (initialState?.slot ?? 0) + 1;
     const membership = { group, number: 1, firstSlot, members, previous: [] };
     return initialState === undefined ? membership : { ...membership, initialState };
@@ -452,21 +483,18 @@ export class Bootstrapper {
 
   #enterConfiguration(membership: Membership): void {
     if (this.#isWriting) return;
-    this.#isWriting = true;
-    this.#context.persist({ kind: 'configuration', membership }, () => {
-      this.#isWriting = false;
+    this.#action = { kind: 'configuration', membership };
+    this.#afterWrite = () => {
       this.#membership = membership;
-      // Call this before `send`, which uses the membership to decide who may receive messages.
-      this.#context.onBootstrapped(membership);
-      for (const { id } of this.#context.allConnectedPeers())
-        this.#context.send(id, { kind: 'bootstrapped', membership });
+      for (const { id } of this.#deps.peers.all)
+        this.#deps.send(id, { kind: 'bootstrapped', membership });
       const attempt = this.#attempt;
       if (attempt === undefined) return;
       const isOwnProposal =
         attempt.membership?.group === membership.group && membership.number === 1;
-      if (isOwnProposal) this.#onConfirmed(this.#context.self, membership);
+      if (isOwnProposal) this.#onConfirmed(this.#deps.self, membership);
       else this.#finish(outcomeIn(membership, attempt.addresses));
-    });
+    };
   }
 
   #rejectExpiredCalls(attempt: Attempt, nowMs: number): void {
@@ -484,14 +512,14 @@ export class Bootstrapper {
   #errorOf({ addresses, conflict }: Attempt): BootstrapError {
     if (conflict !== undefined)
       return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
-    const self = this.#context.self.id;
-    const members = addresses.map((member) => this.#context.peerStatus(member));
+    const self = this.#deps.self.id;
+    const members = addresses.map((member) => this.#deps.peers.statusOf(member));
     const missing = members.filter(({ connected }) => !connected);
     let problem = 'not every member responded in time; bootstrap again with the same members';
     if (!includes(addresses, self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
       problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
-    } else if (this.#context.mayGroupAlreadyExist()) {
+    } else if (this.#deps.admission.mayGroupAlreadyExist) {
       problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
     } else if (missing.length > 0)
       problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;

@@ -3,30 +3,36 @@
  * replica also sends such requests to itself, to read slots that it has logged but not executed.
  */
 import { RslError } from '../errors/errors.ts';
+import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { StoredValue } from '../ports/log-store.ts';
-import type { EngineContext } from './engine-context.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { LogStore, StoredValue } from '../ports/log-store.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { Outbound } from './outbound.ts';
 
-type CatchUpContext = Pick<
-  EngineContext,
-  'clock' | 'counters' | 'deliver' | 'log' | 'logger' | 'metrics'
->;
+interface CatchUpDeps extends Instrumentation {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly log: LogStore;
+  readonly outbound: Pick<Outbound, 'deliver'>;
+}
+
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
 /** How long to wait before trying again to read a slot that was unreadable. */
 const rereadDelayMs = 5_000;
 
 export class CatchUpServer {
-  readonly #context: CatchUpContext;
+  readonly #deps: CatchUpDeps;
   /** Replicas for which a log read is in progress. Further requests from them are dropped. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
   /** The slots that could not be read recently, and when. */
   readonly #unreadableSinceMs = new Map<Slot, number>();
 
-  constructor(context: CatchUpContext) {
-    this.#context = context;
+  constructor(deps: CatchUpDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -37,7 +43,6 @@ export class CatchUpServer {
     const { to, fromSlot, decidedThrough } = effect;
     if (this.#replicasBeingServed.has(to)) return;
     this.#replicasBeingServed.add(to);
-    const context = this.#context;
     this.#readIntactPrefix(effect).then(
       (stored) => {
         this.#replicasBeingServed.delete(to);
@@ -45,7 +50,8 @@ export class CatchUpServer {
         // If `fromSlot` is unreadable, report that the log starts after it, so that the requester
         // can use a snapshot instead.
         const firstSlot = stored === undefined ? fromSlot + 1 : effect.firstSlot;
-        context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
+        const reply = { fromSlot, values, firstSlot, decidedThrough };
+        this.#deps.outbound.deliver({ to, message: { kind: 'learn-reply', ...reply } });
       },
       // The read rejects if the slots were just truncated. Send no reply; another replica may still
       // have them.
@@ -62,7 +68,7 @@ export class CatchUpServer {
    */
   async #readIntactPrefix(effect: ServeEffect): Promise<readonly StoredValue[] | undefined> {
     const { fromSlot, bytesMax } = effect;
-    const { clock, log, metrics } = this.#context;
+    const { clock, log, metrics } = this.#deps;
     for (const [slot, atMs] of this.#unreadableSinceMs)
       if (clock.nowMs() - atMs >= rereadDelayMs) this.#unreadableSinceMs.delete(slot);
     if (this.#unreadableSinceMs.has(fromSlot)) return undefined;
@@ -81,7 +87,7 @@ export class CatchUpServer {
   }
 
   #onFailure(slot: Slot, error: unknown): void {
-    this.#context.counters.increment('catchUpReadsFailed');
-    this.#context.logger.warn({ slot, err: error }, 'failed to read the log for a peer');
+    this.#deps.counters.increment('catchUpReadsFailed');
+    this.#deps.logger.warn({ slot, err: error }, 'failed to read the log for a peer');
   }
 }

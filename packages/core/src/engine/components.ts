@@ -1,112 +1,185 @@
-/** Creates the stateful components that the engine's event loop drives, and connects them. */
-import type { RslError } from '../errors/errors.ts';
-import type { Endpoint, PeerIdentity } from '../ports/transport.ts';
+/**
+ * Creates the components that the engine's event loop drives, in dependency order. A component
+ * receives only components that already exist, and never the loop. It reports to the loop through
+ * its return values and the `Inbox`, and stops the engine through the `Lifecycle`.
+ */
+import { AddressChooser } from './admission/address-chooser.ts';
 import { Admission } from './admission/admission.ts';
+import { PeerTable } from './admission/peer-table.ts';
+import { SentRefusals } from './admission/refusals.ts';
 import { Batcher } from './batcher.ts';
 import { Bootstrapper } from './bootstrapper.ts';
 import { CatchUpServer } from './catch-up-server.ts';
-import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { GroupCommit } from './group-commit.ts';
+import { Inbox } from './inbox.ts';
 import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
+import { Lifecycle } from './lifecycle.ts';
 import { LinkMonitor } from './links/link-monitor.ts';
+import { DivergenceRecord } from './members/divergence-record.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
+import { ReadGate } from './members/read-gate.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { Outbound } from './outbound.ts';
 import { Quiescence } from './quiescence.ts';
 import { RollbackDetector } from './rollback-detector.ts';
+import { AppendQueue, createPersist } from './space/append-queue.ts';
+import { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
 import { LogSpace } from './space/log-space.ts';
+import { StatusReporter } from './status-reporter.ts';
 import { SuspendDetector } from './suspend-detector.ts';
+import { TickTimer } from './tick-timer.ts';
 import { Ticker } from './ticker.ts';
 
-export interface EngineComponents {
-  readonly admission: Admission;
-  readonly batcher: Batcher;
-  readonly bootstrapper: Bootstrapper;
-  readonly catchUpServer: CatchUpServer;
-  readonly election: ElectionControl;
-  readonly groupCommit: GroupCommit;
-  readonly links: LinkMonitor;
-  readonly logSpace: LogSpace;
-  readonly memberMonitor: MemberMonitor;
-  readonly membershipTracker: MembershipTracker;
-  readonly outbound: Outbound;
-  readonly quiescence: Quiescence;
-  readonly rollbackDetector: RollbackDetector;
-  readonly suspendDetector: SuspendDetector | undefined;
-  readonly ticker: Ticker;
-  readonly transferCalls: TransferCalls;
+export type EngineComponents = ReturnType<typeof createComponents>;
+
+export function createComponents(options: LocalEngineOptions) {
+  const io = createIo(options);
+  const membership = createMembership(options, io);
+  const monitors = createMonitors(options, io, membership.rollbackDetector);
+  const leadership = createLeadership(options, io, monitors.memberMonitor);
+  return { ...io, ...membership, ...monitors, ...leadership };
 }
 
-/** Callbacks from the components into the event loop. */
-interface ComponentHost {
-  /** Undefined until the engine has started. */
-  readonly endpoint: () => Endpoint | undefined;
-  /** Called when a peer that may read the log connects or disconnects. */
-  readonly onAuthorizedPeerChange: (peer: PeerIdentity, up: boolean) => void;
-  readonly fail: (error: RslError) => void;
-}
-
-/**
- * Creates the components. Their constructors must not call `context` methods that use other
- * components, which are not available until this function returns.
- */
-export function createComponents(
-  context: EngineContext,
-  options: LocalEngineOptions,
-  { endpoint, fail, onAuthorizedPeerChange }: ComponentHost,
-): EngineComponents {
-  const { application, clock, limits, metrics, timings } = options;
-  const { membership, bootstrapMembership, storeVersions } = options.recovered;
-  const memberMonitor = new MemberMonitor(context, options);
-  const logSpace = new LogSpace(context, options, memberMonitor);
-  const groupCommit = new GroupCommit(
-    logSpace.appends,
-    limits,
-    ({ to, message }) => context.deliver(to, message),
-    fail,
-    metrics,
-  );
-  const links = new LinkMonitor(context, timings, endpoint);
-  const { send } = context;
-  const batcher = new Batcher({
-    group: memberMonitor,
-    limits,
+/** Creates the components that schedule turns, send messages and write the log. */
+function createIo(options: LocalEngineOptions) {
+  const { clock, counters, limits, log, logger, metrics, self, timings } = options;
+  const lifecycle = new Lifecycle(logger);
+  const inbox = new Inbox(clock, lifecycle);
+  const timer = new TickTimer(clock, metrics, inbox, timings.tickMs);
+  const tracker = new MembershipTracker(self);
+  const peers = new PeerTable(self, tracker);
+  const outbound = new Outbound({ self, lifecycle, inbox, peers });
+  const send = outbound.sendEngineMessage;
+  const quiescence = new Quiescence({
+    self,
     clock,
-    execution: application.progress,
-    proposals: application.commands,
-    send,
-    links,
-  });
-  const membershipTracker = new MembershipTracker(options.self);
-  const admission = new Admission(context, {
-    tracker: membershipTracker,
-    peers: options.peers ?? [],
-    limits,
     timings,
-    executedThrough: () => application.progress.executedThrough,
-    setPeers: (peers) => endpoint()?.setPeers(peers),
-    onAuthorizedPeerChange,
-    onAlarms: (alarms) => memberMonitor.setAdmissionAlarms(alarms),
+    counters,
+    lifecycle,
+    inbox,
+    timer,
+    peers,
+    send,
   });
-  const election = new ElectionControl(context, options.election, groupCommit);
+  const appends = new AppendQueue(log, quiescence);
   return {
-    admission,
-    batcher,
-    bootstrapper: new Bootstrapper(context, membership, bootstrapMembership, options.peers),
-    catchUpServer: new CatchUpServer(context),
-    election,
-    groupCommit,
-    links,
-    logSpace,
-    memberMonitor,
-    membershipTracker,
-    outbound: new Outbound(endpoint, (id) => admission.peerClassesOf(id)),
-    quiescence: new Quiescence(context, timings),
-    rollbackDetector: new RollbackDetector(context, timings.statusIntervalMs, storeVersions),
+    identity: { id: self, store: options.recovered.info.store },
+    lifecycle,
+    inbox,
+    timer,
+    tracker,
+    peers,
+    outbound,
+    send,
+    quiescence,
+    appends,
+    persist: createPersist(appends, lifecycle),
+    disk: new DiskSpaceMonitor(limits.logReserveBytes),
+    groupCommit: new GroupCommit(appends, limits, outbound.deliver, lifecycle.fail, metrics),
+    links: new LinkMonitor({ clock, logger, timings, send }),
+    catchUpServer: new CatchUpServer({ clock, logger, log, counters, metrics, outbound }),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
-    ticker: new Ticker(context, timings, batcher),
-    transferCalls: new TransferCalls(context, timings, () => election.canLead),
   };
+}
+
+type Io = ReturnType<typeof createIo>;
+
+/** Creates the components that find the group, and decide whether this replica may vote in it. */
+function createMembership(options: LocalEngineOptions, io: Io) {
+  const { application, clock, group, limits, log, logger, recovered, runId, timings } = options;
+  const { disk, identity: self, peers, persist, send, tracker } = io;
+  const admission = new Admission({
+    self,
+    clock,
+    membersMax: limits.membersMax,
+    timings,
+    progress: application.progress,
+    tracker,
+    peers,
+    addressChooser: new AddressChooser(options.peers, logger),
+    sentRefusals: new SentRefusals({ clock, logger, send }),
+    send,
+  });
+  const { info, lastStartNonce: nonce, startCount: count } = recovered;
+  const versionAtStartup = { store: info.store, count, nonce, position: info.position };
+  const reportEveryMs = timings.statusIntervalMs;
+  const rollbackDetector = new RollbackDetector(
+    { self, runId, versionAtStartup, reportEveryMs, log, disk, peers, send, persist },
+    recovered.storeVersions,
+  );
+  const configuredPeers = options.peers;
+  const bootstrapper = new Bootstrapper(
+    { groupName: group, self, configuredPeers, peers, send, admission, rollbackDetector },
+    recovered.membership,
+    recovered.bootstrapMembership,
+  );
+  return { admission, rollbackDetector, bootstrapper };
+}
+
+/** Creates the components that watch the members' states, clocks and disks. */
+function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: RollbackDetector) {
+  const { application, clock, limits, log, logger, recovered, self, support, userData } = options;
+  const { appends, disk, inbox, lifecycle, outbound, peers, quiescence, send } = io;
+  const divergenceRecord = new DivergenceRecord(io.persist, recovered.recordedDivergence);
+  const memberMonitor = new MemberMonitor({
+    self,
+    runId: options.runId,
+    support,
+    userData,
+    election: options.election,
+    limits,
+    timings: options.timings,
+    clock,
+    logger,
+    log,
+    application,
+    inbox,
+    peers,
+    send,
+    quiescence,
+    disk,
+    rollbackDetector,
+    divergenceRecord,
+  });
+  const reserveBytes = limits.logReserveBytes;
+  const hasTruncation = support.truncatesLog === true;
+  const logSpace = new LogSpace(
+    { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
+    recovered.info,
+  );
+  const statusReporter = new StatusReporter({
+    self,
+    clock,
+    membersMax: limits.membersMax,
+    userData,
+    skippedSlots: recovered.skippedSlots,
+    log,
+    counters: options.counters,
+    progress: application.progress,
+    lifecycle,
+    tracker: io.tracker,
+    peers,
+    outbound,
+    quiescence,
+    groupCommit: io.groupCommit,
+    memberMonitor,
+  });
+  const readGate = new ReadGate(application, memberMonitor);
+  return { divergenceRecord, memberMonitor, logSpace, statusReporter, readGate };
+}
+
+/** Creates the components that propose commands, pace the ticks and move leadership. */
+function createLeadership(options: LocalEngineOptions, io: Io, group: MemberMonitor) {
+  const { clock, counters, limits, logger, self, timings } = options;
+  const { commands: proposals, progress: execution } = options.application;
+  const { groupCommit, identity, inbox, lifecycle, links, peers, quiescence, send, timer } = io;
+  const batcher = new Batcher({ group, limits, clock, execution, proposals, send, links });
+  const { statusIntervalMs } = timings;
+  const ticker = new Ticker({ clock, statusIntervalMs, lifecycle, timer, quiescence, batcher });
+  const electionDeps = { self, clock, logger, counters, inbox, groupCommit };
+  const election = new ElectionControl(electionDeps, options.election);
+  const transferDeps = { self: identity, clock, timings, lifecycle, inbox, peers, election };
+  return { batcher, ticker, election, transferCalls: new TransferCalls(transferDeps) };
 }

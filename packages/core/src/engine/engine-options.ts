@@ -6,12 +6,15 @@ import type { Support } from '../options/options.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerCodec } from '../ports/layer.ts';
+import type { LayerCodec, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { ElectionState } from './leadership/election-control.ts';
 import type { RecoveredState } from './recovery.ts';
+
+/** What the protocol and its layers read from the engine's components. */
+export type ProtocolServices = Pick<LayerContext, 'capabilitiesOf' | 'links' | 'logUsage'>;
 
 export interface LocalEngineOptions extends Instrumentation {
   readonly group: string;
@@ -25,7 +28,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly application: Application;
   /** The message codec of each layer (protocol plug-in), keyed by the layer's channel number. */
   readonly layers: ReadonlyMap<number, LayerCodec>;
-  readonly makeProtocol: ProtocolFactory;
+  readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;
   readonly peers: readonly PeerAddress[];
   /** A random number that identifies this run of the replica. */
   readonly runId: number;

@@ -176,7 +176,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     logger: silentLogger,
     log: log as unknown as LogStore,
     recovered,
-    makeProtocol: () => protocol,
+    createProtocolFactory: () => () => protocol,
     layers: new Map(),
     peers: [],
     runId: 1,
@@ -187,7 +187,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);
-  // A new store is admitted once its start record is durable.
+  // A new store may vote once its start record is durable.
   await world.run(world.nowMs + 1);
   log.trace.length = 0;
   const receive = async (message: Message): Promise<void> => {
@@ -359,7 +359,7 @@ test('reports low disk space to a protocol that starts afterwards (S5)', async (
   expect(protocol.diskFullReports).toEqual([true]);
 });
 
-test('does not start the protocol if admission completes after a rollback (S2a)', async () => {
+test('does not start the protocol if the start is recorded after a rollback (S2a)', async () => {
   // The start record may already be in flight when the rollback is reported.
   const { engine, log, protocol, world } = await setUp({}, existingLog());
   log.isHolding = true;
@@ -373,7 +373,7 @@ test('does not start the protocol if admission completes after a rollback (S2a)'
   expect(protocol.messages).toEqual([]);
 });
 
-test('stops the protocol if a rollback is reported after admission (S2a)', async () => {
+test('stops the protocol if a rollback is reported after the check (S2a)', async () => {
   const { engine, leaderships, log, protocol, receive, world } = await setUp({}, existingLog());
   protocol.effects = [{ kind: 'leading', ballot }];
   engine.frame({ id: 2, store: member(2).store }, versionReply(false));
@@ -396,7 +396,7 @@ test('throws a corrupt frame back to the transport and keeps running', async () 
   expect(() => engine.frame(from, damaged)).toThrowError(
     expect.objectContaining({ code: 'RSL_FRAME_INVALID' }) as Error,
   );
-  expect(engine.isStopped).toBe(false);
+  expect(engine.status().state).not.toBe('stopped');
 });
 
 test('drops votes from a store that is not in the configuration (S2)', async () => {

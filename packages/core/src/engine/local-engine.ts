@@ -8,188 +8,121 @@
  * - In the *rollback check*, peers confirm that the log is not an older copy. Only then may the
  *   replica vote.
  */
+import { requires, unreachable } from '@rsl/contracts';
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
-import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
   ClosedError,
   type DivergenceFinding,
+  IncompatibleError,
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
-import { logStopReason } from '../api/events.ts';
+import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
-import type { LinkView } from '../paxos/links/link-view.ts';
-import type { LogRecord } from '../paxos/log-record.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import type { Protocol, RestoredState } from '../paxos/protocol.ts';
+import type { Protocol, ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerResponse, LogUsage } from '../ports/layer.ts';
+import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-import type { Bootstrapper } from './bootstrapper.ts';
+import type { BootstrapAction, Bootstrapper } from './bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
-import { EffectPerformer } from './effect-performer.ts';
-import { createEngineCalls, nonWakingCalls } from './engine-calls.ts';
-import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
+import type { Inbox } from './inbox.ts';
+import type { Lifecycle } from './lifecycle.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
-import { StatusReporter } from './status-reporter.ts';
+import type { CheckOutcome } from './rollback-detector.ts';
+
+/** The calls that must not wake an idle group, because @rsl/admin makes them periodically. */
+const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
 
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
   readonly #clock: Clock;
   readonly #application: Application;
   readonly #components: EngineComponents;
-  readonly #effects: EffectPerformer;
-  readonly #statusReporter: StatusReporter;
+  readonly #lifecycle: Lifecycle;
+  readonly #inbox: Inbox;
+  readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
-  #endpoint: Endpoint | undefined;
-  #protocol: Protocol | undefined;
-  #inputs: Input[] = [];
   /** Layer responses that arrived before the protocol was created. */
   readonly #earlyLayerResponses: Input[] = [];
   #restored: RestoredState;
   #reportedExecutedThrough: Slot = 0;
-  #isTurnScheduled = false;
-  #isTickDue = false;
-  #stopped = false;
-  /** The log was rolled back to an older copy. The engine changes the store ID and then fails. */
-  #isRolledBack = false;
-  #failure: RslError | undefined;
+  /** The last slot of a configuration that has ended. Undefined once the next one has started. */
+  #configurationEndSlot: Slot | undefined;
 
   constructor(options: LocalEngineOptions) {
+    const { clock, self, userData } = options;
     this.#options = options;
-    this.#clock = options.clock;
+    this.#clock = clock;
     this.#application = options.application;
     this.#restored = options.recovered.restored;
-    const endpoint = (): Endpoint | undefined => this.#endpoint;
-    const context = this.#createContext();
-    this.#components = createComponents(context, options, {
-      endpoint,
-      onAuthorizedPeerChange: (peer, up) => this.#onAuthorizedPeerChange(peer, up),
-      fail: (error) => this.fail(error),
+    this.#components = createComponents(options);
+    const { bootstrapper, election, inbox, lifecycle, links, logSpace } = this.#components;
+    const { memberMonitor, transferCalls } = this.#components;
+    this.#lifecycle = lifecycle;
+    this.#inbox = inbox;
+    this.#makeProtocol = options.createProtocolFactory({
+      capabilitiesOf: (id) =>
+        id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
+      links: () => links,
+      logUsage: () => logSpace.usage,
     });
-    this.#effects = new EffectPerformer(this.#components, options, {
-      isActive: () => !this.#stopped && !this.#isRolledBack,
-      onConfigured: (membership) => this.#onConfigured(membership),
-      wakeWithInput: (input) => this.#wakeWithInput(input),
-    });
-    this.#statusReporter = new StatusReporter(this.#components, options, {
-      endpoint,
-      view: () => this.#protocol?.view,
-      isStopped: () => this.#stopped,
-      failure: () => this.#failure,
-    });
-    this.#calls = createEngineCalls(this.#components, options);
-  }
-
-  #createContext(): EngineContext {
-    const { clock, counters, runId, group, log, logger, metrics, recovered, self } = this.#options;
-    const { info, lastStartNonce, startCount } = recovered;
-    const { store, position } = info;
-    const count = startCount + 1;
-    return {
-      groupName: group,
-      self: { id: self, store },
-      clock,
-      logger,
-      log,
-      counters,
-      metrics,
-      versionAtStartup: { store, count: startCount, nonce: lastStartNonce, position },
-      currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
-      protocol: () => this.#protocol,
-      connectedAuthorizedPeers: () => this.#components.admission.connectedAuthorizedPeers.values(),
-      peerStatus: (peer) => this.#statusReporter.peerStatus(peer),
-      allConnectedPeers: () => this.#components.admission.allConnectedPeers,
-      isMember: (id) => this.#components.admission.peerClassesOf(id).has('member'),
-      refusalReceivedFrom: (id) => this.#components.admission.refusalReceivedFrom(id),
-      mayGroupAlreadyExist: () => this.#components.admission.mayGroupAlreadyExist,
-      setSeeds: (peers) => this.#components.admission.setSeeds(peers),
-      send: (to, message) => this.#components.outbound.sendEngineMessage(to, message),
-      deliver: (to, message) => this.#deliverPaxosMessage(to, message),
-      persist: (record, then) => this.#persistRecord(record, then),
-      pushInput: (input) => this.#inputs.push(input),
-      scheduleTick: () => this.#scheduleTick(),
-      wake: () => this.wake(),
-      hasFreeSpace: () => !this.#components.logSpace.isLow,
-      isIdle: () => this.#isIdle(),
-      hasPassedRollbackCheck: () => this.#components.rollbackDetector.isCheckComplete,
-      onRollbackCheckPassed: () => this.#onRollbackCheckPassed(),
-      flushStoreVersions: () => this.#components.rollbackDetector.flush(clock.nowMs()),
-      onBootstrapped: (membership) => this.#onBootstrapped(membership),
-      onRollbackDetected: (positionSeenByPeer) => this.#onRollbackDetected(positionSeenByPeer),
-      onQuiesce: () => {
-        this.#components.ticker.onQuiesce();
-        // Poll the members once more, so that the latest slots are checked for divergence.
-        this.#components.memberMonitor.requestAllStatuses();
-      },
-      onQuiescenceEnded: () => this.#components.ticker.onQuiescenceEnded(),
+    this.#calls = {
+      transfer: (call) => transferCalls.add(call),
+      cancelTransfer: async (id) => transferCalls.cancel(id),
+      transferBeforeClose: () => transferCalls.transferBeforeClose(),
+      bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
+      setElectionPolicy: (policy) => election.setPolicy(policy),
+      awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
+      setUserData: async (values) => void Object.assign(userData, values),
+      setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
+      peerReports: async () => memberMonitor.peerReports(),
     };
+    inbox.onTurn = () => this.#turn();
+    lifecycle.onStop = () => this.#onStop();
   }
 
   get protocol(): Protocol | undefined {
-    return this.#protocol;
-  }
-
-  get links(): LinkView {
-    return this.#components.links;
+    return this.#lifecycle.protocol;
   }
 
   get executedThrough(): Slot {
     return this.#application.progress.executedThrough;
   }
 
-  /**
-   * Returns what a replica supports, or undefined if it has not said so since it last connected.
-   */
-  capabilitiesOf(id: ReplicaId): Capabilities | undefined {
-    const { memberMonitor } = this.#components;
-    const isCurrent = id === this.#options.self || memberMonitor.hasStatusOf(id);
-    return isCurrent ? memberMonitor.capabilitiesOf(id) : undefined;
-  }
-
-  get isStopped(): boolean {
-    return this.#stopped;
-  }
-
   /** Starts the engine. The slots that `restored` marks as decided must already have executed. */
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     this.#restored = restored;
-    this.#endpoint = open(this);
-    this.#components.bootstrapper.start();
-    this.#components.ticker.start();
+    this.#components.peers.endpoint = open(this);
+    this.#performBootstrap(this.#components.bootstrapper.start());
+    this.#components.timer.start();
   }
 
   // ---- calls from the application
 
   wake(): void {
-    if (this.#stopped) return;
     this.#components.quiescence.wake();
-    this.#scheduleTurn();
   }
 
   /** Calls `run` once every slot passed to the application so far is durable in the log. */
   whenDurable(run: () => void): void {
     this.#components.groupCommit.whenDurable(() => {
-      if (!this.#stopped) run();
+      if (!this.#lifecycle.isStopped) run();
     });
-    this.#scheduleTurn();
+    this.#inbox.scheduleTurn();
   }
 
   get isBlockedByFullLog(): boolean {
-    return this.#components.logSpace.isBlockedByFullLog;
-  }
-
-  get logUsage(): LogUsage {
-    return this.#components.logSpace.usage;
+    return this.#components.logSpace.isBlockedByFullLog(this.protocol);
   }
 
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
@@ -199,12 +132,14 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Call before `start`. `through` is the last slot in the restored state, before log replay. */
   onStateRestored(through: Slot): void {
-    this.#components.memberMonitor.divergenceRecord.onRestored(through);
+    this.#components.divergenceRecord.onRestored(through);
   }
 
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
-    if (this.#stopped) return;
-    this.#runOrFail(() => this.#components.memberMonitor.onLayerDivergence(channel, finding));
+    if (this.#lifecycle.isStopped) return;
+    this.#lifecycle.runOrFail(() =>
+      this.#components.memberMonitor.onLayerDivergence(channel, finding),
+    );
   }
 
   call<Name extends keyof EngineCalls>(
@@ -216,149 +151,138 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
-    if (this.#stopped) return;
+    if (this.#lifecycle.isStopped) return;
     const input = { kind: 'layer-response', channel, response } as const;
-    if (this.#protocol === undefined) this.#earlyLayerResponses.push(input);
-    else this.#wakeWithInput(input);
+    if (this.protocol === undefined) this.#earlyLayerResponses.push(input);
+    else this.#components.quiescence.wake(input);
   }
 
   // ---- transport events
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
-    if (this.#stopped) return;
-    const { admission, election, memberMonitor, membershipTracker, outbound } = this.#components;
-    const { quiescence } = this.#components;
+    if (this.#lifecycle.isStopped) return;
+    const { admission, election, memberMonitor, outbound, peers, quiescence } = this.#components;
     const { counters, layers } = this.#options;
     const { envelope } = outbound;
-    const { membership } = membershipTracker;
+    const { membership } = this.#components.tracker;
     const frame = readFrame(bytes);
-    const classes = admission.classesOfSender(from);
+    const classes = peers.classesOfSender(from);
     const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
     admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
     const configuration = otherConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
-      this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
+      this.#lifecycle.runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     const isReplicationTraffic = routed.to !== 'engine' || routed.message.kind === 'forward';
     if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
-    if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
+    if (routed.to === 'layer') return this.#components.quiescence.wake(routed.input);
     if (!this.#tryReserveLogSpace(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryHoldTakeoverRequest(input)) this.#inputs.push(input);
-    this.#scheduleTurn();
+    if (!election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);
+    this.#inbox.scheduleTurn();
   }
 
   /** Throws FrameError, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
-    const { rollbackDetector } = this.#components;
+    const { readGate, rollbackDetector } = this.#components;
     admission.onMessage(from, message);
+    this.#reportPeerChanges();
     switch (message.kind) {
       case 'forward':
         batcher.onMessage(from.id, message);
         return this.wake();
       case 'forward-ack':
         batcher.onMessage(from.id, message);
-        return this.#scheduleTurn();
+        return this.#inbox.scheduleTurn();
       case 'quiesce':
       case 'quiesce-ack':
       case 'wake':
         quiescence.onQuiescenceMessage(from, message);
-        return this.#scheduleTurn();
+        return this.#inbox.scheduleTurn();
       case 'link-probe':
       case 'link-echo':
       case 'link-progress':
         this.#components.links.onMessage(from.id, message);
-        return this.#scheduleTurn();
+        return this.#inbox.scheduleTurn();
       case 'status-request':
-        return this.#runOrFail(() => memberMonitor.onRequest(from.id, message));
+        return this.#lifecycle.runOrFail(() => memberMonitor.onRequest(from.id, message));
       case 'status-reply':
-        this.#runOrFail(() => memberMonitor.onReply(from.id, message));
-        return this.#scheduleTurn();
+        this.#lifecycle.runOrFail(() => {
+          memberMonitor.onReply(from.id, message);
+          readGate.release();
+        });
+        return this.#inbox.scheduleTurn();
       case 'store-version':
-        return this.#runOrFail(() => rollbackDetector.onStoreVersion(from, message));
+        return this.#lifecycle.runOrFail(() => rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
-        return this.#runOrFail(() => rollbackDetector.onStoreVersionReply(from, message));
+        return this.#lifecycle.runOrFail(() =>
+          this.#onRollbackCheck(
+            rollbackDetector.onStoreVersionReply(from, message),
+            message.position,
+          ),
+        );
       default:
-        return this.#runOrFail(() => bootstrapper.onMessage(from, message));
+        return this.#lifecycle.runOrFail(() =>
+          this.#performBootstrap(bootstrapper.onMessage(from, message)),
+        );
     }
   }
 
   peer(peer: PeerIdentity, up: boolean): void {
-    if (this.#stopped) return;
+    if (this.#lifecycle.isStopped) return;
     this.#components.links.onConnection(peer.id, up);
-    this.#components.admission.onConnection(peer, up);
+    const mustFlush = this.#components.admission.onConnection(peer, up);
+    this.#reportPeerChanges();
+    // Defer the flush, so that the peer list does not change inside the transport's own event.
+    if (mustFlush) this.#clock.defer(() => this.#flushAdmission());
   }
 
-  /** Called when a peer that is allowed to read the log connects or disconnects. */
-  #onAuthorizedPeerChange(peer: PeerIdentity, up: boolean): void {
-    const { memberMonitor, rollbackDetector } = this.#components;
-    this.wake();
-    if (up) rollbackDetector.onPeerConnected(peer);
-    memberMonitor.onConnection(peer.id, up);
-    if (this.#protocol !== undefined) this.#inputs.push({ kind: 'connection', peer: peer.id, up });
-    this.#application.emit('peer', { id: peer.id, up });
+  #flushAdmission(): void {
+    this.#components.admission.flush();
+    this.#reportPeerChanges();
+  }
+
+  /** Handles each peer that may read the log and has connected or disconnected. */
+  #reportPeerChanges(): void {
+    const { admission, memberMonitor, rollbackDetector } = this.#components;
+    if (admission.peerChanges.length === 0) return;
+    for (const { peer, up } of admission.peerChanges.splice(0)) {
+      this.wake();
+      if (up) rollbackDetector.onPeerConnected(peer);
+      memberMonitor.onConnection(peer.id, up);
+      if (this.protocol !== undefined) this.#inbox.push({ kind: 'connection', peer: peer.id, up });
+      this.#application.emit('peer', { id: peer.id, up });
+    }
   }
 
   drain(): void {
-    this.#scheduleTurn();
+    this.#inbox.scheduleTurn();
   }
 
   // ---- the loop
 
-  /** Queues an input, and restarts the ticks if they were stopped because the group was idle. */
-  #wakeWithInput(input: Input): void {
-    this.#components.quiescence.wake();
-    this.#inputs.push(input);
-    this.#scheduleTurn();
-  }
-
-  #scheduleTurn(): void {
-    if (this.#isTurnScheduled || this.#stopped) return;
-    this.#isTurnScheduled = true;
-    this.#clock.defer(this.#runTurn);
-  }
-
-  readonly #runTurn = (): void => {
-    this.#isTurnScheduled = false;
-    if (!this.#stopped) this.#runOrFail(() => this.#turn());
-  };
-
-  #scheduleTick(): void {
-    this.#isTickDue = true;
-    this.#scheduleTurn();
-  }
-
-  /** If `run` throws, for example on a failed assertion, stops this replica but not the process. */
-  #runOrFail(run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      this.fail(asRslError(error));
-    }
-  }
-
   #turn(): void {
     const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { election, ticker, transferCalls } = this.#components;
-    const isTick = this.#isTickDue;
+    const { election, ticker, timer, transferCalls } = this.#components;
+    const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
     // Session expiry uses a clock called *leader time*, which must advance even without ticks.
-    else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
-    const read = this.#protocol === undefined ? undefined : this.#application.takeReadRequest();
-    if (read !== undefined) this.#inputs.push({ kind: 'read', read });
+    else if (timer.sleepsUntilMs !== undefined) this.#advanceLeaderTime(this.#clock.nowMs());
+    const read = this.protocol === undefined ? undefined : this.#application.takeReadRequest();
+    if (read !== undefined) this.#inbox.push({ kind: 'read', read });
     this.#drainInputs();
     election.resolvePolicyChanges();
     transferCalls.advance();
-    const protocol = this.#protocol;
+    const protocol = this.protocol;
     if (protocol !== undefined) {
       if (!this.#isLogQueueFull() && !logSpace.pausesProposals) {
         batcher.proposeOrForward(protocol, (value, isLast) => {
-          quiescence.wake();
+          quiescence.recordActivity();
           this.#step({ kind: 'propose', value, isLast });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
           if (logSpace.onProposed(value.bytes.length))
@@ -372,11 +296,25 @@ export class LocalEngine implements Engine, TransportEvents {
     groupCommit.flush();
     logSpace.onAppended();
     this.#components.links.flush();
-    quiescence.onTurnEnd();
+    this.#advanceQuiescence();
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
-    ticker.onTurnEnd(isTick);
+    if (isTick || timer.sleepsUntilMs !== undefined)
+      ticker.onTurnEnd(isTick, this.protocol?.isIdle === true && this.#isIdle());
+  }
+
+  #advanceQuiescence(): void {
+    const { memberMonitor, quiescence, rollbackDetector, ticker } = this.#components;
+    const { protocol } = this;
+    if (protocol === undefined || !quiescence.isHandshakeDue(protocol)) return;
+    const isIdle = this.#isIdle();
+    // Report how far this replica's log has advanced now, because the ticks are about to stop.
+    if (quiescence.isAboutToPause(protocol, isIdle)) rollbackDetector.flush(this.#clock.nowMs());
+    if (!quiescence.advance(protocol, isIdle)) return;
+    ticker.onQuiesce();
+    // Poll the members once more, so that the latest slots are checked for divergence.
+    memberMonitor.requestAllStatuses();
   }
 
   /** True if too many log writes are pending for the replica to accept new values. */
@@ -386,109 +324,216 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Returns false if the log or its queue has no room for `message`, a frame of size `bytes`. */
   #tryReserveLogSpace(message: Message, bytes: number): boolean {
-    const { logSpace } = this.#components;
-    if (logSpace.appends.isOverfull) return false;
+    const { appends, logSpace } = this.#components;
+    if (appends.isOverfull) return false;
     if (!carriesValues(message)) return true;
     return !this.#isLogQueueFull() && logSpace.tryReserveForValues(message, bytes);
   }
 
+  /** True if no API call, input, write or forwarded command is pending. */
   #isIdle(): boolean {
     const { admission, batcher, bootstrapper, groupCommit, logSpace } = this.#components;
     const { memberMonitor, rollbackDetector, transferCalls } = this.#components;
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
-    if (!memberMonitor.isIdle || !bootstrapper.isIdle) return false;
-    if (!admission.isIdle) return false;
-    if (!transferCalls.isIdle) return false;
-    return rollbackDetector.isCheckComplete && this.#inputs.length === 0 && logSpace.isHealthy;
+    if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
+    if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete) return false;
+    return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
   #tick(): void {
-    const { admission, bootstrapper, election, logSpace } = this.#components;
-    const { memberMonitor, quiescence, rollbackDetector } = this.#components;
-    this.#isTickDue = false;
+    const { admission, appends, bootstrapper, election, links, logSpace } = this.#components;
+    const { memberMonitor, peers, quiescence, readGate, rollbackDetector } = this.#components;
+    this.#inbox.isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
-      this.#inputs.push({ kind: 'cancel-read', read });
-    this.#components.links.onTick(nowMs);
-    admission.onTick(nowMs);
-    bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
-    rollbackDetector.onTick(nowMs);
+      this.#inbox.push({ kind: 'cancel-read', read });
+    links.onTick(nowMs, peers.endpoint);
+    const alarms = admission.onTick(nowMs, this.protocol);
+    if (alarms !== undefined) memberMonitor.setAdmissionAlarms(alarms);
+    this.#flushAdmission();
+    this.#performBootstrap(bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs));
+    this.#onRollbackCheck(rollbackDetector.onTick(nowMs));
     memberMonitor.onTick(nowMs);
+    readGate.release();
+    memberMonitor.checkDivergenceIfDue(nowMs);
     election.onTick(nowMs);
     this.#advanceLeaderTime(nowMs);
     logSpace.onTick(nowMs);
     // Do not retry appends after a rollback: the store ID change must be the log's last operation.
-    if (!this.#isRolledBack) logSpace.appends.retryIfDue(nowMs);
-    if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
+    if (!this.#lifecycle.isRolledBack) appends.retryIfDue(nowMs);
+    if (quiescence.onTick(nowMs)) this.#inbox.push({ kind: 'tick' });
   }
 
   #advanceLeaderTime(nowMs: number): void {
-    const { batcher, logSpace } = this.#components;
-    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.isBlockedByFullLog;
-    batcher.onTick(this.#protocol, acceptsCommands, nowMs);
+    const { batcher } = this.#components;
+    const acceptsCommands = !this.#isLogQueueFull() && !this.isBlockedByFullLog;
+    batcher.onTick(this.protocol, acceptsCommands, nowMs);
   }
 
   /** Feeds inputs to the protocol until none remain. Effects may add inputs or execute slots. */
   #drainInputs(): void {
     for (;;) {
-      const inputs = this.#inputs;
+      const inputs = this.#inbox.inputs;
       if (inputs.length === 0) {
         const through = this.#application.progress.executedThrough;
-        if (this.#protocol === undefined || through <= this.#reportedExecutedThrough) return;
+        if (this.protocol === undefined || through <= this.#reportedExecutedThrough) return;
         this.#reportedExecutedThrough = through;
         this.#step({ kind: 'executed', through });
         continue;
       }
-      this.#inputs = [];
+      this.#inbox.inputs = [];
       for (const input of inputs) this.#step(input);
     }
   }
 
   #step(input: Input): void {
-    const { admission, suspendDetector } = this.#components;
-    const protocol = this.#protocol;
-    if (protocol === undefined || this.#stopped) return;
+    const { suspendDetector } = this.#components;
+    const protocol = this.protocol;
+    if (protocol === undefined || this.#lifecycle.isStopped) return;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
     this.#options.metrics.nowMs = nowMs;
     if (suspendDetector?.consumeSuspend()) {
       this.#options.counters.increment('suspends');
-      for (const effect of protocol.step({ kind: 'suspended' }, nowMs))
-        this.#effects.perform(effect);
+      for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) this.#perform(effect);
     }
-    for (const effect of protocol.step(input, nowMs)) this.#effects.perform(effect);
-    admission.flush();
-    this.#effects.checkNextConfigurationStarted();
+    for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
+    this.#flushAdmission();
+    if (this.#configurationEndSlot === undefined) return;
+    const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
+    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
-  // ---- services for the components
+  // ---- the protocol's effects
 
-  #deliverPaxosMessage(to: ReplicaId, message: Message): void {
-    if (this.#stopped || this.#isRolledBack) return;
-    if (to !== this.#options.self) return this.#components.outbound.sendPaxosMessage(to, message);
-    this.#inputs.push({ kind: 'message', from: to, message });
-    this.#scheduleTurn();
+  #perform(effect: Effect): void {
+    const { application, counters, log, logger, metrics } = this.#options;
+    const { admission, bootstrapper, groupCommit, outbound } = this.#components;
+    switch (effect.kind) {
+      case 'persist':
+        return groupCommit.add(effect.records, effect.then);
+      case 'send':
+        return outbound.sendPaxosMessage(effect.to, effect.message);
+      case 'execute':
+        metrics.onDecided(effect.slot);
+        return application.execute(effect.slot, effect.value);
+      case 'reject':
+        return counters.increment('valuesRejected');
+      case 'read-ready':
+        return this.#components.readGate.onReadReady(effect.read);
+      case 'serve':
+        return this.#afterDurable(() => this.#components.catchUpServer.serve(effect));
+      case 'snapshot-needed':
+        counters.increment('snapshotsNeeded');
+        return this.#components.memberMonitor.onSnapshotNeeded(effect.neededSlot);
+      case 'stopped':
+        this.#configurationEndSlot = effect.slot;
+        return counters.increment('configurationsEnded');
+      case 'configured':
+        this.#configurationEndSlot = undefined;
+        return this.#onConfigured(effect.membership);
+      case 'reconfiguration-complete':
+        admission.onReconfigurationComplete(this.#components.tracker.membership.number);
+        return bootstrapper.onReconfigurationComplete();
+      case 'set-extra-peers':
+        return admission.setExtraPeers(effect.peers);
+      case 'truncate-log':
+        // Truncate now, without waiting for pending writes. If a peer's snapshot of slot 100 was
+        // just installed, the log may hold stale votes in slots up to 100. Those votes must be gone
+        // before a later record marks the slots as decided.
+        return log.truncate(effect.before);
+      case 'leave-space-for-snapshots':
+        return log.leaveSpaceForSnapshots?.(effect.volume, effect.bytes);
+      case 'leading':
+      case 'recovered':
+      case 'following':
+      case 'transfer-reply':
+      case 'stalled':
+        return this.#performLeadership(effect);
+      case 'alarm':
+        counters.increment('alarms');
+        return logger.error({ what: effect.reason }, 'alarm');
+      case 'installed':
+        this.#components.divergenceRecord.onSnapshotInstalled(effect.slot);
+        return application.onSnapshotInstalled(effect.slot);
+      case 'layer-send':
+        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
+      case 'layer-send-durable':
+        return this.#afterDurable(() => this.#routeLayerMessage(effect));
+      case 'layer-request':
+        return application.handleLayerRequest(effect.channel, effect.request);
+      default:
+        return unreachable(effect);
+    }
   }
 
-  #persistRecord(record: LogRecord, then: () => void): void {
-    if (this.#isRolledBack) return; // Changing the store ID must be the log's last operation.
-    this.#components.logSpace.appends.append([record], (error) => {
-      if (this.#stopped) return;
-      if (error !== undefined) this.fail(error);
-      else this.#runOrFail(then);
+  #performLeadership(
+    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
+  ): void {
+    const { application, counters, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'leading': {
+        counters.increment('leading');
+        const { initialState } = this.#components.tracker.membership;
+        return application.leadership.begin(effect.ballot, initialState?.slot ?? 0);
+      }
+      case 'recovered':
+        counters.increment('recovered');
+        return application.leadership.markRecovered(effect.ballot);
+      case 'following':
+        application.leadership.end();
+        metrics.onLeadershipLost();
+        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
+      case 'transfer-reply':
+        return this.#components.transferCalls.onReply(effect);
+      case 'stalled':
+        return this.#components.election.onSlotStalled(effect.slot);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  /** Calls `run` once the writes so far are durable, if the engine is still active then. */
+  #afterDurable(run: () => void): void {
+    this.#components.groupCommit.whenDurable(() => {
+      if (this.#lifecycle.isActive) run();
     });
+  }
+
+  #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
+    const codec = this.#options.layers.get(channel);
+    requires(() => codec !== undefined, 'effect-1: a layer sends only on a registered channel');
+    if (codec !== undefined)
+      this.#components.outbound.sendLayerMessage(to, channel, codec, message);
+  }
+
+  /** Sends a layer's message. A layer may address itself, to learn when its writes are durable. */
+  #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
+    if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
+    this.#components.quiescence.wake({ kind: 'layer-message', channel, from: to, message });
   }
 
   // ---- membership and the rollback check
 
+  #performBootstrap(action: BootstrapAction | undefined): void {
+    if (action === undefined) return;
+    if (action.kind === 'rolled-back') return this.#onRollbackDetected(undefined);
+    if (action.kind === 'resume') return this.#onBootstrapped(action.membership);
+    this.#components.persist(action, () => {
+      // Enter the configuration first, because it determines who may receive messages.
+      if (action.kind === 'configuration') this.#onBootstrapped(action.membership);
+      this.#performBootstrap(this.#components.bootstrapper.onDurable());
+    });
+  }
+
   #onBootstrapped(membership: Membership): void {
     // The protocol may have started while `membership` was being written to the log. In that case,
     // it enters `membership` by itself, through `#onConfigured`.
-    if (this.#protocol !== undefined) return;
+    if (this.protocol !== undefined) return;
     this.#setMembership(membership);
-    this.#components.admission.flush();
+    this.#flushAdmission();
     const isNewStore = this.#options.recovered.info.created;
-    this.#components.rollbackDetector.start(membership, isNewStore);
+    this.#onRollbackCheck(this.#components.rollbackDetector.start(membership, isNewStore));
   }
 
   #onConfigured(membership: Membership): void {
@@ -496,39 +541,42 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#setMembership(membership);
     bootstrapper.onConfigured(membership);
     const isNewStore = this.#options.recovered.info.created;
-    rollbackDetector.onConfigured(membership, isNewStore);
+    this.#onRollbackCheck(rollbackDetector.onConfigured(membership, isNewStore));
   }
 
   #setMembership(membership: Membership): void {
     const { admission, memberMonitor, outbound } = this.#components;
     checkMemberCount(membership, this.#options.limits);
     outbound.setMembership(membership);
-    admission.setMembership(membership);
+    admission.setMembership(membership, this.protocol);
     memberMonitor.onMembership(membership);
     this.#application.emit('configuration', { membership });
   }
 
-  /** Records this start of the replica in the log, and then lets the replica vote. */
-  #onRollbackCheckPassed(): void {
+  /** Once the log is confirmed, records this start in the log, and then lets the replica vote. */
+  #onRollbackCheck(outcome: CheckOutcome, positionSeenByPeer?: number): void {
+    if (outcome === undefined) return;
+    if (outcome === 'rolled-back') return this.#onRollbackDetected(positionSeenByPeer);
     const { runId: nonce, recovered } = this.#options;
-    this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
+    this.#components.persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#components.rollbackDetector.onStartCountDurable();
-      if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'rollback-check-passed' });
-      else if (!this.#isRolledBack) this.#startProtocol();
+      if (this.protocol !== undefined)
+        this.#components.quiescence.wake({ kind: 'rollback-check-passed' });
+      else if (!this.#lifecycle.isRolledBack) this.#startProtocol();
     });
   }
 
   #startProtocol(): void {
-    const { layers, makeProtocol } = this.#options;
-    this.#protocol = makeProtocol(this.#components.membershipTracker.membership, this.#restored);
+    const { logSpace, peers, tracker } = this.#components;
+    this.#lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
-    this.#inputs.push(...this.#earlyLayerResponses.splice(0));
-    if (layers.size > 0) {
-      for (const id of this.#components.admission.connectedAuthorizedPeers.keys())
-        this.#inputs.push({ kind: 'connection', peer: id, up: true });
+    this.#inbox.inputs.push(...this.#earlyLayerResponses.splice(0));
+    if (this.#options.layers.size > 0) {
+      for (const id of peers.authorized.keys())
+        this.#inbox.push({ kind: 'connection', peer: id, up: true });
     }
-    if (this.#components.logSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
-    this.#scheduleTurn();
+    if (logSpace.isLow) this.#inbox.push({ kind: 'storage', isDiskFull: true });
+    this.#inbox.scheduleTurn();
   }
 
   /**
@@ -536,10 +584,10 @@ export class LocalEngine implements Engine, TransportEvents {
    * replica must rejoin as a new acceptor.
    */
   #onRollbackDetected(positionSeenByPeer: number | undefined): void {
-    if (this.#isRolledBack) return;
-    this.#isRolledBack = true;
+    if (this.#lifecycle.isRolledBack) return;
+    this.#lifecycle.isRolledBack = true;
     this.#components.groupCommit.close();
-    this.#protocol = undefined;
+    this.#lifecycle.protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
     const error = new StoreRollbackError(recovered.info.position, positionSeenByPeer);
@@ -553,38 +601,37 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Stops immediately because of `error`. Nothing more is sent or written. */
   fail(error: RslError): void {
-    if (this.#stopped) return;
-    this.#failure = error;
-    logStopReason(this.#options.logger, error);
-    this.stop();
+    this.#lifecycle.fail(error);
   }
 
   /** Stops the engine and rejects all pending calls. Does not close the log or the transport. */
   stop(): void {
-    if (this.#stopped) return;
-    const { admission, bootstrapper, rollbackDetector, ticker, transferCalls } = this.#components;
-    this.#stopped = true;
+    this.#lifecycle.stop();
+  }
+
+  #onStop(): void {
+    const { admission, bootstrapper, peers, rollbackDetector, transferCalls } = this.#components;
+    const cause = this.#lifecycle.failure;
     this.#components.groupCommit.close();
-    ticker.stop();
-    if (this.#failure === undefined) rollbackDetector.close();
-    this.#endpoint?.close();
-    this.#inputs = [];
+    this.#components.timer.stop();
+    if (cause === undefined) rollbackDetector.close();
+    peers.endpoint?.close();
+    this.#inbox.inputs = [];
     this.#components.election.resolvePolicyChanges();
     admission.close();
     this.#application.leadership.end();
-    this.#application.close(this.#failure);
+    this.#application.close(cause);
     bootstrapper.close(
-      new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
+      new ClosedError('the replica stopped before bootstrap completed', { cause }),
     );
-    const cause = this.#failure;
     transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
-    this.#application.emit('stopped', { error: this.#failure });
+    this.#application.emit('stopped', { error: cause });
   }
 
   // ---- status
 
   status(): EngineStatus {
-    return this.#statusReporter.status();
+    return this.#components.statusReporter.status();
   }
 
   describeConnections(): string {
@@ -601,6 +648,6 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   counters(): Record<string, number> {
-    return this.#statusReporter.counters();
+    return this.#components.statusReporter.counters();
   }
 }

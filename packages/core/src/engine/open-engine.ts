@@ -11,11 +11,12 @@ import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer, LayerContext, LogUsage } from '../ports/layer.ts';
+import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
+import type { ProtocolServices } from './engine-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { checkLostVotes } from './lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
@@ -131,53 +132,50 @@ export function createEngine(
   const election = { policy: options.policy, timings };
   const { created: isNewStore, store: storeId } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
-  const makePaxos: ProtocolFactory = (membership, restored) => {
-    // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
-    // started from an empty state would diverge. If the snapshot layer is present, it handles this
-    // case itself and clears `isAwaitingSnapshot`.
-    if (restored.isAwaitingSnapshot)
-      throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
-    checkLostVotes(membership, restored, storeId, context);
-    const baseSettings = { self, store: storeId, limits, timings, random, userData };
-    const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
-    return new MultiPaxos(
-      membership,
-      restored,
-      { ...settings, policy: election.policy, links: engine.links },
-      clock.nowMs(),
+  const paxosFactoryOf =
+    (links: LinkView): ProtocolFactory =>
+    (membership, restored) => {
+      // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
+      // started from an empty state would diverge. If the snapshot layer is present, it handles this
+      // case itself and clears `isAwaitingSnapshot`.
+      if (restored.isAwaitingSnapshot)
+        throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
+      checkLostVotes(membership, restored, storeId, context);
+      const baseSettings = { self, store: storeId, limits, timings, random, userData };
+      const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
+      const { policy } = election;
+      return new MultiPaxos(membership, restored, { ...settings, policy, links }, clock.nowMs());
+    };
+  const createProtocolFactory = (services: ProtocolServices): ProtocolFactory => {
+    const layerContext: LayerContext = {
+      ...services,
+      self,
+      store: storeId,
+      isNewStore,
+      limits,
+      timings,
+      randomInt: (limit) => random.nextInt(limit),
+      groupSettings: () => deps.application.progress.settings,
+    };
+    const makeProtocol = [...layers.values()].reduceRight(
+      (inner, layer) => layer.wrap(inner, layerContext),
+      paxosFactoryOf(services.links()),
     );
+    return withStoredStateCheck(makeProtocol, storeId);
   };
-  const capabilitiesOf: LayerContext['capabilitiesOf'] = (id) => engine.capabilitiesOf(id);
-  const layerContext = {
-    self,
-    store: storeId,
-    isNewStore,
-    limits,
-    timings,
-    randomInt: (limit: number): number => random.nextInt(limit),
-    capabilitiesOf,
-    links: (): LinkView => engine.links,
-    groupSettings: () => deps.application.progress.settings,
-    logUsage: (): LogUsage => engine.logUsage,
-  };
-  const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
-    (inner, layer) => layer.wrap(inner, layerContext),
-    makePaxos,
-  );
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
-  const engine: LocalEngine = new LocalEngine({
+  return new LocalEngine({
     ...common,
     ...deps,
     log,
     recovered,
-    makeProtocol: withStoredStateCheck(makeProtocol, storeId),
+    createProtocolFactory,
     detectSuspends: lease !== undefined,
     support,
     userData,
     election,
   });
-  return engine;
 }
 
 /**

@@ -10,22 +10,29 @@ import {
 } from '../codec/engine-codec.ts';
 import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
+import type { Send } from '../paxos/effect.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
+import { logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
-import type { Endpoint, Lane } from '../ports/transport.ts';
+import type { Lane } from '../ports/transport.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { isAllowed, mustHideGroup, messageAccess } from './admission/message-access.ts';
+import type { PeerTable } from './admission/peer-table.ts';
+import type { Inbox } from './inbox.ts';
+import type { Lifecycle } from './lifecycle.ts';
 
-/** Returns a peer's classes, such as `member`, which determine what it may receive. */
-type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
+interface OutboundDeps {
+  readonly self: ReplicaId;
+  readonly lifecycle: Pick<Lifecycle, 'isActive'>;
+  readonly inbox: Pick<Inbox, 'push' | 'scheduleTurn'>;
+  readonly peers: Pick<PeerTable, 'classesOf' | 'endpoint'>;
+}
 
 const noGroupEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 
 export class Outbound {
-  readonly #endpoint: () => Endpoint | undefined;
-  readonly #classesOf: ClassesOf;
+  readonly #deps: OutboundDeps;
   readonly #writer = new FrameWriter();
   #membership = emptyMembership;
   #envelope = noGroupEnvelope;
@@ -35,9 +42,8 @@ export class Outbound {
   framesSent = 0;
   framesDropped = 0;
 
-  constructor(endpoint: () => Endpoint | undefined, classesOf: ClassesOf) {
-    this.#classesOf = classesOf;
-    this.#endpoint = endpoint;
+  constructor(deps: OutboundDeps) {
+    this.#deps = deps;
   }
 
   get envelope(): Envelope {
@@ -52,8 +58,17 @@ export class Outbound {
     this.#lastMessage = undefined;
   }
 
+  /** Sends a Paxos message that has waited for the log. It may be addressed to this replica. */
+  readonly deliver = ({ to, message }: Send<Message>): void => {
+    const { inbox, lifecycle, self } = this.#deps;
+    if (!lifecycle.isActive) return;
+    if (to !== self) return this.sendPaxosMessage(to, message);
+    inbox.push({ kind: 'message', from: to, message });
+    inbox.scheduleTurn();
+  };
+
   sendPaxosMessage(to: ReplicaId, message: Message): void {
-    const classes = this.#classesOf(to);
+    const classes = this.#deps.peers.classesOf(to);
     if (!isAllowed(messageAccess[message.kind].to, classes)) return;
     // A former member may read only the slots of earlier configurations.
     const isForFormerMember =
@@ -82,8 +97,8 @@ export class Outbound {
     this.#lastFrame = [];
   }
 
-  sendEngineMessage(to: ReplicaId, message: EngineMessage): void {
-    if (!isAllowed(messageAccess[message.kind].to, this.#classesOf(to))) return;
+  readonly sendEngineMessage = (to: ReplicaId, message: EngineMessage): void => {
+    if (!isAllowed(messageAccess[message.kind].to, this.#deps.peers.classesOf(to))) return;
     const [channel, kind] = engineMessageKinds[message.kind];
     this.#writer.begin(
       channel,
@@ -92,11 +107,11 @@ export class Outbound {
     );
     writeEngineMessage(message, this.#writer);
     this.#send(to, laneOf(message), this.#writer.end());
-  }
+  };
 
   /** Sends a message of a protocol plug-in (a layer), such as snapshot transfer. */
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
-    const classes = this.#classesOf(to);
+    const classes = this.#deps.peers.classesOf(to);
     if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;
     this.#lastMessage = undefined;
     this.#writer.begin(channel, codec.kindOf(message), this.#envelope);
@@ -105,7 +120,7 @@ export class Outbound {
   }
 
   #send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): void {
-    const isAccepted = this.#endpoint()?.send(to, lane, parts) ?? false;
+    const isAccepted = this.#deps.peers.endpoint?.send(to, lane, parts) ?? false;
     if (isAccepted) this.framesSent += 1;
     else this.framesDropped += 1;
   }

@@ -1,6 +1,7 @@
 /** Tests the quiescence handshake between simulated members. */
 import { expect, test } from 'vitest';
-import type { EngineMessage, QuiescenceMessage } from '../codec/engine-codec.ts';
+import type { QuiescenceMessage } from '../codec/engine-codec.ts';
+import { Counters } from '../metrics/counters.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -19,6 +20,8 @@ class Cluster {
   readonly busyEngines = new Set<number>();
   readonly flushed: number[] = [];
   readonly woken: number[] = [];
+  readonly timerCalls: string[] = [];
+  readonly counters = new Counters();
   readonly downLinks = new Set<string>();
   inFlight: { readonly from: number; readonly to: number; readonly message: QuiescenceMessage }[] =
     [];
@@ -34,23 +37,37 @@ class Cluster {
         dispatchedThrough: 7,
         executedThrough: 7,
       });
-      const context = {
-        self: member(id),
+      const connectedPeers = () =>
+        ids.filter((to) => to !== id && !this.downLinks.has(`${id}${to}`)).map((to) => member(to));
+      const quiescence = new Quiescence({
+        self: id,
         clock: { nowMs: () => this.nowMs } as Clock,
-        protocol: () => this.#protocol(id),
-        connectedAuthorizedPeers: () =>
-          ids
-            .filter((to) => to !== id && !this.downLinks.has(`${id}${to}`))
-            .map((to) => member(to)),
-        send: (to: number, message: EngineMessage) =>
-          void this.inFlight.push({ from: id, to, message: message as QuiescenceMessage }),
-        isIdle: () => !this.busyEngines.has(id),
-        flushStoreVersions: () => void this.flushed.push(id),
-        onQuiesce: () => {},
-        onQuiescenceEnded: () => void this.woken.push(id),
-      };
-      this.members.set(id, new Quiescence(context, { ...timings, quiesceAfterMs }));
+        timings: { ...timings, quiesceAfterMs },
+        counters: this.counters,
+        lifecycle: { isStopped: false, protocol: this.#protocol(id) },
+        inbox: { push: ({ kind }) => kind === 'woken' && this.woken.push(id), scheduleTurn() {} },
+        timer: {
+          start: () => this.timerCalls.push('start'),
+          tick: () => this.timerCalls.push('tick'),
+        },
+        peers: {
+          get authorized() {
+            return new Map(connectedPeers().map((peer) => [peer.id, peer]));
+          },
+        },
+        send: (to, message) =>
+          this.inFlight.push({ from: id, to, message: message as QuiescenceMessage }),
+      });
+      this.members.set(id, quiescence);
     }
+  }
+
+  /** Ends a turn as the engine does. */
+  endTurn(id: number): void {
+    const [protocol, isIdle] = [this.#protocol(id), !this.busyEngines.has(id)];
+    if (!this.at(id).isHandshakeDue(protocol)) return;
+    if (this.at(id).isAboutToPause(protocol, isIdle)) this.flushed.push(id);
+    this.at(id).advance(protocol, isIdle);
   }
 
   #protocol(id: number): Protocol {
@@ -68,7 +85,7 @@ class Cluster {
     const ticked: number[] = [];
     for (const [id, quiescence] of this.members) {
       if (quiescence.onTick(this.nowMs)) ticked.push(id);
-      quiescence.onTurnEnd();
+      this.endTurn(id);
     }
     return ticked;
   }
@@ -86,7 +103,7 @@ class Cluster {
 
   send(from: number, to: number, message: QuiescenceMessage): void {
     this.at(to).onQuiescenceMessage(member(from), message);
-    this.at(to).onTurnEnd();
+    this.endTurn(to);
   }
 
   /** Delivers a heartbeat from the leader to every follower. */
@@ -207,7 +224,7 @@ test('a follower acknowledges as soon as it is idle, unless the request has expi
     cluster.deliver();
     cluster.nowMs += afterMs;
     cluster.busyEngines.clear();
-    cluster.at(2).onTurnEnd();
+    cluster.endTurn(2);
     cluster.deliver();
     expect(cluster.quiescent).toEqual(quiescent);
   }
@@ -230,7 +247,7 @@ test('a follower acknowledges only its connected leader, and only at the same sl
   const ask = (from: number, requestBallot: Ballot, decidedThrough = 7): void => {
     cluster.send(from, 2, { ...request, ballot: requestBallot, decidedThrough });
     cluster.nowMs += 100;
-    cluster.at(2).onTurnEnd();
+    cluster.endTurn(2);
   };
   ask(1, ballot(0, 1));
   ask(3, ballot(1, 3));
@@ -253,7 +270,7 @@ test('a heartbeat cancels a pending request', () => {
   cluster.deliver();
   cluster.at(2).onPaxosMessage(1, 'heartbeat');
   cluster.busyEngines.clear();
-  cluster.at(2).onTurnEnd();
+  cluster.endTurn(2);
   expect(cluster.quiescent).toEqual([3]);
 });
 
@@ -280,6 +297,8 @@ test('a follower that wakes also wakes the leader', () => {
   const cluster = quiescentCluster();
   cluster.at(2).wake();
   expect(cluster.pending).toEqual(['2>1 wake']);
+  expect(cluster.timerCalls).toEqual(['start', 'tick']);
+  expect(cluster.counters.counts).toMatchObject({ quiescences: 3, wakes: 1 });
   cluster.deliver();
   expect([cluster.quiescent, cluster.woken]).toEqual([[3], [2, 1]]);
   cluster.heartbeat();

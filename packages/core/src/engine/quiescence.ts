@@ -19,28 +19,32 @@ import type {
   QuiesceRequest,
 } from '../codec/engine-codec.ts';
 import type { Timings } from '../limits.ts';
+import type { Counters } from '../metrics/counters.ts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
+import type { Input } from '../paxos/input.ts';
 import { type Membership, memberOf, type ReplicaId } from '../paxos/membership.ts';
 import type { MessageKind } from '../paxos/messages.ts';
 import type { Protocol } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
-import type { EngineContext } from './engine-context.ts';
+import type { PeerTable } from './admission/peer-table.ts';
+import type { SendEngineMessage } from './forwarding.ts';
+import type { Inbox } from './inbox.ts';
+import type { Lifecycle } from './lifecycle.ts';
+import type { TickTimer } from './tick-timer.ts';
 
-export type QuiescenceContext = Pick<
-  EngineContext,
-  | 'clock'
-  | 'connectedAuthorizedPeers'
-  | 'flushStoreVersions'
-  | 'isIdle'
-  | 'onQuiesce'
-  | 'onQuiescenceEnded'
-  | 'protocol'
-  | 'self'
-  | 'send'
->;
-
-type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
+interface QuiescenceDeps {
+  readonly self: ReplicaId;
+  readonly clock: Clock;
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
+  readonly counters: Counters;
+  readonly lifecycle: Pick<Lifecycle, 'isStopped' | 'protocol'>;
+  readonly inbox: Pick<Inbox, 'push' | 'scheduleTurn'>;
+  readonly timer: Pick<TickTimer, 'start' | 'tick'>;
+  readonly peers: Pick<PeerTable, 'authorized'>;
+  readonly send: SendEngineMessage;
+}
 
 /** These messages cause no work of their own, so they do not count as activity. */
 const passiveKinds: ReadonlySet<MessageKind> = new Set([
@@ -65,8 +69,7 @@ interface PendingRequest {
 }
 
 export class Quiescence {
-  readonly #context: QuiescenceContext;
-  readonly #timings: QuiescenceTimings;
+  readonly #deps: QuiescenceDeps;
   #isQuiescent = false;
   #lastActiveMs: number;
   #attemptCount = 0;
@@ -75,24 +78,32 @@ export class Quiescence {
   /** On a follower: the leader's `quiesce` request, until it is acknowledged or expires. */
   #pendingRequest: PendingRequest | undefined;
 
-  constructor(context: QuiescenceContext, timings: QuiescenceTimings) {
-    this.#context = context;
-    this.#timings = timings;
-    this.#lastActiveMs = context.clock.nowMs();
+  constructor(deps: QuiescenceDeps) {
+    this.#deps = deps;
+    this.#lastActiveMs = deps.clock.nowMs();
   }
 
   #isEnabled(): boolean {
-    return this.#timings.quiesceAfterMs > 0;
+    return this.#deps.timings.quiesceAfterMs > 0;
   }
 
   get isQuiescent(): boolean {
     return this.#isQuiescent;
   }
 
-  /** Records activity and leaves quiescence. `source` is the peer that caused the activity. */
-  wake(source?: ReplicaId): void {
+  /** Records activity, and schedules a turn (one pass of the engine's event loop) for `input`. */
+  wake(input?: Input): void {
+    const { inbox, lifecycle } = this.#deps;
+    if (lifecycle.isStopped) return;
+    this.recordActivity();
+    if (input !== undefined) inbox.push(input);
+    inbox.scheduleTurn();
+  }
+
+  /** Leaves quiescence, or postpones it. `source` is the peer that caused the activity. */
+  recordActivity(source?: ReplicaId): void {
     if (!this.#isEnabled()) return;
-    this.#lastActiveMs = this.#context.clock.nowMs();
+    this.#lastActiveMs = this.#deps.clock.nowMs();
     this.#attempt = undefined;
     this.#pendingRequest = undefined;
     if (this.#isQuiescent) this.#resume(source);
@@ -103,17 +114,21 @@ export class Quiescence {
     if (!this.#isEnabled() || passiveKinds.has(kind)) return;
     // A heartbeat does not count as activity on a follower that is awake. However, it shows that
     // the leader has given up any attempt to quiesce, so drop the pending request.
-    if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
+    if (kind !== 'heartbeat' || this.#isQuiescent) this.recordActivity(from);
     else this.#pendingRequest = undefined;
   }
 
   /** Leaves quiescence, and wakes the leader too, unless the leader caused this wakeup. */
   #resume(source: ReplicaId | undefined): void {
+    const { counters, inbox, lifecycle, self, send, timer } = this.#deps;
     this.#isQuiescent = false;
-    const leader = this.#context.protocol()?.view.leader;
-    this.#context.onQuiescenceEnded();
-    if (leader === undefined || leader.id === this.#context.self.id || leader.id === source) return;
-    this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
+    counters.increment('wakes');
+    timer.start();
+    inbox.push({ kind: 'woken' });
+    timer.tick();
+    const leader = lifecycle.protocol?.view.leader;
+    if (leader === undefined || leader.id === self || leader.id === source) return;
+    send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
 
   /**
@@ -125,7 +140,7 @@ export class Quiescence {
     if (this.#attempt === undefined) return true;
     if (nowMs < this.#attempt.untilMs) return false;
     // The attempt timed out. The next heartbeat wakes the followers that acknowledged.
-    this.wake();
+    this.recordActivity();
     return true;
   }
 
@@ -142,48 +157,61 @@ export class Quiescence {
     }
   }
 
-  /** Called after each turn, which is one pass of the engine's event loop. */
-  onTurnEnd(): void {
-    const protocol = this.#context.protocol();
-    if (!this.#isEnabled() || protocol === undefined) return;
-    const nowMs = this.#context.clock.nowMs();
-    if (this.#pendingRequest !== undefined) this.#tryAck(this.#pendingRequest, protocol, nowMs);
-    else if (this.#attempt !== undefined) this.#quiesceIfAllAcked(this.#attempt, protocol);
-    else this.#startAttemptIfDue(protocol, nowMs);
+  /** True if a handshake is in progress or should begin. The turn must then end with `advance`. */
+  isHandshakeDue(protocol: Protocol): boolean {
+    if (!this.#isEnabled()) return false;
+    if (this.#pendingRequest !== undefined || this.#attempt !== undefined) return true;
+    const { clock, timings } = this.#deps;
+    if (this.#isQuiescent || clock.nowMs() - this.#lastActiveMs < timings.quiesceAfterMs)
+      return false;
+    return protocol.view.role === 'phase2' && protocol.isIdle;
+  }
+
+  /** True if `advance` is about to begin an attempt or acknowledge one, after which ticks stop. */
+  isAboutToPause(protocol: Protocol, isEngineIdle: boolean): boolean {
+    const pending = this.#pendingRequest;
+    if (pending === undefined) return this.#attempt === undefined;
+    return !this.#hasExpired(pending) && this.#canAck(pending.request, protocol, isEngineIdle);
+  }
+
+  /** Takes the next step of a handshake that is due. Returns true if this replica quiesced. */
+  advance(protocol: Protocol, isEngineIdle: boolean): boolean {
+    const wasQuiescent = this.#isQuiescent;
+    if (this.#pendingRequest !== undefined)
+      this.#tryAck(this.#pendingRequest, protocol, isEngineIdle);
+    else {
+      this.#attempt ??= this.#tryStartAttempt(protocol, isEngineIdle);
+      if (this.#attempt?.unacked.size === 0) this.#onAllAcked(protocol, isEngineIdle);
+    }
+    return this.#isQuiescent && !wasQuiescent;
   }
 
   /** Asks the connected members to quiesce. A member that connects later wakes the leader. */
-  #startAttemptIfDue(protocol: Protocol, nowMs: number): void {
-    const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
-    if (this.#isQuiescent || nowMs - this.#lastActiveMs < quiesceAfterMs) return;
-    const { ballot, membership, dispatchedThrough, role } = protocol.view;
-    if (role !== 'phase2' || !protocol.isIdle) return;
-    // Report this replica's store version (how far its log has advanced) now, because ticks are
-    // about to stop. Peers use it to detect a log that was replaced by an older copy.
-    this.#context.flushStoreVersions();
-    if (!this.#canQuiesce(protocol)) return;
+  #tryStartAttempt(protocol: Protocol, isEngineIdle: boolean): Attempt | undefined {
+    if (!this.#canQuiesce(protocol, isEngineIdle)) return undefined;
+    const { clock, timings } = this.#deps;
+    const { ballot, membership, dispatchedThrough } = protocol.view;
     const unacked = this.#connectedMembers(membership);
-    unacked.delete(this.#context.self.id);
+    unacked.delete(this.#deps.self);
     this.#attemptCount += 1;
     const round = this.#attemptCount;
     // Time out well before a follower that missed the request would start an election.
-    this.#attempt = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
+    const untilMs = clock.nowMs() + timings.electionTimeoutMsMin / 3;
     // An idle leader has dispatched every decided slot to the state machine.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
-    for (const to of unacked) this.#context.send(to, { kind: 'quiesce', ...request });
-    this.#quiesceIfAllAcked(this.#attempt, protocol);
+    for (const to of unacked) this.#deps.send(to, { kind: 'quiesce', ...request });
+    return { ballot, round, untilMs, unacked };
   }
 
-  #quiesceIfAllAcked({ unacked }: Attempt, protocol: Protocol): void {
-    if (unacked.size > 0) return;
-    if (!this.#canQuiesce(protocol)) return this.wake();
+  #onAllAcked(protocol: Protocol, isEngineIdle: boolean): void {
+    if (!this.#canQuiesce(protocol, isEngineIdle)) return this.recordActivity();
     this.#attempt = undefined;
-    this.#quiesce(protocol);
+    this.#quiesce(protocol, isEngineIdle);
   }
 
   #onRequest(from: PeerIdentity, request: QuiesceRequest): void {
-    const nowMs = this.#context.clock.nowMs();
-    const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
+    const nowMs = this.#deps.clock.nowMs();
+    const { electionTimeoutMsMin, quiesceAfterMs } = this.#deps.timings;
     if (request.ballot.proposer !== from.id) return;
     const wasRecentlyActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
     if (!this.#isEnabled() || wasRecentlyActive) return this.#decline(request);
@@ -196,23 +224,30 @@ export class Quiescence {
    */
   #decline({ ballot }: QuiesceRequest): void {
     this.#pendingRequest = undefined;
-    this.#context.send(ballot.proposer, { kind: 'wake', ballot });
+    this.#deps.send(ballot.proposer, { kind: 'wake', ballot });
   }
 
   /**
    * Acknowledges the request and quiesces, if this follower is ready. Called on each turn until the
    * request expires, because log writes may still be pending.
    */
-  #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
-    if (nowMs >= untilMs) return this.#decline(request);
-    const { executedThrough, leader } = protocol.view;
-    const { ballot, round, decidedThrough } = request;
-    if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
-    if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;
+  #tryAck(pending: PendingRequest, protocol: Protocol, isEngineIdle: boolean): void {
+    if (this.#hasExpired(pending)) return this.#decline(pending.request);
+    if (!this.#canAck(pending.request, protocol, isEngineIdle)) return;
+    const { ballot, round } = pending.request;
     this.#pendingRequest = undefined;
-    this.#context.flushStoreVersions();
-    this.#context.send(leader.id, { kind: 'quiesce-ack', ballot, round });
-    if (!this.#isQuiescent) this.#quiesce(protocol);
+    this.#deps.send(ballot.proposer, { kind: 'quiesce-ack', ballot, round });
+    if (!this.#isQuiescent) this.#quiesce(protocol, isEngineIdle);
+  }
+
+  #hasExpired({ untilMs }: PendingRequest): boolean {
+    return this.#deps.clock.nowMs() >= untilMs;
+  }
+
+  #canAck(request: QuiesceRequest, protocol: Protocol, isEngineIdle: boolean): boolean {
+    const { executedThrough, leader } = protocol.view;
+    if (leader === undefined || !sameBallot(leader.ballot, request.ballot)) return false;
+    return executedThrough === request.decidedThrough && this.#canQuiesce(protocol, isEngineIdle);
   }
 
   /** Records an ack. Ignores acks for earlier attempts, whose senders may have woken since. */
@@ -223,39 +258,38 @@ export class Quiescence {
 
   /** On the leader: wakes up, because a follower is awake and needs heartbeats. */
   #onFollowerWake({ ballot }: WakeMessage): void {
-    const view = this.#context.protocol()?.view;
+    const view = this.#deps.lifecycle.protocol?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;
-    if (this.#isQuiescent || this.#attempt !== undefined) this.wake();
+    if (this.#isQuiescent || this.#attempt !== undefined) this.recordActivity();
   }
 
   /**
    * True if this replica is idle and would notice a failure without heartbeats. For that, a
    * follower must be connected to its leader, and a leader must be connected to a quorum.
    */
-  #canQuiesce(protocol: Protocol): boolean {
-    if (!protocol.isIdle || !this.#context.isIdle()) return false;
+  #canQuiesce(protocol: Protocol, isEngineIdle: boolean): boolean {
+    if (!protocol.isIdle || !isEngineIdle) return false;
     const { leader, membership } = protocol.view;
     const connected = this.#connectedMembers(membership);
-    if (leader?.id !== this.#context.self.id)
-      return leader !== undefined && connected.has(leader.id);
+    if (leader?.id !== this.#deps.self) return leader !== undefined && connected.has(leader.id);
     return new Quorum(membership).isMetBy(connected);
   }
 
   /** Returns this replica and the members that it is connected to. */
   #connectedMembers(membership: Membership): Set<ReplicaId> {
-    const connected = new Set([this.#context.self.id]);
-    for (const { id, store } of this.#context.connectedAuthorizedPeers()) {
+    const connected = new Set([this.#deps.self]);
+    for (const { id, store } of this.#deps.peers.authorized.values()) {
       if (memberOf(membership, id, store) !== undefined) connected.add(id);
     }
     return connected;
   }
 
-  #quiesce(protocol: Protocol): void {
+  #quiesce(protocol: Protocol, isEngineIdle: boolean): void {
     requires(
-      () => this.#canQuiesce(protocol),
+      () => this.#canQuiesce(protocol, isEngineIdle),
       'quiescence-1: a quiescing replica is idle and connected to its leader or quorum (L1, L6)',
     );
     this.#isQuiescent = true;
-    this.#context.onQuiesce();
+    this.#deps.counters.increment('quiescences');
   }
 }

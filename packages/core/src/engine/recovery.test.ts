@@ -55,7 +55,7 @@ const vote = (slot: Slot, round: number, text = `v${slot}`): LogRecord => ({
 });
 
 test('treats the ballot of a corrupt vote as promised (P1, S3)', async () => {
-  // The vote had no 1a, so there is no promise record. Forgetting it would admit an older leader.
+  // The vote had no 1a, so there is no promise record. Forgetting it would accept an older leader.
   const { restored } = await recoverLog(logOf([vote(1, 5)], new Map([[1, ballot(5, 2)]])));
   expect(restored.promised).toEqual(ballot(5, 2));
   expect([...restored.lost]).toEqual([[1, ballot(5, 2)]]);

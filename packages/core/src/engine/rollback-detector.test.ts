@@ -1,9 +1,10 @@
 /** Tests rollback detection between simulated replicas. */
 import { expect, test } from 'vitest';
 import type { EngineMessage } from '../codec/engine-codec.ts';
-import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
+import type { StoreVersion } from '../paxos/log-record.ts';
 import { group, member, storeOf } from '../../test/paxos/fixture.ts';
-import { RollbackDetector } from './rollback-detector.ts';
+import type { LogInfo } from '../ports/log-store.ts';
+import { type CheckOutcome, RollbackDetector } from './rollback-detector.ts';
 
 const intervalMs = 500;
 
@@ -18,12 +19,13 @@ class Cluster {
   readonly stores = new Map<number, Store>();
   readonly detectors = new Map<number, RollbackDetector>();
   readonly written = new Map<number, readonly StoreVersion[]>();
-  readonly admitted: number[] = [];
+  readonly passed: number[] = [];
   readonly rollbacks: [id: number, position: number][] = [];
   readonly size: number;
+  readonly #starts = new Map<number, Store>();
   #nonce = 100;
   nowMs = 0;
-  hasFreeSpace = true;
+  readonly disk = { isLow: false };
   /** If set, the start record never becomes durable. */
   isSlow = false;
   isPartitioned: (a: number, b: number) => boolean = () => false;
@@ -39,35 +41,45 @@ class Cluster {
     this.#nonce += 1;
     const current = { count: atStart.count + 1, nonce: this.#nonce, position: atStart.position };
     const store = storeOf(id);
-    const context = {
-      self: { id, store },
-      versionAtStartup: { store, ...atStart },
-      currentVersion: () => ({ store, ...current }),
-      refusalReceivedFrom: () => undefined,
-      connectedAuthorizedPeers: () =>
-        [...this.detectors.keys()]
-          .filter((other) => other !== id && !this.isPartitioned(id, other))
-          .map((other) => member(other)),
-      send: (to: number, message: EngineMessage) => this.#send(id, to, message),
-      persist: (record: LogRecord) => {
-        if (record.kind === 'store-versions') this.written.set(id, record.storeVersions);
+    const peers = () =>
+      [...this.detectors.keys()].filter((other) => other !== id && !this.isPartitioned(id, other));
+    const detector = new RollbackDetector(
+      {
+        self: { id, store },
+        runId: current.nonce,
+        versionAtStartup: { store, ...atStart },
+        reportEveryMs: intervalMs,
+        log: { info: () => ({ position: current.position }) as LogInfo },
+        disk: this.disk,
+        peers: {
+          refusalReceivedFrom: () => undefined,
+          get authorized() {
+            return new Map(peers().map((other) => [other, member(other)]));
+          },
+        },
+        send: (to, message) => this.#send(id, to, message),
+        persist: (record) => {
+          if (record.kind === 'store-versions') this.written.set(id, record.storeVersions);
+        },
       },
-      hasFreeSpace: () => this.hasFreeSpace,
-      onRollbackCheckPassed: () => {
-        if (this.isSlow) return;
-        this.admitted.push(id);
-        current.position += 1;
-        this.stores.set(id, current);
-        this.detectors.get(id)?.onStartCountDurable();
-      },
-      onRollbackDetected: (position = NaN) => void this.rollbacks.push([id, position]),
-    };
-    const detector = new RollbackDetector(context, intervalMs, this.written.get(id) ?? []);
+      this.written.get(id) ?? [],
+    );
     this.detectors.set(id, detector);
-    detector.start(group(this.size), created);
+    this.#starts.set(id, current);
+    this.#onOutcome(id, detector.start(group(this.size), created));
     for (const other of this.detectors.keys()) {
       if (other !== id) this.connect(id, other);
     }
+  }
+
+  #onOutcome(id: number, outcome: CheckOutcome, position = NaN): void {
+    if (outcome === 'rolled-back') this.rollbacks.push([id, position]);
+    if (outcome !== 'confirmed' || this.isSlow) return;
+    const current = this.#starts.get(id) as Store;
+    this.passed.push(id);
+    current.position += 1;
+    this.stores.set(id, current);
+    this.detectors.get(id)?.onStartCountDurable();
   }
 
   stop(id: number): void {
@@ -86,7 +98,7 @@ class Cluster {
 
   tick(ms: number): void {
     this.nowMs += ms;
-    for (const detector of this.detectors.values()) detector.onTick(this.nowMs);
+    for (const [id, detector] of this.detectors) this.#onOutcome(id, detector.onTick(this.nowMs));
   }
 
   /** Advances a store's log position. */
@@ -100,7 +112,8 @@ class Cluster {
     if (receiver === undefined || this.isPartitioned(from, to) || this.isLost(from, to, message))
       return;
     if (message.kind === 'store-version') receiver.onStoreVersion(member(from), message);
-    if (message.kind === 'store-version-reply') receiver.onStoreVersionReply(member(from), message);
+    if (message.kind === 'store-version-reply')
+      this.#onOutcome(to, receiver.onStoreVersionReply(member(from), message), message.position);
   }
 }
 
@@ -110,7 +123,7 @@ function startCluster(): Cluster {
   for (const id of [1, 2, 3]) cluster.start(id, true);
   for (const id of [1, 2, 3]) cluster.grow(id, 10);
   cluster.tick(intervalMs);
-  cluster.admitted.length = 0;
+  cluster.passed.length = 0;
   return cluster;
 }
 
@@ -120,35 +133,35 @@ const restart = (cluster: Cluster, id: number, store = cluster.stores.get(id)): 
   cluster.start(id);
 };
 
-test('admits a store once a quorum confirms its version', () => {
+test('a store passes once a quorum confirms its version', () => {
   const cluster = startCluster();
   restart(cluster, 3);
-  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.passed).toEqual([3]);
   expect(cluster.rollbacks).toEqual([]);
 });
 
-test('does not admit a store without replies from a quorum', () => {
+test('a store does not pass without replies from a quorum', () => {
   // An unreachable member may know a later version.
   const cluster = startCluster();
   cluster.isLost = () => true;
   restart(cluster, 3);
   cluster.tick(10 * intervalMs);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
   cluster.isLost = () => false;
   cluster.tick(intervalMs);
-  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.passed).toEqual([3]);
 });
 
 test('needs two confirmations in a group of five', () => {
   const cluster = new Cluster(5);
   for (const id of [1, 2, 3, 4, 5]) cluster.start(id, true);
-  cluster.admitted.length = 0;
+  cluster.passed.length = 0;
   cluster.isPartitioned = (a, b) => ![1, 5].includes(a) || ![1, 5].includes(b);
   restart(cluster, 5);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
   cluster.isPartitioned = (a, b) => ![1, 2, 5].includes(a) || ![1, 2, 5].includes(b);
   cluster.tick(intervalMs);
-  expect(cluster.admitted).toEqual([5]);
+  expect(cluster.passed).toEqual([5]);
 });
 
 test('detects a store that was rolled back to an earlier position (S2a)', () => {
@@ -159,7 +172,7 @@ test('detects a store that was rolled back to an earlier position (S2a)', () => 
   cluster.tick(intervalMs);
   restart(cluster, 3, copy);
   expect(cluster.rollbacks[0]).toEqual([3, copy.position + 5]);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
 });
 
 test('detects a copy from before the last start, however high its position', () => {
@@ -167,10 +180,10 @@ test('detects a copy from before the last start, however high its position', () 
   const copy = { ...(cluster.stores.get(3) as Store) };
   restart(cluster, 3);
   cluster.tick(intervalMs);
-  cluster.admitted.length = 0;
+  cluster.passed.length = 0;
   restart(cluster, 3, { ...copy, position: copy.position + 1_000 });
   expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
 });
 
 test('detects two starts with the same count and different nonces', () => {
@@ -180,7 +193,7 @@ test('detects two starts with the same count and different nonces', () => {
   restart(cluster, 3);
   cluster.tick(intervalMs);
   const fork = { ...copy, count: copy.count + 1, nonce: 7, position: copy.position + 50 };
-  cluster.admitted.length = 0;
+  cluster.passed.length = 0;
   restart(cluster, 3, fork);
   expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
 });
@@ -192,7 +205,7 @@ test('reports the rollback again on every restart', () => {
   cluster.grow(3, 5);
   cluster.tick(intervalMs);
   for (let i = 0; i < 3; i += 1) restart(cluster, 3, copy);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
   expect(cluster.rollbacks.map(([id]) => id)).toEqual([3, 3, 3]);
 });
 
@@ -208,7 +221,7 @@ test('detects a rollback after many unconfirmed restarts', () => {
   cluster.isLost = () => false;
   restart(cluster, 3);
   expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
 });
 
 test('one report of a rollback outweighs confirmations from other members', () => {
@@ -221,7 +234,7 @@ test('one report of a rollback outweighs confirmations from other members', () =
   restart(cluster, 3, copy);
   cluster.tick(intervalMs);
   expect(cluster.rollbacks).toEqual([[3, copy.position + 5]]);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
 });
 
 test('waits for a reply from every connected member', () => {
@@ -234,13 +247,13 @@ test('waits for a reply from every connected member', () => {
   cluster.isLost = (from) => from === 2;
   restart(cluster, 3, copy);
   cluster.tick(intervalMs);
-  expect(cluster.admitted).toEqual([]);
+  expect(cluster.passed).toEqual([]);
   cluster.isLost = () => false;
   cluster.tick(intervalMs);
   expect(cluster.rollbacks.map(([id]) => id)).toEqual([3]);
 });
 
-test('a member that connects after admission still reports the rollback', () => {
+test('a member that connects after the check still reports the rollback', () => {
   // Replica 2 is down during replica 3's check, and replica 1 never saw the later version.
   const cluster = startCluster();
   const copy = { ...(cluster.stores.get(3) as Store) };
@@ -251,7 +264,7 @@ test('a member that connects after admission still reports the rollback', () => 
   cluster.isLost = () => false;
   cluster.close(2);
   restart(cluster, 3, copy);
-  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.passed).toEqual([3]);
   cluster.start(2);
   expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
   // Replica 2 must not adopt the copy's version afterwards.
@@ -267,7 +280,7 @@ test('peers do not track a start until it is durable', () => {
   cluster.tick(intervalMs);
   cluster.isSlow = false;
   restart(cluster, 3);
-  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.passed).toEqual([3]);
   expect(cluster.rollbacks).toEqual([]);
 });
 
@@ -275,12 +288,12 @@ test('persists nothing on low disk space, and everything on a clean shutdown (S5
   const cluster = startCluster();
   cluster.tick(20_000);
   const writes = cluster.written.get(1);
-  cluster.hasFreeSpace = false;
+  cluster.disk.isLow = true;
   cluster.grow(3, 1_000);
   cluster.tick(20_000);
   cluster.tick(20_000);
   expect(cluster.written.get(1)).toBe(writes);
-  cluster.hasFreeSpace = true;
+  cluster.disk.isLow = false;
   cluster.grow(3, 1);
   cluster.tick(20_000);
   expect(cluster.written.get(1)).not.toBe(writes);
@@ -304,15 +317,15 @@ test('detects a rollback after all replicas have restarted', () => {
   cluster.stores.set(3, copy);
   for (const id of [1, 2, 3]) cluster.start(id);
   expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
-  expect(new Set(cluster.admitted)).toEqual(new Set([1, 2]));
+  expect(new Set(cluster.passed)).toEqual(new Set([1, 2]));
 });
 
-test('admits all replicas when they start at the same time', () => {
+test('all replicas pass when they start at the same time', () => {
   const cluster = startCluster();
   for (const id of [1, 2, 3]) cluster.stop(id);
   for (const id of [1, 2, 3]) cluster.start(id);
   cluster.tick(intervalMs);
-  expect(new Set(cluster.admitted)).toEqual(new Set([1, 2, 3]));
+  expect(new Set(cluster.passed)).toEqual(new Set([1, 2, 3]));
   expect(cluster.rollbacks).toEqual([]);
 });
 
@@ -327,14 +340,14 @@ test('ignores replies to an earlier start and replies from non-members', () => {
   restart(cluster, 3);
   const detector = cluster.detectors.get(3) as RollbackDetector;
   const confirmation = { kind: 'store-version-reply', isRollback: false, position: 0 } as const;
-  detector.onStoreVersionReply(member(1), { ...confirmation, nonce: nonce - 1 });
-  detector.onStoreVersionReply({ id: 1, store: 'ffffffffffffffff' }, { ...confirmation, nonce });
-  detector.onStoreVersionReply(member(9), { ...confirmation, nonce });
-  detector.onStoreVersionReply(member(9), { ...confirmation, isRollback: true, nonce });
-  expect(cluster.admitted).toEqual([]);
-  expect(cluster.rollbacks).toEqual([]);
-  detector.onStoreVersionReply(member(1), { ...confirmation, nonce });
-  expect(cluster.admitted).toEqual([3]);
+  const outcomes = [
+    detector.onStoreVersionReply(member(1), { ...confirmation, nonce: nonce - 1 }),
+    detector.onStoreVersionReply({ id: 1, store: 'ffffffffffffffff' }, { ...confirmation, nonce }),
+    detector.onStoreVersionReply(member(9), { ...confirmation, nonce }),
+    detector.onStoreVersionReply(member(9), { ...confirmation, isRollback: true, nonce }),
+    detector.onStoreVersionReply(member(1), { ...confirmation, nonce }),
+  ];
+  expect(outcomes).toEqual([undefined, undefined, undefined, undefined, 'confirmed']);
 });
 
 test('sends nothing while versions are unchanged, and does not persist small changes', () => {
@@ -361,13 +374,13 @@ test('flush reports and persists significant changes immediately', () => {
   cluster.detectors.get(1)?.flush(cluster.nowMs);
   const persisted = cluster.written.get(1)?.find(({ store }) => store === storeOf(3));
   expect(persisted?.position).toBe(cluster.stores.get(3)?.position);
-  // A flush writes nothing if nothing changed, if disk space is low, or before admission.
+  // A flush writes nothing if nothing changed, if disk space is low, or before the check ends.
   cluster.written.clear();
   cluster.detectors.get(1)?.flush(cluster.nowMs);
-  cluster.hasFreeSpace = false;
+  cluster.disk.isLow = true;
   cluster.detectors.get(2)?.flush(cluster.nowMs);
   expect(cluster.written.size).toBe(0);
-  cluster.hasFreeSpace = true;
+  cluster.disk.isLow = false;
   cluster.isLost = () => true;
   restart(cluster, 2);
   cluster.grow(3, 400);

@@ -20,22 +20,32 @@ import {
   type StoreId,
 } from '../paxos/membership.ts';
 import { Quorum } from '../paxos/quorum.ts';
+import type { LogStore } from '../ports/log-store.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
-import type { EngineContext } from './engine-context.ts';
+import type { PeerTable } from './admission/peer-table.ts';
+import type { SendEngineMessage } from './forwarding.ts';
+import type { Persist } from './space/append-queue.ts';
+import type { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
 
-type RollbackDetectorContext = Pick<
-  EngineContext,
-  | 'onRollbackCheckPassed'
-  | 'connectedAuthorizedPeers'
-  | 'currentVersion'
-  | 'hasFreeSpace'
-  | 'onRollbackDetected'
-  | 'persist'
-  | 'refusalReceivedFrom'
-  | 'self'
-  | 'send'
-  | 'versionAtStartup'
->;
+interface RollbackDetectorDeps {
+  readonly self: PeerIdentity;
+  /** The nonce of this start. */
+  readonly runId: number;
+  /** The version found in the log at startup, before this start was recorded. */
+  readonly versionAtStartup: StoreVersion;
+  readonly reportEveryMs: number;
+  readonly log: Pick<LogStore, 'info'>;
+  readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
+  readonly peers: Pick<PeerTable, 'authorized' | 'refusalReceivedFrom'>;
+  readonly send: SendEngineMessage;
+  readonly persist: Persist;
+}
+
+/**
+ * Defined only at the moment when the check ends. After `confirmed`, the caller must record this
+ * start in the log, and then call `onStartCountDurable`.
+ */
+export type CheckOutcome = 'confirmed' | 'rolled-back' | undefined;
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
@@ -53,8 +63,7 @@ const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
 
 export class RollbackDetector {
-  readonly #context: RollbackDetectorContext;
-  readonly #reportEveryMs: number;
+  readonly #deps: RollbackDetectorDeps;
   /** The last version that each peer's store reported. */
   readonly #versions = new Map<StoreId, StoreVersion>();
   readonly #confirmingVoters = new Set<ReplicaId>();
@@ -67,38 +76,33 @@ export class RollbackDetector {
   /** How far the peers' log positions have advanced, in total, since versions were persisted. */
   #positionGrowth = 0;
 
-  constructor(
-    context: RollbackDetectorContext,
-    reportEveryMs: number,
-    persistedVersions: readonly StoreVersion[],
-  ) {
-    this.#context = context;
-    this.#reportEveryMs = reportEveryMs;
+  constructor(deps: RollbackDetectorDeps, persistedVersions: readonly StoreVersion[]) {
+    this.#deps = deps;
     for (const version of persistedVersions) this.#versions.set(version.store, version);
   }
 
   /** Starts the check. A new store or a non-voter passes immediately. */
-  start(membership: Membership, isNewStore: boolean): void {
+  start(membership: Membership, isNewStore: boolean): CheckOutcome {
     this.#membership = membership;
     this.#confirmingVoters.clear();
-    const { id, store } = this.#context.self;
-    if (isNewStore || memberOf(membership, id, store)?.role !== 'voter') this.#passCheck();
-    else this.#passIfConfirmed();
+    const { id, store } = this.#deps.self;
+    const isExempt = isNewStore || memberOf(membership, id, store)?.role !== 'voter';
+    return isExempt ? this.#passCheck() : this.#passIfConfirmed();
   }
 
   /**
    * Switches to a later configuration. If this replica becomes a voter, the check runs again: its
    * store could be an old copy from before the promotion, which lacks the votes cast since then.
    */
-  onConfigured(membership: Membership, isNewStore: boolean): void {
-    const { id: self, store } = this.#context.self;
+  onConfigured(membership: Membership, isNewStore: boolean): CheckOutcome {
+    const { id: self, store } = this.#deps.self;
     const wasVoter = this.#membership !== undefined && isVoter(this.#membership, { self, store });
     this.#membership = membership;
     this.#confirmingVoters.clear();
     const becomesVoter = !wasVoter && isVoter(membership, { self, store });
     if (becomesVoter && !isNewStore && this.isCheckComplete) this.#state = 'checking';
-    for (const peer of this.#context.connectedAuthorizedPeers()) this.#report(peer.id);
-    this.#passIfConfirmed();
+    for (const peer of this.#deps.peers.authorized.values()) this.#report(peer.id);
+    return this.#passIfConfirmed();
   }
 
   /**
@@ -115,12 +119,13 @@ export class RollbackDetector {
     if (this.#membership !== undefined) this.#report(peer.id);
   }
 
-  onTick(nowMs: number): void {
-    if (this.#membership === undefined || nowMs - this.#reportedAtMs < this.#reportEveryMs) return;
+  onTick(nowMs: number): CheckOutcome {
+    const isDue = nowMs - this.#reportedAtMs >= this.#deps.reportEveryMs;
+    if (this.#membership === undefined || !isDue) return undefined;
     this.#reportedAtMs = nowMs;
-    this.#passIfConfirmed();
     this.#reportIfChanged();
     if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
+    return this.#passIfConfirmed();
   }
 
   get isCheckComplete(): boolean {
@@ -131,7 +136,7 @@ export class RollbackDetector {
   flush(nowMs: number): void {
     if (!this.isCheckComplete) return;
     this.#reportIfChanged();
-    if (this.#positionGrowth >= quietGrowthMin && this.#context.hasFreeSpace())
+    if (this.#positionGrowth >= quietGrowthMin && !this.#deps.disk.isLow)
       this.#persistVersions(nowMs);
   }
 
@@ -145,20 +150,19 @@ export class RollbackDetector {
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
     const reply = { nonce, isRollback, position: lastSeen?.position ?? 0 };
-    this.#context.send(from.id, { kind: 'store-version-reply', ...reply });
+    this.#deps.send(from.id, { kind: 'store-version-reply', ...reply });
   }
 
-  onStoreVersionReply(from: PeerIdentity, reply: StoreVersionReply): void {
-    const { nonce, isRollback, position } = reply;
-    if (nonce !== this.#context.currentVersion().nonce || this.#state === 'rolled-back') return;
+  onStoreVersionReply(from: PeerIdentity, { isRollback, nonce }: StoreVersionReply): CheckOutcome {
+    if (nonce !== this.#deps.runId || this.#state === 'rolled-back') return undefined;
     // Only a voter's reply counts, whether it confirms the version or reports a rollback.
-    if (!this.#isVoter(from)) return;
+    if (!this.#isVoter(from)) return undefined;
     if (isRollback) {
       this.#state = 'rolled-back';
-      return this.#context.onRollbackDetected(position);
+      return 'rolled-back';
     }
     this.#confirmingVoters.add(from.id);
-    this.#passIfConfirmed();
+    return this.#passIfConfirmed();
   }
 
   close(): void {
@@ -166,14 +170,14 @@ export class RollbackDetector {
       this.#persistVersions(/* nowMs */ Infinity);
   }
 
-  #passIfConfirmed(): void {
-    if (this.#membership === undefined || this.#state !== 'checking') return;
+  #passIfConfirmed(): CheckOutcome {
+    if (this.#membership === undefined || this.#state !== 'checking') return undefined;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
       this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id) && this.#canConfirm(peer.id);
-    if ([...this.#context.connectedAuthorizedPeers()].some(isUnconfirmed)) return;
+    if ([...this.#deps.peers.authorized.values()].some(isUnconfirmed)) return undefined;
     const quorum = new Quorum(this.#membership);
-    if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id])))
-      this.#passCheck();
+    const hasQuorum = quorum.isMetBy(new Set([...this.#confirmingVoters, this.#deps.self.id]));
+    return hasQuorum ? this.#passCheck() : undefined;
   }
 
   /**
@@ -182,7 +186,7 @@ export class RollbackDetector {
    * still answers the reports.
    */
   #canConfirm(id: ReplicaId): boolean {
-    const refusal = this.#context.refusalReceivedFrom(id);
+    const refusal = this.#deps.peers.refusalReceivedFrom(id);
     return refusal === undefined || refusal === 'removed';
   }
 
@@ -192,31 +196,24 @@ export class RollbackDetector {
     );
   }
 
-  #passCheck(): void {
-    if (this.#state !== 'checking') return;
+  #passCheck(): CheckOutcome {
+    if (this.#state !== 'checking') return undefined;
     this.#state = 'recording-start';
-    this.#context.onRollbackCheckPassed();
+    return 'confirmed';
   }
 
   #reportIfChanged(): void {
-    const { position } = this.#context.currentVersion();
+    const { position } = this.#deps.log.info();
     if (this.isCheckComplete && position === this.#reportedPosition) return;
     this.#reportedPosition = position;
-    for (const { id } of this.#context.connectedAuthorizedPeers()) this.#report(id);
+    for (const { id } of this.#deps.peers.authorized.values()) this.#report(id);
   }
 
   #report(to: ReplicaId): void {
-    const { versionAtStartup: atStartup } = this.#context;
-    const { count, nonce, position } = this.#context.currentVersion();
+    const { log, runId: nonce, send, versionAtStartup: atStartup } = this.#deps;
+    const version = { count: atStartup.count + 1, nonce, position: log.info().position };
     const wantsReply = this.#state !== 'passed';
-    this.#context.send(to, {
-      kind: 'store-version',
-      wantsReply,
-      count,
-      nonce,
-      position,
-      atStartup,
-    });
+    send(to, { kind: 'store-version', wantsReply, ...version, atStartup });
   }
 
   #track(version: StoreVersion): void {
@@ -243,7 +240,7 @@ export class RollbackDetector {
   }
 
   #shouldPersist(nowMs: number): boolean {
-    if (this.#state !== 'passed' || !this.#context.hasFreeSpace()) return false;
+    if (this.#state !== 'passed' || this.#deps.disk.isLow) return false;
     const sinceMs = nowMs - this.#persistedAtMs;
     if (this.#positionGrowth >= busyGrowthMin) return sinceMs >= busyPersistIntervalMs;
     return this.#positionGrowth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;
@@ -253,7 +250,7 @@ export class RollbackDetector {
     this.#positionGrowth = 0;
     this.#persistedAtMs = nowMs;
     const storeVersions = [...this.#versions.values()];
-    this.#context.persist({ kind: 'store-versions', storeVersions }, () => {});
+    this.#deps.persist({ kind: 'store-versions', storeVersions }, () => {});
   }
 }
 

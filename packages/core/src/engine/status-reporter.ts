@@ -1,56 +1,66 @@
 /** Builds the engine's status and counters from the protocol and the engine's components. */
-import type { MemberStatus, PeerStatus } from '../api/api.ts';
-import type { EngineStatus } from '../boundary.ts';
-import type { RslError } from '../errors/errors.ts';
+import type { MemberStatus } from '../api/api.ts';
+import type { EngineStatus, ExecutionProgress } from '../boundary.ts';
+import type { Counters } from '../metrics/counters.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
-import { type Member, noGroup } from '../paxos/membership.ts';
+import { type Member, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { ReplicaView } from '../paxos/protocol.ts';
+import type { UserData } from '../paxos/settings.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Endpoint, PeerAddress } from '../ports/transport.ts';
-import type { EngineComponents } from './components.ts';
-import type { LocalEngineOptions } from './engine-options.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { PeerTable } from './admission/peer-table.ts';
+import type { GroupCommit } from './group-commit.ts';
 import { explainMissingLeader } from './leadership/election-report.ts';
-import { peerStatusOf } from './members/connection-report.ts';
+import type { Lifecycle } from './lifecycle.ts';
 import { memberHealthOf } from './members/member-health.ts';
+import type { MemberMonitor } from './members/member-monitor.ts';
+import type { MembershipTracker } from './membership-tracker.ts';
+import type { Outbound } from './outbound.ts';
+import type { Quiescence } from './quiescence.ts';
 
-/** The engine state that the reporter reads. */
-interface StatusHost {
-  /** Undefined while the protocol is not running. */
-  view(): ReplicaView | undefined;
-  endpoint(): Endpoint | undefined;
-  isStopped(): boolean;
-  /** The error that stopped the engine, if any. */
-  failure(): RslError | undefined;
+interface StatusReporterDeps {
+  readonly self: ReplicaId;
+  readonly clock: Clock;
+  readonly membersMax: number;
+  readonly userData: UserData;
+  readonly skippedSlots: readonly Slot[];
+  readonly log: Pick<LogStore, 'info'>;
+  readonly counters: Counters;
+  readonly progress: Pick<ExecutionProgress, 'executedThrough'>;
+  readonly lifecycle: Lifecycle;
+  readonly tracker: MembershipTracker;
+  readonly peers: PeerTable;
+  readonly outbound: Pick<Outbound, 'framesDropped' | 'framesSent'>;
+  readonly quiescence: Pick<Quiescence, 'isQuiescent'>;
+  readonly groupCommit: Pick<GroupCommit, 'appends'>;
+  readonly memberMonitor: MemberMonitor;
 }
 
 export class StatusReporter {
-  readonly #components: EngineComponents;
-  readonly #options: LocalEngineOptions;
-  readonly #host: StatusHost;
+  readonly #deps: StatusReporterDeps;
 
-  constructor(components: EngineComponents, options: LocalEngineOptions, host: StatusHost) {
-    this.#components = components;
-    this.#options = options;
-    this.#host = host;
+  constructor(deps: StatusReporterDeps) {
+    this.#deps = deps;
   }
 
   status(): EngineStatus {
-    const { memberMonitor, membershipTracker, quiescence } = this.#components;
-    const { mode, bytesUsed, bytesFree, firstSlot } = this.#options.log.info();
-    const view = this.#host.view();
-    const failure = this.#host.failure();
-    const { membership } = membershipTracker;
+    const { lifecycle, log, memberMonitor, peers, progress, quiescence, tracker } = this.#deps;
+    const { mode, bytesUsed, bytesFree, firstSlot } = log.info();
+    const view = lifecycle.protocol?.view;
+    const { failure } = lifecycle;
+    const { membership } = tracker;
     const members = membership.members.map((member) => this.#memberStatus(member, view));
     const isConfigurationKnown = membership.members.length > 0;
     const isLeader = view?.role === 'phase2';
-    const dispatchedThrough = view?.dispatchedThrough ?? this.#executedThrough;
+    const dispatchedThrough = view?.dispatchedThrough ?? progress.executedThrough;
     return {
-      state: this.#host.isStopped() ? 'stopped' : stateOf(view),
+      state: lifecycle.isStopped ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
       alarms: memberMonitor.alarms,
       isQuiescent: quiescence.isQuiescent,
       leader: view?.leader?.id,
-      leaderCookie: isLeader ? this.#options.userData.leaderCookie : view?.leader?.cookie,
+      leaderCookie: isLeader ? this.#deps.userData.leaderCookie : view?.leader?.cookie,
       noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
       election: memberMonitor.ownElectionStatus,
       ballot: view?.promised ?? zeroBallot,
@@ -58,46 +68,36 @@ export class StatusReporter {
       restoredFrom: membership.initialState?.from,
       configuration: membership.number,
       members,
-      peers: (isConfigurationKnown ? [] : membershipTracker.seeds)
-        .slice(0, this.#options.limits.membersMax) // Limits the size of the status.
-        .map((peer) => this.peerStatus(peer)),
+      peers: (isConfigurationKnown ? [] : tracker.seeds)
+        .slice(0, this.#deps.membersMax) // Limits the size of the status.
+        .map((peer) => peers.statusOf(peer)),
       firstSlot: view?.firstSlot ?? firstSlot,
       proposedThrough: Math.max(dispatchedThrough, view?.proposedThrough ?? 0),
       dispatchedThrough,
-      skippedSlots: this.#options.recovered.skippedSlots,
+      skippedSlots: this.#deps.skippedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),
     };
   }
 
-  peerStatus(peer: PeerAddress | Member): PeerStatus {
-    const { admission } = this.#components;
-    return peerStatusOf(peer, this.#options.self, admission, this.#host.endpoint());
-  }
-
   counters(): Record<string, number> {
-    const { framesSent, framesDropped } = this.#components.outbound;
-    const { appends } = this.#components.groupCommit;
-    return { ...this.#options.counters.counts, framesSent, framesDropped, appends };
+    const { framesSent, framesDropped } = this.#deps.outbound;
+    const { appends } = this.#deps.groupCommit;
+    return { ...this.#deps.counters.counts, framesSent, framesDropped, appends };
   }
 
   #memberStatus(member: Member, view: ReplicaView | undefined): MemberStatus {
-    const { memberMonitor } = this.#components;
     const { id, role, store } = member;
-    const { clock, self, userData } = this.#options;
+    const { clock, lifecycle, memberMonitor, peers, progress, self, userData } = this.#deps;
     const applicationVersion = memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
     const election = memberMonitor.electionStatusOfMember(id);
-    const status = { ...this.peerStatus(member), store, role, applicationVersion, election };
+    const status = { ...peers.statusOf(member), store, role, applicationVersion, election };
     // Only a leader reports the health of members.
-    if (view?.role !== 'phase2' || this.#host.isStopped()) return status;
-    const own = { executedThrough: this.#executedThrough, votePayload: userData.votePayload };
+    if (view?.role !== 'phase2' || lifecycle.isStopped) return status;
+    const own = { executedThrough: progress.executedThrough, votePayload: userData.votePayload };
     const reported = id === self ? own : memberMonitor.lastReplyOf(id);
-    const sources = { view, endpoint: this.#host.endpoint(), reported, nowMs: clock.nowMs() };
+    const sources = { view, endpoint: peers.endpoint, reported, nowMs: clock.nowMs() };
     return { ...status, health: memberHealthOf(member, sources) };
-  }
-
-  get #executedThrough(): Slot {
-    return this.#options.application.progress.executedThrough;
   }
 }
 

@@ -313,7 +313,7 @@ test('a non-voter learns the leader from hints', () => {
   expect(voter.paxos.view.leader).toBeUndefined();
 });
 
-test('a new voter does not vote until it is admitted (S2a)', () => {
+test('a new voter does not vote before its rollback check passes (S2a)', () => {
   const { paxos, step, receive } = createReplica(2, { isAwaitingRollbackCheck: true });
   expect(paxos.view.isVoter).toBe(false);
   expect(receive(1, phase1a(firstBallot))).toEqual([]);

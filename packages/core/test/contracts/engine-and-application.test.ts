@@ -19,7 +19,7 @@ import type { Protocol } from '../../src/paxos/protocol.ts';
 import { noOp } from '../../src/paxos/value.ts';
 import type { LogStore } from '../../src/ports/log-store.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
-import { ballot, group, member } from '../paxos/fixture.ts';
+import { ballot, group } from '../paxos/fixture.ts';
 import { testViolation } from './test-violation.ts';
 import { trustedThrough } from '../stored-state-fixture.ts';
 
@@ -169,22 +169,14 @@ testViolation(
     // The fake `isIdle` turns false between the decision to quiesce and the contract's check.
     let idleChecks = 0;
     const leader = { id: 1, ballot: ballot(1, 1) };
-    const view = { role: 'phase2', ballot: leader.ballot, leader, membership: group(1) };
-    const quiescence = new Quiescence(
-      {
-        self: member(1),
-        clock: { ...systemClock, nowMs: () => 1_000 * idleChecks },
-        protocol: () => ({ view, isIdle: true }) as unknown as Protocol,
-        connectedAuthorizedPeers: () => [],
-        send: () => undefined,
-        isIdle: () => (idleChecks += 1) < 4,
-        flushStoreVersions: () => undefined,
-        onQuiesce: () => undefined,
-        onQuiescenceEnded: () => undefined,
+    const protocol = {
+      view: { role: 'phase2', ballot: leader.ballot, leader, membership: group(1) },
+      get isIdle() {
+        return (idleChecks += 1) < 3;
       },
-      { electionTimeoutMsMin: 300, quiesceAfterMs: 500 },
-    );
-    idleChecks = 1;
-    quiescence.onTurnEnd();
+    };
+    const timings = { electionTimeoutMsMin: 300, quiesceAfterMs: 500 };
+    const deps = { self: 1, clock: systemClock, timings, peers: { authorized: new Map() } };
+    new Quiescence(deps as never).advance(protocol as unknown as Protocol, true);
   },
 );

@@ -2,7 +2,11 @@
 import { expect, test } from 'vitest';
 import type { EngineMessage } from '../../src/codec/engine-codec.ts';
 import { groupIdOf } from '../../src/codec/membership-codec.ts';
-import { Bootstrapper, type BootstrapMessage } from '../../src/engine/bootstrapper.ts';
+import {
+  type BootstrapAction,
+  type BootstrapMessage,
+  Bootstrapper,
+} from '../../src/engine/bootstrapper.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { InitialState, Membership } from '../../src/paxos/membership.ts';
 import { group, member, storeOf } from '../paxos/fixture.ts';
@@ -27,42 +31,51 @@ const fromBackup = {
 /** Creates replica 1, connected to 2 and 3. Its writes stay pending until `completeWrites`. */
 function createFixture(membership?: Membership, agreed?: Membership, initialState?: InitialState) {
   const sent: { to: number; message: EngineMessage }[] = [];
-  const writes: { record: LogRecord; then: () => void }[] = [];
+  const writes: LogRecord[] = [];
   const bootstrapped: Membership[] = [];
   const rollbacks = { count: 0 };
   const bootstrapper = new Bootstrapper(
     {
       groupName,
       self: { id: 1, store: storeOf(1) },
-      peerStatus: (peer) => ({ ...peer, connected: true }),
-      allConnectedPeers: () => [2, 3].map((id) => ({ id, store: storeOf(id) })),
+      configuredPeers: [],
+      peers: {
+        all: [2, 3].map((id) => ({ id, store: storeOf(id) })),
+        statusOf: (peer) => ({ ...peer, connected: true }),
+      },
       send: (to, message) => sent.push({ to, message }),
-      persist: (record, then) => writes.push({ record, then }),
-      setSeeds: () => {},
-      mayGroupAlreadyExist: () => false,
-      hasPassedRollbackCheck: () => true,
-      onBootstrapped: (adopted) => bootstrapped.push(adopted),
-      onRollbackDetected: () => void (rollbacks.count += 1),
+      admission: { setSeeds() {}, mayGroupAlreadyExist: false },
+      rollbackDetector: { isCheckComplete: true },
     },
     membership,
     agreed,
   );
   if (initialState !== undefined) bootstrapper.setInitialState(initialState);
+  const perform = (action: BootstrapAction | undefined): void => {
+    if (action?.kind === 'rolled-back') rollbacks.count += 1;
+    else if (action?.kind === 'resume') bootstrapped.push(action.membership);
+    else if (action !== undefined) writes.push(action);
+  };
   const receive = (from: number, message: BootstrapMessage, store = storeOf(from)): void =>
-    bootstrapper.onMessage({ id: from, store }, message);
+    perform(bootstrapper.onMessage({ id: from, store }, message));
   const completeWrites = (): void => {
-    for (const { then } of writes.splice(0)) then();
+    for (const record of writes.splice(0)) {
+      if (record.kind === 'configuration') bootstrapped.push(record.membership);
+      perform(bootstrapper.onDurable());
+    }
   };
   const recipientsOf = (kind: EngineMessage['kind']): number[] =>
     sent.filter(({ message }) => message.kind === kind).map(({ to }) => to);
-  return { rollbacks, bootstrapper, bootstrapped, receive, completeWrites, recipientsOf, writes };
+  const tick = (nowMs: number): void => perform(bootstrapper.onTick(nowMs, 100));
+  const state = { rollbacks, bootstrapper, bootstrapped };
+  return { ...state, tick, receive, completeWrites, recipientsOf, writes };
 }
 
 /** Calls `bootstrap` on replica 1, which durably accepts its own proposal. */
 function startBootstrap(initialState?: InitialState) {
   const fixture = createFixture(undefined, undefined, initialState);
   const result = fixture.bootstrapper.bootstrap(addresses, 10_000);
-  fixture.bootstrapper.onTick(0, 100);
+  fixture.tick(0);
   fixture.completeWrites();
   return { ...fixture, result };
 }
@@ -82,14 +95,14 @@ test('bootstraps only when every member has accepted, not just a quorum (S10)', 
 
 test('resolves only when a quorum has stored the configuration (S10)', async () => {
   // Otherwise, if the only disk that has it is wiped, the other two members wait forever.
-  const { bootstrapper, receive, completeWrites, result, recipientsOf } = startBootstrap();
+  const { tick, receive, completeWrites, result, recipientsOf } = startBootstrap();
   for (const id of [2, 3]) receive(id, { kind: 'bootstrap-accepted', group: initial.group });
   completeWrites();
   receive(2, { kind: 'bootstrapped', membership: initial }, storeOf(9));
   receive(3, { kind: 'bootstrapped', membership: membershipOf(2, 3) });
   expect(await Promise.race([result, Promise.resolve('pending')])).toBe('pending');
   // Their confirmations may have been lost, so replica 1 requests them again.
-  bootstrapper.onTick(100, 100);
+  tick(100);
   expect(recipientsOf('discover')).toEqual([2, 3, 2, 3]);
   receive(3, { kind: 'bootstrapped', membership: initial });
   expect(await result).toBe('bootstrapped');
@@ -163,11 +176,11 @@ test('announces the new group only after its configuration is durable (P2, R4)',
 });
 
 test('rejects a bootstrap call after accepting a different membership (S10)', async () => {
-  const { bootstrapper } = createFixture(undefined, membershipOf(1, 2, 4));
+  const { bootstrapper, tick } = createFixture(undefined, membershipOf(1, 2, 4));
   let outcome: unknown = 'pending';
   const settle = (value: unknown): void => void (outcome = value);
   void bootstrapper.bootstrap(addresses, 10_000).then(settle, settle);
-  for (const nowMs of [0, 100, 2_100]) bootstrapper.onTick(nowMs, 100);
+  for (const nowMs of [0, 100, 2_100]) tick(nowMs);
   await new Promise((resolve) => setImmediate(resolve));
   const message = expect.stringMatching(/members 1, 2, 4.*create the group again/);
   expect(outcome).toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED', message });
@@ -176,9 +189,7 @@ test('rejects a bootstrap call after accepting a different membership (S10)', as
 test('a group bootstrapped from a backup starts after its slot and records it', async () => {
   const { bootstrapped, receive, completeWrites, result, writes } = startBootstrap(backup);
   for (const from of [2, 3]) receive(from, { kind: 'bootstrap-accepted', group: fromBackup.group });
-  expect(writes.map(({ record }) => record)).toEqual([
-    { kind: 'configuration', membership: fromBackup },
-  ]);
+  expect(writes).toEqual([{ kind: 'configuration', membership: fromBackup }]);
   completeWrites();
   expect(bootstrapped).toEqual([fromBackup]);
   receive(2, { kind: 'bootstrapped', membership: fromBackup });
@@ -264,11 +275,11 @@ const second = { ...initial, number: 2, firstSlot: 10, members: initial.members.
 test('a refusal does not fail a replica that then learns of the existing group', async () => {
   // The replica has lost its log, and the reply to `discover` arrives while it is writing.
   const existing = { ...second, group: membershipOf(2, 3).group };
-  const { bootstrapper, receive, completeWrites, result } = startBootstrap();
+  const { tick, receive, completeWrites, result } = startBootstrap();
   receive(2, { kind: 'bootstrap-refused', group: initial.group, reason: 'it has a group' });
-  bootstrapper.onTick(100, 100);
+  tick(100);
   receive(2, { kind: 'bootstrapped', membership: existing });
-  bootstrapper.onTick(5_000, 100);
+  tick(5_000);
   completeWrites();
   expect(await result).toBe('already-bootstrapped');
 });
@@ -289,19 +300,19 @@ test('rejects every call on a replica that has restarted with its group (S10)', 
 });
 
 test('a replica that is not listed proposes nothing, and says so on timeout (S10)', async () => {
-  const { bootstrapper, writes } = createFixture();
+  const { bootstrapper, tick, writes } = createFixture();
   const result = bootstrapper.bootstrap(addresses.slice(1), 1_000);
-  for (let nowMs = 0; nowMs <= 1_000; nowMs += 100) bootstrapper.onTick(nowMs, 100);
+  for (let nowMs = 0; nowMs <= 1_000; nowMs += 100) tick(nowMs);
   await expect(result).rejects.toThrow('replica 1 is not among members 2, 3');
   expect(writes).toEqual([]);
 });
 
 test('concurrent calls share one attempt, and each keeps its own deadline', async () => {
-  const { bootstrapper, receive, completeWrites, result } = startBootstrap();
+  const { bootstrapper, tick, receive, completeWrites, result } = startBootstrap();
   const impatient = bootstrapper.bootstrap(addresses, 50);
   const patient = bootstrapper.bootstrap(addresses.toReversed(), 10_000);
   await expect(bootstrapper.bootstrap(addresses.slice(1), 50)).rejects.toThrow('in progress');
-  bootstrapper.onTick(50, 100);
+  tick(50);
   await expect(impatient).rejects.toMatchObject({ code: 'RSL_BOOTSTRAP_INCOMPLETE' });
   for (const id of [2, 3]) receive(id, { kind: 'bootstrap-accepted', group: initial.group });
   completeWrites();

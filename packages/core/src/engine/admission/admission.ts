@@ -11,47 +11,43 @@
  * not know. The replica may have missed a membership change, but it cannot rely on that peer.
  */
 import type { Alarm } from '../../api/api.ts';
+import type { ExecutionProgress } from '../../boundary.ts';
 import {
   type EngineMessage,
   engineMessageKinds,
   type RefusalReason,
 } from '../../codec/engine-codec.ts';
 import type { Envelope, Frame } from '../../codec/frame.ts';
-import type { Limits, Timings } from '../../limits.ts';
-import { type Membership, noGroup, type ReplicaId, type StoreId } from '../../paxos/membership.ts';
+import type { Timings } from '../../limits.ts';
+import { type Membership, noGroup, type ReplicaId } from '../../paxos/membership.ts';
 import {
   type ExtraPeer,
   type PeerClass,
   logReaderClasses,
   trustedSourceClasses,
 } from '../../paxos/peer-class.ts';
+import type { Protocol, ReplicaView } from '../../paxos/protocol.ts';
 import { Quorum } from '../../paxos/quorum.ts';
-import type { Slot } from '../../paxos/slot.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { PeerAddress, PeerIdentity } from '../../ports/transport.ts';
-import type { EngineContext } from '../engine-context.ts';
-import { guestClasses, type MembershipTracker } from '../membership-tracker.ts';
-import { AddressChooser } from './address-chooser.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
+import type { MembershipTracker } from '../membership-tracker.ts';
+import type { AddressChooser } from './address-chooser.ts';
 import { isAllowed } from './message-access.ts';
-import { ReceivedRefusals, SentRefusals } from './refusals.ts';
+import type { PeerTable } from './peer-table.ts';
+import type { SentRefusals } from './refusals.ts';
 
-type AdmissionContext = Pick<EngineContext, 'clock' | 'logger' | 'protocol' | 'self' | 'send'>;
-
-export interface AdmissionOptions {
+interface AdmissionDeps {
+  readonly self: PeerIdentity;
+  readonly clock: Clock;
+  readonly membersMax: number;
+  readonly timings: Pick<Timings, 'discoveryIntervalMs' | 'electionTimeoutMsMin'>;
+  readonly progress: Pick<ExecutionProgress, 'executedThrough'>;
   readonly tracker: MembershipTracker;
-  /** The replica's `peers` option. */
-  readonly peers: readonly PeerAddress[];
-  readonly limits: Limits;
-  readonly timings: Timings;
-  executedThrough(): Slot;
-  setPeers(peers: readonly PeerAddress[]): void;
-  /** Called when a peer is added to or removed from `connectedAuthorizedPeers`. */
-  onAuthorizedPeerChange(peer: PeerIdentity, up: boolean): void;
-  onAlarms(alarms: readonly Alarm[]): void;
-}
-
-interface Connection {
-  readonly peer: PeerIdentity;
-  classes: ReadonlySet<PeerClass>;
+  readonly peers: PeerTable;
+  readonly addressChooser: AddressChooser;
+  readonly sentRefusals: SentRefusals;
+  readonly send: SendEngineMessage;
 }
 
 /** A claim expires unless it is repeated within this time. */
@@ -60,15 +56,11 @@ const claimTtlMs = 5_000;
 const claimAlarmDelayMs = 1_000;
 
 export class Admission {
-  readonly #context: AdmissionContext;
-  readonly #options: AdmissionOptions;
+  readonly #deps: AdmissionDeps;
   readonly #tracker: MembershipTracker;
-  readonly #connections = new Map<ReplicaId, Connection>();
-  readonly #addressChooser: AddressChooser;
-  readonly #sentRefusals: SentRefusals;
-  readonly #receivedRefusals: ReceivedRefusals;
-  /** The connected peers that may read the log. */
-  readonly connectedAuthorizedPeers = new Map<ReplicaId, PeerIdentity>();
+  readonly #peers: PeerTable;
+  /** The changes to `PeerTable.authorized` that the event loop has not taken yet, oldest first. */
+  readonly peerChanges: { readonly peer: PeerIdentity; readonly up: boolean }[] = [];
   /** Trusted peers that have sent frames from a later configuration than this replica knows of. */
   readonly #peersAhead = new Set<ReplicaId>();
   /** The current claim: the peer that last made it, and when it was first and last made. */
@@ -79,53 +71,11 @@ export class Admission {
   #checkedAtMs = -Infinity;
   #outOfContactSinceMs: number | undefined;
 
-  constructor(context: AdmissionContext, options: AdmissionOptions) {
-    this.#context = context;
-    this.#options = options;
-    this.#tracker = options.tracker;
-    this.#quorum = new Quorum(options.tracker.membership);
-    this.#addressChooser = new AddressChooser(options.peers, context.logger);
-    this.#sentRefusals = new SentRefusals(context);
-    this.#receivedRefusals = new ReceivedRefusals(context.self.id);
-  }
-
-  // ---- classes
-
-  /**
-   * Returns the classes of a frame's sender. The cached classes apply only if the store ID (the ID
-   * of the peer's log) matches, because a delayed frame may come from an earlier connection.
-   */
-  classesOfSender(from: PeerIdentity): ReadonlySet<PeerClass> {
-    const connection = this.#connections.get(from.id);
-    if (connection?.peer.store === from.store) return connection.classes;
-    return this.#tracker.classify(from);
-  }
-
-  /**
-   * Returns the classes of a peer. A disconnected member still counts as a member, so that the
-   * engine tries to send to it. That send fails, which makes the transport emit `drain` when the
-   * member reconnects.
-   */
-  peerClassesOf(id: ReplicaId): ReadonlySet<PeerClass> {
-    const connection = this.#connections.get(id);
-    if (connection !== undefined) return connection.classes;
-    const member = this.#tracker.membership.members.find((other) => other.id === id);
-    return member === undefined ? guestClasses : this.#tracker.classify(member);
-  }
-
-  /** Returns the store ID of a connected peer, even if the peer is a guest. */
-  storeOf(id: ReplicaId): StoreId | undefined {
-    return this.#connections.get(id)?.peer.store;
-  }
-
-  /** Every connected peer, including guests. */
-  get allConnectedPeers(): readonly PeerIdentity[] {
-    return [...this.#connections.values()].map(({ peer }) => peer);
-  }
-
-  /** Returns the reason that `peer` recently gave for not admitting this replica, if any. */
-  refusalReceivedFrom(peer: ReplicaId): RefusalReason | undefined {
-    return this.#receivedRefusals.reasonOf(peer);
+  constructor(deps: AdmissionDeps) {
+    this.#deps = deps;
+    this.#tracker = deps.tracker;
+    this.#peers = deps.peers;
+    this.#quorum = new Quorum(deps.tracker.membership);
   }
 
   /**
@@ -136,11 +86,11 @@ export class Admission {
     return this.#claim !== undefined;
   }
 
-  // ---- class changes, which reach the transport and `connectedAuthorizedPeers` only in `flush`
+  // ---- class changes, which reach the transport and `PeerTable.authorized` only in `flush`
 
-  setMembership(membership: Membership): void {
+  setMembership(membership: Membership, protocol: Protocol | undefined): void {
     this.#tracker.setMembership(membership);
-    this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots();
+    this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots(protocol);
     this.#quorum = new Quorum(membership);
     this.#claim = undefined;
     this.#reclassify();
@@ -165,13 +115,13 @@ export class Admission {
   }
 
   #reclassify(): void {
-    for (const connection of this.#connections.values())
+    for (const connection of this.#peers.connections.values())
       connection.classes = this.#tracker.classify(connection.peer);
     this.#needsFlush = true;
   }
 
   /**
-   * Applies pending class changes to the transport's peer list and to `connectedAuthorizedPeers`.
+   * Applies pending class changes to the transport's peer list and to `PeerTable.authorized`.
    * Changes are applied together, so that a peer that moves from one class to another stays
    * connected.
    */
@@ -179,54 +129,56 @@ export class Admission {
     if (!this.#needsFlush) return;
     this.#needsFlush = false;
     this.#updatePeerList();
-    for (const id of this.#connections.keys()) this.#updateAuthorizedPeer(id);
+    for (const id of this.#peers.connections.keys()) this.#updateAuthorizedPeer(id);
   }
 
   #updatePeerList(): void {
-    const dialedPeers = this.#tracker.dialedPeers.map((peer) => this.#addressChooser.choose(peer));
-    const inbound = [...this.#connections.values()]
+    const dialedPeers = this.#tracker.dialedPeers.map((peer) =>
+      this.#deps.addressChooser.choose(peer),
+    );
+    const inbound = [...this.#peers.connections.values()]
       .filter(({ classes, peer }) => isListedWhileConnected(classes, peer, dialedPeers))
-      .slice(0, this.#options.limits.membersMax)
+      .slice(0, this.#deps.membersMax)
       .map(({ peer }) => ({ id: peer.id, addresses: {} }));
     const peers = [...dialedPeers, ...inbound];
     const peerListJson = JSON.stringify(peers);
     if (peerListJson === this.#peerListJson) return;
     this.#peerListJson = peerListJson;
-    this.#options.setPeers(peers);
+    this.#peers.endpoint?.setPeers(peers);
   }
 
   #updateAuthorizedPeer(id: ReplicaId): void {
-    const connection = this.#connections.get(id);
-    const previous = this.connectedAuthorizedPeers.get(id);
+    const connection = this.#peers.connections.get(id);
+    const previous = this.#peers.authorized.get(id);
     const isAuthorized =
       connection !== undefined && isAllowed(logReaderClasses, connection.classes);
     if (isAuthorized && previous !== connection.peer) {
-      this.connectedAuthorizedPeers.set(id, connection.peer);
-      this.#options.onAuthorizedPeerChange(connection.peer, /* up */ true);
+      this.#peers.authorized.set(id, connection.peer);
+      this.peerChanges.push({ peer: connection.peer, up: true });
     } else if (!isAuthorized && previous !== undefined) {
-      this.connectedAuthorizedPeers.delete(id);
-      this.#options.onAuthorizedPeerChange(previous, /* up */ false);
+      this.#peers.authorized.delete(id);
+      this.peerChanges.push({ peer: previous, up: false });
     }
   }
 
   // ---- events
 
-  onConnection(peer: PeerIdentity, up: boolean): void {
+  /** Returns true if the peer list may have changed, in which case the caller must `flush`. */
+  onConnection(peer: PeerIdentity, up: boolean): boolean {
     const { id } = peer;
     const classes = this.#tracker.classify(peer);
-    if (up) this.#connections.set(id, { peer, classes });
+    if (up) this.#peers.connections.set(id, { peer, classes });
     else {
-      this.#connections.delete(id);
-      this.#sentRefusals.onDisconnected(id);
-      this.#receivedRefusals.onDisconnected(id);
+      this.#peers.connections.delete(id);
+      this.#deps.sentRefusals.onDisconnected(id);
+      this.#peers.receivedRefusals.onDisconnected(id);
     }
     this.#updateAuthorizedPeer(id);
     // Some peers are on the peer list only while they are connected: former members, and every peer
     // if this replica has neither a group nor seeds. For other peers, the list does not change.
-    if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
-    // Defer `flush`, so that the peer list does not change inside the transport's own event.
+    if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return false;
     this.#needsFlush = true;
-    this.#context.clock.defer(() => this.flush());
+    return true;
   }
 
   /** Called for every valid frame. `isDenied` is true if the sender was not allowed to send it. */
@@ -250,13 +202,13 @@ export class Admission {
     if (membership.number > 0 && envelope.group !== membership.group) return;
     if (isAllowed(trustedSourceClasses, classes)) return void this.#peersAhead.add(from);
     if (classes.has('seed')) return;
-    const atMs = this.#context.clock.nowMs();
+    const atMs = this.#deps.clock.nowMs();
     this.#claim = { peer: from, sinceMs: this.#claim?.sinceMs ?? atMs, atMs };
   }
 
   /** Tells a connected peer why it is not admitted. Does nothing if the peer is authorized. */
   #refuse(from: ReplicaId, classes: ReadonlySet<PeerClass>, { group }: Envelope): void {
-    if (isAllowed(logReaderClasses, classes) || !this.#connections.has(from)) return;
+    if (isAllowed(logReaderClasses, classes) || !this.#peers.connections.has(from)) return;
     const { membership, latestConfigNumber } = this.#tracker;
     let reason: RefusalReason = latestConfigNumber === 1 ? 'not-initial-member' : 'not-member';
     if (classes.has('former')) reason = 'removed';
@@ -264,7 +216,7 @@ export class Admission {
       if (classes.has('seed')) return; // The seed is waiting for the group, like this replica.
       reason = 'not-listed';
     } else if (group !== noGroup && group !== membership.group) reason = 'other-group';
-    this.#sentRefusals.refuse(from, reason);
+    this.#deps.sentRefusals.refuse(from, reason);
   }
 
   /** Called for each engine message that has passed the access check. */
@@ -274,9 +226,9 @@ export class Admission {
         return this.#onRefused(from, message.reason);
       case 'status-request':
         // A replica polls only the peers that it has authorized, so the sender has admitted us.
-        if (isAllowed(trustedSourceClasses, this.classesOfSender(from)))
-          return this.#receivedRefusals.onAdmitted(from.id);
-        return this.#receivedRefusals.forget(from.id);
+        if (isAllowed(trustedSourceClasses, this.#peers.classesOfSender(from)))
+          return this.#peers.receivedRefusals.onAdmitted(from.id);
+        return this.#peers.receivedRefusals.forget(from.id);
       case 'reconfiguration-complete':
       case 'bootstrapped':
         return this.#onMembershipReported(from.id, message);
@@ -288,10 +240,11 @@ export class Admission {
   #onRefused(from: PeerIdentity, reason: RefusalReason): void {
     const isTrustedOrSeed = isAllowed(
       [...trustedSourceClasses, 'seed'],
-      this.classesOfSender(from),
+      this.#peers.classesOfSender(from),
     );
-    if (!this.#connections.has(from.id) || !(isTrustedOrSeed || reason === 'other-group')) return;
-    this.#receivedRefusals.onRefused(from.id, reason, this.#context.clock.nowMs());
+    if (!this.#peers.connections.has(from.id) || !(isTrustedOrSeed || reason === 'other-group'))
+      return;
+    this.#peers.receivedRefusals.onRefused(from.id, reason, this.#deps.clock.nowMs());
   }
 
   #onMembershipReported(
@@ -300,7 +253,7 @@ export class Admission {
   ) {
     const { latestConfigNumber, membership: own } = this.#tracker;
     if (own.number > 0 && membership.group !== own.group) return;
-    this.#receivedRefusals.onAdmitted(from);
+    this.#peers.receivedRefusals.onAdmitted(from);
     this.#tracker.onMembershipReported(membership);
     if (this.#tracker.latestConfigNumber > latestConfigNumber) this.#claim = undefined;
     if (kind === 'reconfiguration-complete')
@@ -309,40 +262,39 @@ export class Admission {
     this.flush();
   }
 
-  onTick(nowMs: number): void {
+  /** Returns the current alarms if it has checked for them. The caller must `flush` afterwards. */
+  onTick(nowMs: number, protocol: Protocol | undefined): readonly Alarm[] | undefined {
     const tracker = this.#tracker;
-    if (tracker.lacksEarlierSlots && !this.#lacksEarlierSlots()) {
+    if (tracker.lacksEarlierSlots && !this.#lacksEarlierSlots(protocol)) {
       tracker.lacksEarlierSlots = false;
       this.#reclassify();
     }
-    if (nowMs - this.#checkedAtMs >= this.#options.timings.discoveryIntervalMs) {
-      this.#checkedAtMs = nowMs;
-      this.#receivedRefusals.expire(nowMs);
-      if (this.#claim && nowMs - this.#claim.atMs >= claimTtlMs) this.#claim = undefined;
-      this.#checkContact(nowMs);
-      this.#chooseAddresses(nowMs);
-      this.#askForConfiguration();
-      this.#options.onAlarms(this.#alarms(nowMs));
-    }
-    this.flush();
+    if (nowMs - this.#checkedAtMs < this.#deps.timings.discoveryIntervalMs) return undefined;
+    this.#checkedAtMs = nowMs;
+    this.#peers.receivedRefusals.expire(nowMs);
+    if (this.#claim && nowMs - this.#claim.atMs >= claimTtlMs) this.#claim = undefined;
+    this.#checkContact(nowMs, protocol?.view);
+    this.#chooseAddresses(nowMs);
+    this.#askForConfiguration();
+    return this.#alarms(nowMs);
   }
 
   /** Whether ticks may be suspended. They must go on while this replica is cut off or refused. */
   get isIdle(): boolean {
-    return !this.#tracker.isCutOff && this.#receivedRefusals.alarms.length === 0;
+    return !this.#tracker.isCutOff && this.#peers.receivedRefusals.alarms.length === 0;
   }
 
   /** Forgets all connections, and cancels any pending update of the transport's peer list. */
   close(): void {
     this.#needsFlush = false;
-    this.#connections.clear();
-    this.connectedAuthorizedPeers.clear();
+    this.#peers.connections.clear();
+    this.#peers.authorized.clear();
   }
 
   /** True if this replica still lacks slots from before the current configuration. */
-  #lacksEarlierSlots(): boolean {
-    const through = this.#context.protocol()?.view.dispatchedThrough;
-    return (through ?? this.#options.executedThrough()) < this.#tracker.membership.firstSlot - 1;
+  #lacksEarlierSlots(protocol: Protocol | undefined): boolean {
+    const through = protocol?.view.dispatchedThrough ?? this.#deps.progress.executedThrough;
+    return through < this.#tracker.membership.firstSlot - 1;
   }
 
   // ---- finding the group after a missed membership change
@@ -352,15 +304,14 @@ export class Admission {
    * timeout. The replica is in contact if it is a voter that knows a leader, or if it is connected
    * to a quorum. In either case, it would hear of a membership change.
    */
-  #checkContact(nowMs: number): void {
+  #checkContact(nowMs: number, view: ReplicaView | undefined): void {
     const tracker = this.#tracker;
     if (tracker.membership.number === 0) return;
-    const view = this.#context.protocol()?.view;
-    const membersInContact = [...this.connectedAuthorizedPeers.keys()].filter(
-      (id) => this.peerClassesOf(id).has('member') && this.refusalReceivedFrom(id) === undefined,
+    const peers = this.#peers;
+    const membersInContact = [...peers.authorized.keys()].filter(
+      (id) => peers.classesOf(id).has('member') && peers.refusalReceivedFrom(id) === undefined,
     );
-    if (tracker.classify(this.#context.self).has('member'))
-      membersInContact.push(this.#context.self.id);
+    if (tracker.classify(this.#deps.self).has('member')) membersInContact.push(this.#deps.self.id);
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
     if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
@@ -369,15 +320,15 @@ export class Admission {
       if (view?.leader !== undefined) tracker.excludeMembersFromSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;
     const outOfContactMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);
-    const isCutOff = outOfContactMs >= this.#options.timings.electionTimeoutMsMin;
+    const isCutOff = outOfContactMs >= this.#deps.timings.electionTimeoutMsMin;
     if (isCutOff === tracker.isCutOff) return;
     tracker.isCutOff = isCutOff;
     this.#reclassify();
   }
 
   #chooseAddresses(nowMs: number): void {
-    const isConnected = ({ id, store }: PeerIdentity): boolean => this.storeOf(id) === store;
-    if (this.#addressChooser.update(this.#tracker.dialedMembers, isConnected, nowMs))
+    const isConnected = ({ id, store }: PeerIdentity): boolean => this.#peers.storeOf(id) === store;
+    if (this.#deps.addressChooser.update(this.#tracker.dialedMembers, isConnected, nowMs))
       this.#needsFlush = true;
   }
 
@@ -387,9 +338,9 @@ export class Admission {
    */
   #askForConfiguration(): void {
     if (this.#tracker.membership.number > 0) {
-      for (const [id, { classes }] of this.#connections) {
+      for (const [id, { classes }] of this.#peers.connections) {
         if (this.#peersAhead.has(id) || classes.has('seed'))
-          this.#context.send(id, { kind: 'discover' });
+          this.#deps.send(id, { kind: 'discover' });
       }
     }
     this.#peersAhead.clear();
@@ -397,14 +348,14 @@ export class Admission {
 
   #alarms(nowMs: number): readonly Alarm[] {
     const { isCutOff, membership } = this.#tracker;
-    const { alarms } = this.#receivedRefusals;
+    const { alarms } = this.#peers.receivedRefusals;
     if (this.#claim === undefined || (membership.number > 0 && !isCutOff)) return alarms;
     if (nowMs - this.#claim.sinceMs < claimAlarmDelayMs) return alarms;
     const message =
       `replica ${this.#claim.peer} claims to be in a configuration of this group that this ` +
       'replica does not know, and no trusted replica confirms that; if the members have changed, ' +
       'restart this replica with the current members in `peers` or `members`';
-    return [...alarms, { kind: 'unknown-members', member: this.#context.self.id, message }];
+    return [...alarms, { kind: 'unknown-members', member: this.#deps.self.id, message }];
   }
 }
 

@@ -5,7 +5,9 @@
 import type { Alarm } from '../../api/api.ts';
 import type { RefusalReason } from '../../codec/engine-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
 
 const resendIntervalMs = 1_000;
 const logIntervalMs = 60_000;
@@ -26,8 +28,14 @@ const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
   'not-listed': 'it is not in the `peers` or `members` of this replica, which has no group yet',
 };
 
+interface SentRefusalsDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly send: SendEngineMessage;
+}
+
 export class SentRefusals {
-  readonly #context: Pick<EngineContext, 'clock' | 'logger' | 'send'>;
+  readonly #deps: SentRefusalsDeps;
   /** When each connected peer was last sent a refusal. */
   readonly #sentAtMs = new Map<ReplicaId, number>();
   /**
@@ -38,17 +46,17 @@ export class SentRefusals {
   readonly #loggedRefusals = new Set<string>();
   #logIntervalStartMs = -Infinity;
 
-  constructor(context: Pick<EngineContext, 'clock' | 'logger' | 'send'>) {
-    this.#context = context;
+  constructor(deps: SentRefusalsDeps) {
+    this.#deps = deps;
   }
 
   refuse(peer: ReplicaId, givenReason: RefusalReason): void {
-    const nowMs = this.#context.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     if (givenReason === 'other-group') this.#inOtherGroup.add(peer);
     const reason = this.#inOtherGroup.has(peer) ? 'other-group' : givenReason;
     if (nowMs - (this.#sentAtMs.get(peer) ?? -Infinity) < resendIntervalMs) return;
     this.#sentAtMs.set(peer, nowMs);
-    this.#context.send(peer, { kind: 'not-admitted', reason });
+    this.#deps.send(peer, { kind: 'not-admitted', reason });
     if (nowMs - this.#logIntervalStartMs >= logIntervalMs) {
       this.#logIntervalStartMs = nowMs;
       this.#loggedRefusals.clear();
@@ -58,7 +66,7 @@ export class SentRefusals {
     this.#loggedRefusals.add(key);
     const advice = adviceForOperator[reason];
     const fields = { event: 'peer-refused', peer, reason };
-    this.#context.logger.warn(fields, `refused replica ${peer}: ${advice}`);
+    this.#deps.logger.warn(fields, `refused replica ${peer}: ${advice}`);
   }
 
   onDisconnected(peer: ReplicaId): void {

@@ -3,11 +3,15 @@
  * writes have stalled, so that the leader can learn why this replica's votes are late.
  */
 import type { Timings } from '../../limits.ts';
+import type { Counters } from '../../metrics/counters.ts';
 import { canLead, type ElectionPolicy } from '../../paxos/election/policy.ts';
 import type { Input } from '../../paxos/input.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
 import type { GroupCommit } from '../group-commit.ts';
+import type { Inbox } from '../inbox.ts';
 
 /** The current settings. Each configuration has a new protocol instance, which starts from them. */
 export interface ElectionState {
@@ -16,15 +20,18 @@ export interface ElectionState {
   readonly timings: Timings & { electionTimeoutMsMin: number };
 }
 
-type ElectionControlContext = Pick<
-  EngineContext,
-  'clock' | 'counters' | 'logger' | 'pushInput' | 'self'
->;
+interface ElectionControlDeps {
+  readonly self: ReplicaId;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly counters: Counters;
+  readonly inbox: Pick<Inbox, 'push'>;
+  readonly groupCommit: Pick<GroupCommit, 'oldestPendingAppend'>;
+}
 
 export class ElectionControl {
-  readonly #context: ElectionControlContext;
+  readonly #deps: ElectionControlDeps;
   readonly #state: ElectionState;
-  readonly #groupCommit: GroupCommit;
   /** The resolve functions of the `setPolicy` calls that the protocol has not processed yet. */
   readonly #pendingChanges: (() => void)[] = [];
   #oldestAppend: { readonly id: number; readonly seenAtMs: number } | undefined;
@@ -33,14 +40,13 @@ export class ElectionControl {
   #notifyOfRequest: (() => void) | undefined;
   #heldRequest: { readonly input: Input; readonly untilMs: number } | undefined;
 
-  constructor(context: ElectionControlContext, state: ElectionState, groupCommit: GroupCommit) {
-    this.#context = context;
+  constructor(deps: ElectionControlDeps, state: ElectionState) {
+    this.#deps = deps;
     this.#state = state;
-    this.#groupCommit = groupCommit;
   }
 
   get canLead(): boolean {
-    return canLead(this.#state.policy, this.#context.self.id);
+    return canLead(this.#state.policy, this.#deps.self);
   }
 
   /**
@@ -48,11 +54,11 @@ export class ElectionControl {
    * must wake the engine, which runs the protocol.
    */
   setPolicy(policy: ElectionPolicy): Promise<void> {
-    const { logger, pushInput } = this.#context;
+    const { inbox, logger } = this.#deps;
     this.#state.policy = policy;
     this.#state.timings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
     logger.info({ ...policy }, 'election settings changed');
-    pushInput({ kind: 'policy', policy });
+    inbox.push({ kind: 'policy', policy });
     return new Promise((resolve) => this.#pendingChanges.push(resolve));
   }
 
@@ -84,7 +90,7 @@ export class ElectionControl {
     const notify = this.#notifyOfRequest;
     if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldRequest === undefined) return false;
-    const untilMs = this.#context.clock.nowMs() + this.#state.timings.heartbeatMs;
+    const untilMs = this.#deps.clock.nowMs() + this.#state.timings.heartbeatMs;
     // A repeated request replaces the held one, but keeps the original deadline.
     this.#heldRequest = { untilMs, ...this.#heldRequest, input };
     this.#notifyOfRequest = undefined;
@@ -95,7 +101,7 @@ export class ElectionControl {
   onTick(nowMs: number): void {
     // Stop waiting if the `canLead` hook is slow or its thread is blocked. Its last answer applies.
     if (nowMs >= (this.#heldRequest?.untilMs ?? Infinity)) this.#releaseRequest();
-    const id = this.#groupCommit.oldestPendingAppend;
+    const id = this.#deps.groupCommit.oldestPendingAppend;
     if (id !== this.#oldestAppend?.id)
       this.#oldestAppend = id === undefined ? undefined : { id, seenAtMs: nowMs };
     const pendingMs = nowMs - (this.#oldestAppend?.seenAtMs ?? nowMs);
@@ -103,18 +109,18 @@ export class ElectionControl {
     // Report a stall on every tick, because a configuration change creates a new protocol instance
     // that does not know about the stall.
     if (isLogStalled || this.#isLogStalled)
-      this.#context.pushInput({ kind: 'log-stall', isLogStalled });
+      this.#deps.inbox.push({ kind: 'log-stall', isLogStalled });
     this.#isLogStalled = isLogStalled;
   }
 
   onSlotStalled(slot: Slot): void {
-    this.#context.counters.increment('stalledTerms');
+    this.#deps.counters.increment('stalledTerms');
     const message = 'stepping down because a slot stays undecided; check the network to the peers';
-    this.#context.logger.warn({ slot }, message);
+    this.#deps.logger.warn({ slot }, message);
   }
 
   #releaseRequest(): void {
-    if (this.#heldRequest !== undefined) this.#context.pushInput(this.#heldRequest.input);
+    if (this.#heldRequest !== undefined) this.#deps.inbox.push(this.#heldRequest.input);
     this.#heldRequest = undefined;
   }
 }

@@ -11,12 +11,22 @@ import { memberOf, type ReplicaId } from '../../paxos/membership.ts';
 import type { TransferFailure, TransferReply } from '../../paxos/messages.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import { Quorum } from '../../paxos/quorum.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { PeerIdentity } from '../../ports/transport.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
+import type { Inbox } from '../inbox.ts';
+import type { Lifecycle } from '../lifecycle.ts';
+import type { ElectionControl } from './election-control.ts';
 
-export type TransferCallsContext = Pick<
-  EngineContext,
-  'clock' | 'connectedAuthorizedPeers' | 'protocol' | 'pushInput' | 'self'
->;
+interface TransferCallsDeps {
+  readonly self: PeerIdentity;
+  readonly clock: Clock;
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs'>;
+  readonly lifecycle: Pick<Lifecycle, 'protocol'>;
+  readonly inbox: Pick<Inbox, 'push'>;
+  readonly peers: Pick<PeerTable, 'authorized'>;
+  readonly election: Pick<ElectionControl, 'canLead'>;
+}
 
 interface PendingCall {
   readonly goal: TransferCall['goal'] | 'close';
@@ -49,17 +59,13 @@ const retriedFailures: Readonly<Record<PendingCall['goal'], readonly TransferFai
 };
 
 export class TransferCalls {
-  readonly #context: TransferCallsContext;
-  readonly #timings: Timings;
-  readonly #canLead: () => boolean;
+  readonly #deps: TransferCallsDeps;
   readonly #calls = new Map<number, PendingCall>();
   #handover: Promise<TransferOutcome> | undefined;
   #closedError: Error | undefined;
 
-  constructor(context: TransferCallsContext, timings: Timings, canLead: () => boolean) {
-    this.#canLead = canLead;
-    this.#context = context;
-    this.#timings = timings;
+  constructor(deps: TransferCallsDeps) {
+    this.#deps = deps;
   }
 
   get isIdle(): boolean {
@@ -74,7 +80,7 @@ export class TransferCalls {
 
   /** Resolves once another replica leads, or once it is clear that none will take over soon. */
   transferBeforeClose(): Promise<TransferOutcome> {
-    const timeoutMs = Math.min(closeMsMax, 2 * this.#timings.electionTimeoutMsMin);
+    const timeoutMs = Math.min(closeMsMax, 2 * this.#deps.timings.electionTimeoutMsMin);
     return (this.#handover ??= this.#add(closeCallId, 'close', undefined, timeoutMs));
   }
 
@@ -86,8 +92,8 @@ export class TransferCalls {
   /** Called in each pass of the engine's loop, after the protocol has handled the inputs. */
   advance(): void {
     if (this.#calls.size === 0) return;
-    const nowMs = this.#context.clock.nowMs();
-    const view = this.#context.protocol()?.view;
+    const nowMs = this.#deps.clock.nowMs();
+    const view = this.#deps.lifecycle.protocol?.view;
     for (const [id, call] of this.#calls) {
       call.firstLeader ??= view?.leader;
       const outcome = view && this.#outcomeOf(call, view, nowMs);
@@ -120,9 +126,9 @@ export class TransferCalls {
     timeoutMs: number,
   ): Promise<TransferOutcome> {
     if (this.#closedError !== undefined) return Promise.reject(this.#closedError);
-    const startedAtMs = this.#context.clock.nowMs();
+    const startedAtMs = this.#deps.clock.nowMs();
     const deadlineMs = startedAtMs + timeoutMs;
-    const firstLeader = this.#context.protocol()?.view.leader;
+    const firstLeader = this.#deps.lifecycle.protocol?.view.leader;
     const progress = { askedBallot: undefined, askedAtMs: -Infinity, failure: undefined };
     return new Promise((resolve, reject) => {
       const call = { goal, to, startedAtMs, deadlineMs, firstLeader, resolve, reject };
@@ -132,17 +138,17 @@ export class TransferCalls {
 
   #outcomeOf(call: PendingCall, view: ReplicaView, nowMs: number): TransferOutcome | undefined {
     const { leader, membership } = view;
-    const { self } = this.#context;
+    const { election, self, timings } = this.#deps;
     if (leader !== undefined && this.#isWantedLeader(leader, call)) return { leader: leader.id };
     if (call.goal === 'close' && !this.#mayFindSuccessor(call, view))
       return { failure: 'disconnected' };
     // Wait two heartbeat intervals before failing. The `canLead` hook is polled once per interval,
     // so its last answer may be out of date.
-    const isVetoed = call.to === self.id && !this.#canLead();
-    if (isVetoed && nowMs - call.startedAtMs >= 2 * this.#timings.heartbeatMs)
+    const isVetoed = call.to === self.id && !election.canLead;
+    if (isVetoed && nowMs - call.startedAtMs >= 2 * timings.heartbeatMs)
       return { failure: 'unwilling' };
     // Wait before failing, because a newly added replica may not know yet that it is a member.
-    const hasWaitedElectionTimeout = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
+    const hasWaitedElectionTimeout = nowMs - call.startedAtMs >= timings.electionTimeoutMsMin;
     if (hasWaitedElectionTimeout && !memberOf(membership, self.id, self.store))
       return { failure: 'caller-not-a-member' };
     return undefined;
@@ -154,7 +160,7 @@ export class TransferCalls {
    * crashed. If that replica does still lead, it replies `leading`, and `onReply` ends the call.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
-    if (goal === 'close') return leader.id !== this.#context.self.id;
+    if (goal === 'close') return leader.id !== this.#deps.self.id;
     if (to === undefined) return leader.id !== firstLeader.id;
     return leader.id === to && !sameBallot(leader.ballot, firstLeader.ballot);
   }
@@ -164,18 +170,18 @@ export class TransferCalls {
     const isCandidateOrLeader = role === 'phase1' || role === 'phase2';
     const hasBegunHandover = askedAtMs !== -Infinity;
     if (!hasBegunHandover && !isCandidateOrLeader) return false;
-    const connected = [this.#context.self, ...this.#context.connectedAuthorizedPeers()];
+    const connected = [this.#deps.self, ...this.#deps.peers.authorized.values()];
     return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
   }
 
   #requestIfDue(call: PendingCall, ballot: Ballot | undefined, nowMs: number): void {
     const { askedBallot } = call;
     const isNewLeader = ballot !== undefined && !(askedBallot && sameBallot(askedBallot, ballot));
-    if (!isNewLeader && nowMs - call.askedAtMs < this.#timings.heartbeatMs) return;
+    if (!isNewLeader && nowMs - call.askedAtMs < this.#deps.timings.heartbeatMs) return;
     call.askedBallot = ballot ?? askedBallot;
     call.askedAtMs = nowMs;
-    if (call.goal === 'close') this.#context.pushInput({ kind: 'closing' });
-    this.#context.pushInput({
+    if (call.goal === 'close') this.#deps.inbox.push({ kind: 'closing' });
+    this.#deps.inbox.push({
       kind: 'transfer',
       to: call.to,
       isOperatorChoice: call.goal !== 'close',

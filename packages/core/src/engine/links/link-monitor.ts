@@ -11,8 +11,10 @@ import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-code
 import type { Timings } from '../../limits.ts';
 import type { LinkDirection, LinkView } from '../../paxos/links/link-view.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
 import type { Endpoint } from '../../ports/transport.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
 
 const warningIntervalMs = 60_000;
 /** A link counts as the bottleneck if its bulk lane lags this far behind its votes lane. */
@@ -57,29 +59,26 @@ class Link {
   }
 }
 
-type MonitorContext = Pick<EngineContext, 'clock' | 'logger' | 'send'>;
+interface LinkMonitorDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs'>;
+  readonly send: SendEngineMessage;
+}
 
 export class LinkMonitor implements LinkView {
-  readonly #context: MonitorContext;
-  readonly #timings: Timings;
-  readonly #getEndpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined;
+  readonly #deps: LinkMonitorDeps;
   /** The connected peers. A new connection starts with nothing in transit. */
   readonly #links = new Map<ReplicaId, Link>();
   #hasMessagesDue = false;
   #warnedAtMs = -Infinity;
 
-  constructor(
-    context: MonitorContext,
-    timings: Timings,
-    getEndpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined,
-  ) {
-    this.#context = context;
-    this.#timings = timings;
-    this.#getEndpoint = getEndpoint;
+  constructor(deps: LinkMonitorDeps) {
+    this.#deps = deps;
   }
 
   onConnection(peer: ReplicaId, isUp: boolean): void {
-    if (isUp) this.#links.set(peer, new Link(this.#context.clock.nowMs()));
+    if (isUp) this.#links.set(peer, new Link(this.#deps.clock.nowMs()));
     else this.#links.delete(peer);
   }
 
@@ -97,8 +96,8 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return false;
     const lane = link[direction];
     if (lane.clearedAtMs > sentAtMs) return false;
-    const sinceProbeMs = this.#context.clock.nowMs() - lane.probedAtMs;
-    if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#timings.heartbeatMs)
+    const sinceProbeMs = this.#deps.clock.nowMs() - lane.probedAtMs;
+    if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#deps.timings.heartbeatMs)
       lane.isProbeDue = this.#hasMessagesDue = true;
     // Keep waiting for an outbound message, since a resend would only queue behind it. Give up on
     // an inbound message if the peer is silent, so that another peer can be asked.
@@ -109,22 +108,23 @@ export class LinkMonitor implements LinkView {
     const link = this.#links.get(peer);
     if (link === undefined) return true;
     if (this.isCongested(peer)) return false;
-    const silenceMs = this.#context.clock.nowMs() - link.heardAtMs;
+    const silenceMs = this.#deps.clock.nowMs() - link.heardAtMs;
     return (
-      !link.wasHeardSinceTick && silenceMs >= this.#timings.electionTimeoutMsMin + link.roundTripMs
+      !link.wasHeardSinceTick &&
+      silenceMs >= this.#deps.timings.electionTimeoutMsMin + link.roundTripMs
     );
   }
 
   isCongested(peer: ReplicaId): boolean {
     const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
     // Two election timeouts allow for a few TCP retransmissions. More would delay failovers.
-    return this.#context.clock.nowMs() - congestedAtMs < 2 * this.#timings.electionTimeoutMsMin;
+    return this.#deps.clock.nowMs() - congestedAtMs < 2 * this.#deps.timings.electionTimeoutMsMin;
   }
 
   onMessage(from: ReplicaId, message: LinkMessage): void {
     const link = this.#links.get(from);
     if (link === undefined) return;
-    const nowMs = this.#context.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     link.wasHeardSinceTick = true;
     if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
@@ -151,9 +151,9 @@ export class LinkMonitor implements LinkView {
     lane.waitingSinceMs = lane.clearedAtMs < lane.probedAtMs ? lane.clearedAtMs : Infinity;
   }
 
-  onTick(nowMs: number): void {
+  onTick(nowMs: number, endpoint: Endpoint | undefined): void {
     for (const [peer, link] of this.#links) {
-      this.#checkPartialFrame(peer, link, nowMs);
+      this.#checkPartialFrame(peer, link, endpoint?.partialFrameBytes?.(peer) ?? 0, nowMs);
       if (link.wasHeardSinceTick) link.heardAtMs = nowMs;
       link.wasHeardSinceTick = false;
       this.#warnIfSlow(peer, link, 'outbound', nowMs);
@@ -165,15 +165,15 @@ export class LinkMonitor implements LinkView {
    * Checks whether an incomplete frame has grown since the last tick, which shows that the link is
    * slow but working. If so, marks the link as congested and tells the peer.
    */
-  #checkPartialFrame(peer: ReplicaId, link: Link, nowMs: number): void {
+  #checkPartialFrame(peer: ReplicaId, link: Link, bytes: number, nowMs: number): void {
     const before = link.partialBytes;
-    link.partialBytes = this.#getEndpoint()?.partialFrameBytes?.(peer) ?? 0;
+    link.partialBytes = bytes;
     if (before === 0 || link.partialBytes <= before) return;
     link.congestedAtMs = nowMs;
-    if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
+    if (nowMs - link.reportedProgressAtMs < this.#deps.timings.heartbeatMs) return;
     link.reportedProgressAtMs = nowMs;
     link.wasHeardSinceTick = true;
-    this.#context.send(peer, { kind: 'link-progress' });
+    this.#deps.send(peer, { kind: 'link-progress' });
   }
 
   #warnIfSlow(peer: ReplicaId, link: Link, direction: LinkDirection, nowMs: number): void {
@@ -184,7 +184,7 @@ export class LinkMonitor implements LinkView {
     if (lagMs < slowLagMs || nowMs - probedAtMs > slowLagMs) return;
     if (nowMs - this.#warnedAtMs < warningIntervalMs) return;
     this.#warnedAtMs = nowMs;
-    this.#context.logger.warn(
+    this.#deps.logger.warn(
       { event: 'slow-link', peer, direction, lagMs },
       'values are queuing on the link to a peer; send less data, or add bandwidth',
     );
@@ -194,7 +194,7 @@ export class LinkMonitor implements LinkView {
   flush(): void {
     if (!this.#hasMessagesDue) return;
     this.#hasMessagesDue = false;
-    const sentAtMs = Math.floor(this.#context.clock.nowMs());
+    const sentAtMs = Math.floor(this.#deps.clock.nowMs());
     for (const [peer, link] of this.#links) {
       this.#echo(peer, link, 'votes');
       this.#echo(peer, link.outbound, 'outbound');
@@ -202,7 +202,7 @@ export class LinkMonitor implements LinkView {
       // Probe the votes lane too, to measure how far the bulk lane lags behind it. An inbound probe
       // makes this unnecessary, because the peer echoes it on both lanes.
       if (link.outbound.isProbeDue && !link.inbound.isProbeDue)
-        this.#context.send(peer, { kind: 'link-probe', route: 'votes', sentAtMs });
+        this.#deps.send(peer, { kind: 'link-probe', route: 'votes', sentAtMs });
       this.#probe(peer, link.outbound, 'outbound', sentAtMs);
       this.#probe(peer, link.inbound, 'inbound', sentAtMs);
     }
@@ -211,16 +211,16 @@ export class LinkMonitor implements LinkView {
   #echo(peer: ReplicaId, state: Link | LaneProbes, route: ProbeRoute): void {
     const sentAtMs = state.timestampToEchoMs;
     state.timestampToEchoMs = undefined;
-    if (sentAtMs !== undefined) this.#context.send(peer, { kind: 'link-echo', route, sentAtMs });
+    if (sentAtMs !== undefined) this.#deps.send(peer, { kind: 'link-echo', route, sentAtMs });
   }
 
   #probe(peer: ReplicaId, lane: LaneProbes, route: LinkDirection, sentAtMs: number): void {
     if (!lane.isProbeDue) return;
     lane.isProbeDue = false;
     // After a pause in probing, forget the older unanswered probes. They were probably lost.
-    const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#timings.heartbeatMs;
+    const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#deps.timings.heartbeatMs;
     lane.waitingSinceMs = isResumed ? sentAtMs : Math.min(lane.waitingSinceMs, sentAtMs);
     lane.probedAtMs = sentAtMs;
-    this.#context.send(peer, { kind: 'link-probe', route, sentAtMs });
+    this.#deps.send(peer, { kind: 'link-probe', route, sentAtMs });
   }
 }

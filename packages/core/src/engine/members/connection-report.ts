@@ -1,35 +1,7 @@
 /** Describes this replica's connections, for its status and for calls that have timed out. */
 import type { PeerStatus } from '../../api/api.ts';
 import type { EngineStatus } from '../../boundary.ts';
-import type { Member, ReplicaId } from '../../paxos/membership.ts';
-import type { Endpoint, PeerAddress } from '../../ports/transport.ts';
-import type { Admission } from '../admission/admission.ts';
-
-/**
- * Returns the status of the connection to a peer. A member is reported as connected only if its
- * store ID (the ID of its log) matches the configuration.
- */
-export function peerStatusOf(
-  peer: PeerAddress | Member,
-  self: ReplicaId,
-  admission: Pick<Admission, 'refusalReceivedFrom' | 'storeOf'>,
-  endpoint: Endpoint | undefined,
-): PeerStatus {
-  const { id, addresses } = peer;
-  if (admission.refusalReceivedFrom(id) !== undefined)
-    return { id, addresses, connected: false, lastError: 'does not admit this replica' };
-  const store = admission.storeOf(id);
-  const isMember = 'store' in peer;
-  const expected = isMember ? peer.store : store; // A non-member may have any store ID.
-  if (id === self || (store !== undefined && store === expected)) {
-    return { id, addresses, connected: true };
-  }
-  const lastError =
-    store === undefined
-      ? endpoint?.lastError?.(id)
-      : `answered with another log (store ${store}, not ${expected}), so it cannot vote`;
-  return { id, addresses, connected: false, ...(lastError !== undefined && { lastError }) };
-}
+import type { ReplicaId } from '../../paxos/membership.ts';
 
 /** Returns one indented line for each replica. Every line starts with a line break. */
 export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): string {

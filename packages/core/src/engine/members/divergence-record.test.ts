@@ -5,7 +5,7 @@ import { DivergenceRecord } from './divergence-record.ts';
 
 function open(difference: RecordedDivergence | undefined, restoredThrough: number) {
   const written: LogRecord[] = [];
-  const record = new DivergenceRecord({ persist: (next) => void written.push(next) }, difference);
+  const record = new DivergenceRecord((next) => void written.push(next), difference);
   record.onRestored(restoredThrough);
   return { record, written };
 }
@@ -43,7 +43,7 @@ test('a rebuilt state keeps the difference until it has been compared', () => {
 
 test('the caller continues only when the record is durable', () => {
   const writes: (() => void)[] = [];
-  const record = new DivergenceRecord({ persist: (_, then) => void writes.push(then) }, undefined);
+  const record = new DivergenceRecord((_, then) => void writes.push(then), undefined);
   const then = vi.fn();
   record.set('verdict', { suspectAfter: 16, slot: 32, subject: 'outcomes' }, then);
   expect(then).not.toHaveBeenCalled();

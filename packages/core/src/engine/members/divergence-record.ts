@@ -5,7 +5,7 @@
  */
 import type { RecordedDivergence } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { Persist } from '../space/append-queue.ts';
 
 /**
  * What reported a difference:
@@ -17,7 +17,7 @@ import type { EngineContext } from '../engine-context.ts';
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
 export class DivergenceRecord {
-  readonly #context: Pick<EngineContext, 'persist'>;
+  readonly #persist: Persist;
   readonly #differences = new Map<Source, RecordedDivergence>();
   /**
    * The state up to this slot was loaded from disk at startup, so it may carry errors from the
@@ -26,11 +26,8 @@ export class DivergenceRecord {
    */
   #restoredThrough: Slot = Infinity;
 
-  constructor(
-    context: Pick<EngineContext, 'persist'>,
-    fromEarlierRun: RecordedDivergence | undefined,
-  ) {
-    this.#context = context;
+  constructor(persist: Persist, fromEarlierRun: RecordedDivergence | undefined) {
+    this.#persist = persist;
     if (fromEarlierRun !== undefined) this.#differences.set('earlier-run', fromEarlierRun);
   }
 
@@ -80,6 +77,6 @@ export class DivergenceRecord {
       slot: Math.max(...all.map(({ slot }) => slot)),
       subject: all.some(({ subject }) => subject === 'state') ? 'state' : all[0].subject,
     };
-    this.#context.persist({ kind: 'divergence', difference: combined }, then);
+    this.#persist({ kind: 'divergence', difference: combined }, then);
   }
 }

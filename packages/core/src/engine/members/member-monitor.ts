@@ -25,34 +25,26 @@ import {
 import { Quorum } from '../../paxos/quorum.ts';
 import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
 import type { GroupView } from '../batcher.ts';
-import type { EngineContext } from '../engine-context.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
+import type { Inbox } from '../inbox.ts';
 import type { ElectionState } from '../leadership/election-control.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
-import type { RecoveredState } from '../recovery.ts';
+import type { Quiescence } from '../quiescence.ts';
+import type { RollbackDetector } from '../rollback-detector.ts';
+import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
-import { DivergenceRecord } from './divergence-record.ts';
+import type { DivergenceRecord } from './divergence-record.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
-import { ReadGate } from './read-gate.ts';
 
-export type MemberMonitorContext = Pick<
-  EngineContext,
-  | 'clock'
-  | 'hasFreeSpace'
-  | 'hasPassedRollbackCheck'
-  | 'isMember'
-  | 'log'
-  | 'logger'
-  | 'persist'
-  | 'pushInput'
-  | 'self'
-  | 'send'
-  | 'wake'
->;
-
-export interface MemberMonitorOptions {
+interface MemberMonitorDeps {
+  readonly self: ReplicaId;
   /** The random ID that this replica chose at startup. */
   readonly runId: number;
   readonly support: Support;
@@ -60,8 +52,17 @@ export interface MemberMonitorOptions {
   readonly election: Pick<ElectionState, 'policy'>;
   readonly limits: Limits;
   readonly timings: Timings;
-  readonly recovered: Pick<RecoveredState, 'recordedDivergence'>;
-  readonly application: Pick<Application, 'emit' | 'onReadReady' | 'progress' | 'setDivergence'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly log: Pick<LogStore, 'info'>;
+  readonly application: Pick<Application, 'emit' | 'progress' | 'setDivergence'>;
+  readonly inbox: Pick<Inbox, 'push'>;
+  readonly peers: Pick<PeerTable, 'classesOf'>;
+  readonly send: SendEngineMessage;
+  readonly quiescence: Pick<Quiescence, 'wake'>;
+  readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
+  readonly rollbackDetector: Pick<RollbackDetector, 'isCheckComplete'>;
+  readonly divergenceRecord: DivergenceRecord;
 }
 
 /** The polling state of a connected peer. */
@@ -82,8 +83,7 @@ const verdictWaitIntervals = 2;
 const timeAheadFactor = 10;
 
 export class MemberMonitor implements GroupView {
-  readonly #context: MemberMonitorContext;
-  readonly #options: MemberMonitorOptions;
+  readonly #deps: MemberMonitorDeps;
   readonly #capabilities: Capabilities;
   readonly #polls = new Map<ReplicaId, Poll>();
   readonly #statuses = new Map<ReplicaId, PeerStatus & { readonly receivedAtMs: number }>();
@@ -93,8 +93,6 @@ export class MemberMonitor implements GroupView {
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
   readonly #alarms: AlarmList;
-  readonly readGate: ReadGate;
-  readonly divergenceRecord: DivergenceRecord;
   /** Sent to the members with each reply; see `Replica.setMetadata`. */
   metadata: Uint8Array | undefined;
   #membership: Membership = emptyMembership;
@@ -123,38 +121,29 @@ export class MemberMonitor implements GroupView {
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
 
-  constructor(context: MemberMonitorContext, options: MemberMonitorOptions) {
-    const { applicationVersion } = options.support;
-    const { timings } = options;
-    const capabilities = capabilitiesOf(options);
+  constructor(deps: MemberMonitorDeps) {
+    const { application, clock, logger, self, timings } = deps;
+    const { applicationVersion } = deps.support;
+    const capabilities = capabilitiesOf(deps);
     this.#capabilities = capabilities;
-    const self = context.self.id;
-    this.#context = context;
-    this.#options = options;
+    this.#deps = deps;
     const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
     this.#quorumClock = new QuorumClock({
       self,
-      clock: context.clock,
+      clock,
       skewMsMax: timings.clockSkewMsMax,
       readingAgeMsMax: readingLifetimeIntervals * intervalMs,
     });
     this.#divergenceDetector = new DivergenceDetector(self);
-    this.divergenceRecord = new DivergenceRecord(context, options.recovered.recordedDivergence);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
-    this.#alarms = new AlarmList(context.logger, options.application.emit);
-    this.readGate = new ReadGate({
-      application: options.application,
-      awaitsPeerChecksums: () => this.#awaitsStatus(),
-      compare: () => this.#checkDivergence(context.clock.nowMs()),
-      hasUnresolvedDifference: () => this.#unresolvedSinceMs !== undefined || this.#isStopping,
-    });
+    this.#alarms = new AlarmList(logger, application.emit);
   }
 
   // ---- what the batcher and the layers need
 
   /** Returns the timestamp for a new batch, or undefined if clock readings are missing. */
   timestampMs(): number | undefined {
-    const { clock } = this.#context;
+    const { clock } = this.#deps;
     const nowMs = clock.nowMs();
     const wallMs = readWallMs(clock);
     let timeMs: number | undefined = wallMs;
@@ -176,17 +165,17 @@ export class MemberMonitor implements GroupView {
     return this.#quorum.voters.some((id) => {
       const poll = this.#polls.get(id);
       if (poll === undefined || !this.#needsReading(id, nowMs, wallMs)) return false;
-      return nowMs - (poll.unansweredSinceMs ?? nowMs) < this.#options.timings.electionTimeoutMsMin;
+      return nowMs - (poll.unansweredSinceMs ?? nowMs) < this.#deps.timings.electionTimeoutMsMin;
     });
   }
 
   #needsReading(id: ReplicaId, nowMs: number, wallMs: number): boolean {
-    return this.#context.isMember(id) && !this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
+    return this.#isMember(id) && !this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
   }
 
   /** True if no quorum of clocks agrees on the time. */
   get isTimeDisputed(): boolean {
-    const { clock } = this.#context;
+    const { clock } = this.#deps;
     return !this.#quorumClock.hasQuorumInSync(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
@@ -195,7 +184,7 @@ export class MemberMonitor implements GroupView {
    * wall clock can go back and the monotonic clock can pause.
    */
   estimateTimeMs(): number {
-    const { clock } = this.#context;
+    const { clock } = this.#deps;
     return Math.max(
       readWallMs(clock) + this.#wallOffsetMs,
       clock.nowMs() + this.#monotonicOffsetMs,
@@ -217,19 +206,19 @@ export class MemberMonitor implements GroupView {
 
   /** What a peer supported when it last replied. */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
-    if (id === this.#context.self.id) return this.#capabilities;
+    if (id === this.#deps.self) return this.#capabilities;
     return this.#statuses.get(id)?.reply;
   }
 
   get ownElectionStatus(): ElectionStatus {
-    const { election, userData } = this.#options;
-    const self = { id: this.#context.self.id, leaderCookie: userData.leaderCookie };
+    const { election, userData } = this.#deps;
+    const self = { id: this.#deps.self, leaderCookie: userData.leaderCookie };
     return electionStatusOf(election.policy, self, this.#membership);
   }
 
   /** A member's election settings, as of its last reply. */
   electionStatusOfMember(id: ReplicaId): ElectionStatus | undefined {
-    return id === this.#context.self.id ? this.ownElectionStatus : this.lastReplyOf(id)?.election;
+    return id === this.#deps.self ? this.ownElectionStatus : this.lastReplyOf(id)?.election;
   }
 
   lastReplyOf(id: ReplicaId): StatusReply | undefined {
@@ -237,7 +226,7 @@ export class MemberMonitor implements GroupView {
   }
 
   peerReports(): PeerReport[] {
-    const nowMs = this.#context.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     return [...this.#statuses].map(([id, { receivedAtMs, reply }]) => ({
       id,
       ageMs: wholeMs(nowMs - receivedAtMs),
@@ -270,7 +259,7 @@ export class MemberMonitor implements GroupView {
   /** True if some voter's log is full, and the other reachable voters do not form a quorum. */
   isQuorumOutOfSpace(isOwnLogFull: boolean): boolean {
     if (!isOwnLogFull && this.#membersWithFullLog.size === 0) return false;
-    const self = this.#context.self.id;
+    const self = this.#deps.self;
     const isFull = (id: ReplicaId): boolean =>
       id === self ? isOwnLogFull : this.hasReportedFullLog(id);
     const { size, voters } = this.#quorum;
@@ -304,7 +293,7 @@ export class MemberMonitor implements GroupView {
     this.#membersWithFullLog.delete(id);
     if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
-      const connectedAtMs = wholeMs(this.#context.clock.nowMs());
+      const connectedAtMs = wholeMs(this.#deps.clock.nowMs());
       const poll: Poll = {
         connectedAtMs,
         requestedAtMs: -Infinity,
@@ -319,11 +308,11 @@ export class MemberMonitor implements GroupView {
 
   /** Sends the requests and runs the checks that are due. Throws if this replica must stop. */
   onTick(nowMs: number): void {
-    const { heartbeatMs, statusIntervalMs } = this.#options.timings;
+    const { heartbeatMs, statusIntervalMs } = this.#deps.timings;
     if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
       throw new IncompatibleError(this.#joinProblem.problem);
     }
-    const wallMs = readWallMs(this.#context.clock);
+    const wallMs = readWallMs(this.#deps.clock);
     for (const [id, poll] of this.#polls) {
       const isUpToDate = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
       const intervalMs =
@@ -343,11 +332,14 @@ export class MemberMonitor implements GroupView {
     // Report skew on every tick, because a configuration change creates a new protocol instance
     // that does not know about the skew.
     const skewed = this.#skewedMembers;
-    if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
-    this.readGate.release();
-    if (nowMs - this.#divergenceCheckedAtMs < statusIntervalMs) return;
+    if (hadSkewed || skewed.length > 0) this.#deps.inbox.push({ kind: 'clock-skew', skewed });
+  }
+
+  /** Compares the checksums once per status interval. */
+  checkDivergenceIfDue(nowMs: number): void {
+    if (nowMs - this.#divergenceCheckedAtMs < this.#deps.timings.statusIntervalMs) return;
     this.#divergenceCheckedAtMs = nowMs;
-    this.#checkDivergence(nowMs);
+    this.checkDivergence(nowMs);
     this.#updateAlarms();
   }
 
@@ -357,17 +349,17 @@ export class MemberMonitor implements GroupView {
 
   #request(to: ReplicaId, poll: Poll): void {
     if (this.#membership === emptyMembership) return;
-    const { clock, send } = this.#context;
+    const { clock, send } = this.#deps;
     const [nowMs, sentAtWallMs] = [clock.nowMs(), readWallMs(clock)];
     poll.requestedAtMs = nowMs;
     poll.unansweredSinceMs ??= nowMs;
-    const id = { runId: this.#options.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
+    const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
     const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
     send(to, { kind: 'status-request', id, checksumsThrough });
   }
 
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
-    const { application, runId, userData } = this.#options;
+    const { application, runId, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
     // A joining peer ignores status requests until it has a configuration. Its first request shows
     // that it has one now, so repeat ours at once. If the peer is incompatible, it will soon shut
@@ -377,16 +369,16 @@ export class MemberMonitor implements GroupView {
       poll.hasPeerAsked = true;
       if (!this.hasStatusOf(from)) this.#request(from, poll);
     }
-    this.#context.send(from, {
+    this.#deps.send(from, {
       kind: 'status-reply',
       ...this.#capabilities,
       requestId: id,
       runId,
-      wallMs: readWallMs(this.#context.clock),
+      wallMs: readWallMs(this.#deps.clock),
       settings,
-      firstSlot: this.#context.log.info().firstSlot,
+      firstSlot: this.#deps.log.info().firstSlot,
       executedThrough,
-      isLogFull: !this.#context.hasFreeSpace(),
+      isLogFull: this.#deps.disk.isLow,
       votePayload: userData.votePayload,
       election: this.#hasMemberId(from) ? this.ownElectionStatus : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
@@ -397,32 +389,31 @@ export class MemberMonitor implements GroupView {
   /** Processes a peer's status. Throws if the status shows that this replica must stop. */
   onReply(from: ReplicaId, reply: StatusReply): void {
     const poll = this.#polls.get(from);
-    if (poll === undefined || reply.requestId.runId !== this.#options.runId) return;
+    if (poll === undefined || reply.requestId.runId !== this.#deps.runId) return;
     // Ignore replies to requests from an earlier connection, because the peer may since have
     // restarted with different capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
-    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#context.clock.nowMs() });
+    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#deps.clock.nowMs() });
     if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
     // Ignore the rest of a non-member's reply.
-    if (!this.#context.isMember(from)) return this.readGate.release();
+    if (!this.#isMember(from)) return;
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
     else this.#membersWithFullLog.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findIncompatibility(reply, this.#membership);
     if (problem !== undefined) {
-      if (this.#hasMemberId(this.#context.self.id)) throw new IncompatibleError(problem);
-      this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
+      if (this.#hasMemberId(this.#deps.self)) throw new IncompatibleError(problem);
+      this.#joinProblem ??= { problem, foundAtMs: this.#deps.clock.nowMs() };
       return;
     }
     this.#divergenceDetector.record(from, reply.runId, reply.checksums);
-    this.#checkDivergence(this.#context.clock.nowMs());
-    this.readGate.release();
+    this.checkDivergence();
   }
 
   /** True if a peer connected within the last status interval and has not replied yet. */
-  #awaitsStatus(): boolean {
-    const sinceMs = this.#context.clock.nowMs() - this.#options.timings.statusIntervalMs;
+  get awaitsStatus(): boolean {
+    const sinceMs = this.#deps.clock.nowMs() - this.#deps.timings.statusIntervalMs;
     return [...this.#polls].some(
       ([id, { connectedAtMs }]) => !this.hasStatusOf(id) && connectedAtMs > sinceMs,
     );
@@ -444,7 +435,7 @@ export class MemberMonitor implements GroupView {
    */
   onLaterConfiguration(from: ReplicaId, configuration: number): void {
     const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
-    if (hasLayer(this.#context.self.id) || !this.#hasMemberId(from) || !hasLayer(from)) return;
+    if (hasLayer(this.#deps.self) || !this.#hasMemberId(from) || !hasLayer(from)) return;
     const problem = `member ${from} has moved to configuration ${configuration}`;
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
@@ -454,6 +445,11 @@ export class MemberMonitor implements GroupView {
     if (group === noGroup || this.#otherGroups.has(from)) return;
     this.#otherGroups.set(from, group);
     this.#updateAlarms();
+  }
+
+  /** True if both the peer's replica ID and the ID of its log match those of a member. */
+  #isMember(id: ReplicaId): boolean {
+    return this.#deps.peers.classesOf(id).has('member');
   }
 
   /** True if this replica ID is in the membership, even if that replica has since lost its log. */
@@ -474,9 +470,14 @@ export class MemberMonitor implements GroupView {
 
   // ---- verdicts and alarms
 
-  #checkDivergence(nowMs: number): void {
+  get hasUnresolvedDifference(): boolean {
+    return this.#unresolvedSinceMs !== undefined || this.#isStopping;
+  }
+
+  /** Compares the local checksums with those that the peers have reported. */
+  checkDivergence(nowMs = this.#deps.clock.nowMs()): void {
     if (this.#isStopping) return;
-    const { application, timings } = this.#options;
+    const { application, divergenceRecord, timings } = this.#deps;
     const divergence = this.#divergenceDetector.check(application.progress.checksums, this.#quorum);
     const isChanged = divergence?.verdict !== this.#divergence?.verdict;
     this.#divergence = divergence;
@@ -484,7 +485,7 @@ export class MemberMonitor implements GroupView {
     if (divergence?.verdict !== 'unknown') this.#unresolvedSinceMs = undefined;
     else if (this.#unresolvedSinceMs === undefined) {
       this.#unresolvedSinceMs = nowMs;
-      this.#context.wake();
+      this.#deps.quiescence.wake();
       this.requestAllStatuses();
     }
     if (isChanged) this.#updateAlarms();
@@ -493,8 +494,8 @@ export class MemberMonitor implements GroupView {
     const mustRefuse = unresolvedMs >= verdictWaitIntervals * timings.statusIntervalMs;
     if (mustRefuse === this.#refusesCalls) return;
     this.#refusesCalls = mustRefuse;
-    this.divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);
-    if (this.divergenceRecord.fromEarlierRun !== undefined) return; // Calls are already refused.
+    divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);
+    if (divergenceRecord.fromEarlierRun !== undefined) return; // Calls are already refused.
     application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
   }
 
@@ -503,9 +504,8 @@ export class MemberMonitor implements GroupView {
    * the application to accept calls, which it has been refusing since startup.
    */
   #recheckEarlierDifference(): void {
-    const record = this.divergenceRecord;
-    if (record.fromEarlierRun === undefined || !this.#context.hasPassedRollbackCheck()) return;
-    const { application } = this.#options;
+    const { application, divergenceRecord: record, rollbackDetector } = this.#deps;
+    if (record.fromEarlierRun === undefined || !rollbackDetector.isCheckComplete) return;
     record.clearIfResolved(
       (suspectAfter, slot) =>
         application.progress.checksums.through >= slot &&
@@ -519,7 +519,7 @@ export class MemberMonitor implements GroupView {
     if (this.#isStopping) return;
     const difference = finding && { ...finding, suspectAfter: Math.max(0, finding.slot - 1) };
     if (difference?.verdict === 'this-replica') this.#stop(difference);
-    else this.divergenceRecord.set(channel, difference);
+    else this.#deps.divergenceRecord.set(channel, difference);
   }
 
   /**
@@ -529,8 +529,8 @@ export class MemberMonitor implements GroupView {
   #stop(finding: DivergenceFinding & { readonly suspectAfter: Slot }): void {
     const error = new DivergedError(finding);
     this.#isStopping = true;
-    this.#options.application.setDivergence(error);
-    this.divergenceRecord.set('verdict', finding, () => {
+    this.#deps.application.setDivergence(error);
+    this.#deps.divergenceRecord.set('verdict', finding, () => {
       throw error;
     });
   }
@@ -560,7 +560,7 @@ export class MemberMonitor implements GroupView {
 
   /** Finds the members whose clocks are skewed, and returns the clock alarms. */
   #checkClocks(): Alarm[] {
-    const { application, timings } = this.#options;
+    const { application, timings } = this.#deps;
     const ids = this.#membership.members.map(({ id }) => id);
     const { skewed, spreadMs } = this.#quorumClock.report(ids, this.#quorum);
     this.#skewedMembers = [...skewed.keys()];
@@ -584,7 +584,7 @@ export class MemberMonitor implements GroupView {
   }
 }
 
-function capabilitiesOf({ limits, support }: MemberMonitorOptions): Capabilities {
+function capabilitiesOf({ limits, support }: MemberMonitorDeps): Capabilities {
   const { groupVersionMax: applicationVersion, layers } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax };

@@ -1,30 +1,30 @@
 /** Tests when ReadGate holds linearizable reads back. */
 import { expect, test } from 'vitest';
-import type { ExecutionProgress } from '../../boundary.ts';
 import { ChecksumHistory } from '../../codec/checksum-history.ts';
 import { ReadGate } from './read-gate.ts';
 
 function createGate() {
-  const state = { awaitsPeerChecksums: false, differs: false, isUnresolved: false };
   const progress = { checksums: new ChecksumHistory(), executedThrough: 0 };
   const served: number[] = [];
-  const gate = new ReadGate({
-    application: { progress: progress as ExecutionProgress, onReadReady: (r) => served.push(r) },
-    awaitsPeerChecksums: () => state.awaitsPeerChecksums,
-    compare: () => void (state.isUnresolved = state.differs),
-    hasUnresolvedDifference: () => state.isUnresolved,
-  });
+  const state = {
+    awaitsStatus: false,
+    differs: false,
+    hasUnresolvedDifference: false,
+    checkDivergence: (): void => void (state.hasUnresolvedDifference = state.differs),
+  };
+  const application = { progress, onReadReady: (read: number) => served.push(read) };
+  const gate = new ReadGate(application, state);
   return { gate, progress, served, state };
 }
 
 test('only the first read waits for the status of the peers', () => {
   const { gate, served, state } = createGate();
-  state.awaitsPeerChecksums = true;
+  state.awaitsStatus = true;
   gate.onReadReady(1);
   expect(served).toEqual([]);
-  state.awaitsPeerChecksums = false;
+  state.awaitsStatus = false;
   gate.release();
-  state.awaitsPeerChecksums = true;
+  state.awaitsStatus = true;
   gate.onReadReady(2);
   expect(served).toEqual([1, 2]);
 });
@@ -46,7 +46,7 @@ test('reads wait while a difference has no verdict', () => {
   gate.onReadReady(1);
   gate.release();
   expect(served).toEqual([]);
-  state.isUnresolved = false;
+  state.hasUnresolvedDifference = false;
   gate.release();
   expect(served).toEqual([1]);
 });

@@ -6,21 +6,19 @@
  * - While there is an *unresolved difference*: its checksums differ from a member's, and no quorum
  *   has confirmed either side.
  */
-import type { Application } from '../../boundary.ts';
+import type { Application, ExecutionProgress } from '../../boundary.ts';
 import type { ReadId } from '../../paxos/input.ts';
 import type { Slot } from '../../paxos/slot.ts';
+import type { MemberMonitor } from './member-monitor.ts';
 
-export interface ReadGateOptions {
-  readonly application: Pick<Application, 'onReadReady' | 'progress'>;
-  /** True while waiting, up to a timeout, for a connected peer to report its checksums. */
-  readonly awaitsPeerChecksums: () => boolean;
-  /** Compares the local checksums with the peers' immediately. */
-  readonly compare: () => void;
-  readonly hasUnresolvedDifference: () => boolean;
+interface Reads extends Pick<Application, 'onReadReady'> {
+  readonly progress: Pick<ExecutionProgress, 'checksums' | 'executedThrough'>;
 }
+type Members = Pick<MemberMonitor, 'awaitsStatus' | 'checkDivergence' | 'hasUnresolvedDifference'>;
 
 export class ReadGate {
-  readonly #options: ReadGateOptions;
+  readonly #application: Reads;
+  readonly #members: Members;
   /**
    * The delayed reads. The list cannot grow without bound, because the replica rejects new reads if
    * a difference stays unresolved.
@@ -30,32 +28,32 @@ export class ReadGate {
   #firstReadSlot: Slot | undefined;
   #hasCompared = false;
 
-  constructor(options: ReadGateOptions) {
-    this.#options = options;
+  constructor(application: Reads, members: Members) {
+    this.#application = application;
+    this.#members = members;
   }
 
   onReadReady(read: ReadId): void {
-    if (this.#isOpen()) this.#options.application.onReadReady(read);
+    if (this.#isOpen()) this.#application.onReadReady(read);
     else this.#held.push(read);
   }
 
   /** Passes the held reads to the application, unless they must wait longer. */
   release(): void {
     if (this.#held.length === 0 || !this.#isOpen()) return;
-    for (const read of this.#held.splice(0)) this.#options.application.onReadReady(read);
+    for (const read of this.#held.splice(0)) this.#application.onReadReady(read);
   }
 
   #isOpen(): boolean {
-    const { application, awaitsPeerChecksums, compare, hasUnresolvedDifference } = this.#options;
     if (!this.#hasCompared) {
-      const { checksums, executedThrough } = application.progress;
+      const { checksums, executedThrough } = this.#application.progress;
       this.#firstReadSlot ??= executedThrough;
       // Wait for the local checksums too. On a worker thread, they can lag behind
       // `executedThrough`.
-      if (checksums.through < this.#firstReadSlot || awaitsPeerChecksums()) return false;
+      if (checksums.through < this.#firstReadSlot || this.#members.awaitsStatus) return false;
       this.#hasCompared = true;
-      compare();
+      this.#members.checkDivergence();
     }
-    return !hasUnresolvedDifference();
+    return !this.#members.hasUnresolvedDifference;
   }
 }

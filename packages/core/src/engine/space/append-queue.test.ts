@@ -8,7 +8,7 @@ test('repeats rejected appends in order, before any later one (S5)', () => {
   const submitted: { records: readonly LogRecord[]; done: (error?: RslError) => void }[] = [];
   const queue = new AppendQueue(
     { append: (records, done) => void submitted.push({ records, done }) },
-    () => {},
+    { wake() {} },
   );
   const completed: unknown[] = [];
   const append = (slot: number): void =>

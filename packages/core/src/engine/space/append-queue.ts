@@ -5,6 +5,8 @@
 import type { RslError } from '../../errors/errors.ts';
 import type { LogRecord } from '../../paxos/log-record.ts';
 import type { LogStore } from '../../ports/log-store.ts';
+import type { Lifecycle } from '../lifecycle.ts';
+import type { Quiescence } from '../quiescence.ts';
 
 const retryIntervalMs = 100;
 /** With this many appends waiting for space, the replica must stop appending. */
@@ -17,7 +19,7 @@ interface Append {
 
 export class AppendQueue {
   readonly #log: Pick<LogStore, 'append'>;
-  readonly #onRejected: () => void;
+  readonly #quiescence: Pick<Quiescence, 'wake'>;
   /** The appends that have not completed, oldest first. */
   readonly #appends: Append[] = [];
   /** The number of appends that were passed to the log and have not called back yet. */
@@ -28,9 +30,9 @@ export class AppendQueue {
   /** The log's RSL_STORAGE_FULL error, while the oldest append is waiting for space. */
   rejection: RslError | undefined;
 
-  constructor(log: Pick<LogStore, 'append'>, onRejected: () => void) {
+  constructor(log: Pick<LogStore, 'append'>, quiescence: Pick<Quiescence, 'wake'>) {
     this.#log = log;
-    this.#onRejected = onRejected;
+    this.#quiescence = quiescence;
   }
 
   get isOverfull(): boolean {
@@ -62,11 +64,27 @@ export class AppendQueue {
     if (error?.code === 'RSL_STORAGE_FULL') {
       this.#isAwaitingRetry = true;
       this.rejection = error;
-      return this.#onRejected();
+      return this.#quiescence.wake(); // The retry needs ticks, which an idle group stops.
     }
     // Ignore the success of an append that followed a rejected one. Both will be retried in order.
     if (this.#isAwaitingRetry && error === undefined) return;
     this.rejection = undefined;
     this.#appends.shift()?.done(error);
+  };
+}
+
+/**
+ * Appends a record at once, without batching it with the protocol's records. Calls `then` once the
+ * record is durable, and stops the replica if `then` throws.
+ */
+export type Persist = (record: LogRecord, then: () => void) => void;
+
+export function createPersist(appends: AppendQueue, lifecycle: Lifecycle): Persist {
+  return (record, then) => {
+    if (lifecycle.isRolledBack) return; // Changing the log's ID must be its last operation.
+    appends.append([record], (error) => {
+      if (error !== undefined) lifecycle.fail(error);
+      else if (!lifecycle.isStopped) lifecycle.runOrFail(then);
+    });
   };
 }
