@@ -36,15 +36,13 @@ export { workerEntryOf, resolveWorkerModule } from './ports/worker-entry.ts';
 export { crc32 } from './codec/crc32.ts';
 
 export { nameOfCall, readChannel, trace, commandChannel } from './api/diagnostics.ts';
-export { ReplicaEventQueue } from './api/events.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { LocalReplicatedState } from './application/replicated-state.ts';
 export { type SnapshotSource, restoreStateMachine } from './application/restore.ts';
 export { StateMachineRunner } from './application/state-machine-runner.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';
 export { rawCodec } from './assembly/raw-codec.ts';
-export { type ReplicaParts } from './assembly/running-replica.ts';
-export { startReplicaWith } from './assembly/start-replica.ts';
+export { startReplicaWithInProcessWorker } from './assembly/start-replica.ts';
 export { batchHeaderBytes, sealBatch } from './codec/batch.ts';
 export { plainViewOf, copyBytes, copyTo, put32, u32At, ByteReader } from './codec/bytes.ts';
 export { sealValue } from './codec/checksum.ts';
@@ -90,7 +88,6 @@ export {
   checkCallOptions,
   noOptions,
   proposeOptionNames,
-  type ResolvedOptions,
   derivedLimitsKey,
 } from './options/options.ts';
 export { leaseMsMax, leaseMsMin } from './paxos/reads/lease.ts';
@@ -103,9 +100,5 @@ export { ProposalQueue } from './proposals/proposal-queue.ts';
 export { type SessionRef } from './proposals/proposal-ring.ts';
 export { encodeSessionKey, decodeSessionKey, encodeControl } from './sessions/control.ts';
 export { type SessionKey, sessionIdOf, parseSessionId } from './sessions/session-key.ts';
-export { EngineWorker } from './worker/engine-worker.ts';
-export { startWorkerEngine } from './worker/start-worker-engine.ts';
-export { transferListOf } from './worker/transfer-list.ts';
-export { WorkerHandle } from './worker/worker-handle.ts';
 export type { BundleTarget } from './api/bundle-target.ts';
 export { checkUnchangedSinceSaveBegan, currentChangeStamp } from './application/late-freeze.ts';

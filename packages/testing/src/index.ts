@@ -4,7 +4,7 @@
  *
  * @module @rsl/testing
  */
-export { startReplicaWithInProcessWorker } from './in-process-worker.ts';
+export { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 export * from './digest-machine.ts';
 export { StandaloneLog, StandaloneMachine } from './standalone-machine.ts';
 export { type PendingAppend, MemoryDisk } from './memory-disk.ts';

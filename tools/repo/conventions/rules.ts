@@ -145,7 +145,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     // The engine and the application know each other only through boundary.ts.
     engine: [...coreBase, 'boundary.ts', 'metrics', 'migration'],
     application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
-    worker: [...coreBase, 'application', 'assembly', 'boundary.ts', 'engine', 'metrics'],
+    worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics'],
     assembly: [
       ...coreBase,
       'application',

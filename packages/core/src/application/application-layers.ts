@@ -59,10 +59,6 @@ export class ApplicationLayers implements SnapshotSource {
     }
   }
 
-  get isEmpty(): boolean {
-    return this.#layers.size === 0;
-  }
-
   /** Starts every layer, which makes the snapshot layer load the latest snapshot. */
   async startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;

@@ -42,8 +42,8 @@ function setUp(machine = new FailingMachine()) {
     stateMachine: machine,
     metrics: createInstrumentation(settings, clock, silentLogger).metrics,
     emit: () => undefined,
-    engine: () => engine,
   });
+  application.engine = engine;
   return { application, engine, machine };
 }
 

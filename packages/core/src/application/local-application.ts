@@ -63,11 +63,12 @@ export interface LocalApplicationOptions {
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
-  /** Returns undefined until the engine has been created. */
-  readonly engine: () =>
-    | Pick<Engine, 'describeConnections' | 'onLayerDivergence' | 'isBlockedByFullLog' | 'wake'>
-    | undefined;
 }
+
+type ApplicationEngine = Pick<
+  Engine,
+  'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'wake'
+>;
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
 const exceptionLogIntervalMs = 1_000;
@@ -80,8 +81,9 @@ export class LocalApplication implements Application, ProposalSink {
   readonly metrics: Metrics;
   /** Lets layers save and load snapshots. */
   readonly state: LocalReplicatedState;
+  /** Set once the engine, which needs the application, has been created. */
+  engine: ApplicationEngine | undefined;
   readonly #options: LocalApplicationOptions;
-  readonly #engine: LocalApplicationOptions['engine'];
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
@@ -103,7 +105,6 @@ export class LocalApplication implements Application, ProposalSink {
   constructor(options: LocalApplicationOptions) {
     const { self, runId, limits, skip, clock, stateMachine, metrics } = options;
     this.#options = options;
-    this.#engine = options.engine;
     this.emit = options.emit;
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
@@ -171,12 +172,12 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
     if (session !== controlMarker) this.throwIfDiverged();
-    if (this.#engine()?.isBlockedByFullLog === true)
+    if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
       const proposals = this.#proposals;
       const first = proposals.add(commands, listener, deadlineMs, session, firstSessionSequence);
-      this.#engine()?.wake();
+      this.engine?.wake();
       return first;
     } catch (error) {
       if (error instanceof OverloadedError) this.#logOverload(error);
@@ -205,7 +206,7 @@ export class LocalApplication implements Application, ProposalSink {
   barrier(deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const promise = this.#barriers.waitForRead(deadlineMs, options.signal);
-    this.#engine()?.wake();
+    this.engine?.wake();
     return promise;
   }
 
@@ -219,7 +220,7 @@ export class LocalApplication implements Application, ProposalSink {
     const readableAt = Math.max(executedThrough + 1, this.#runner.stored.appliedThrough);
     const target = this.isReadable ? slot : Math.max(slot, readableAt);
     if (executedThrough >= target) return executedThrough;
-    this.#engine()?.wake();
+    this.engine?.wake();
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
   }
 
@@ -265,7 +266,7 @@ export class LocalApplication implements Application, ProposalSink {
       verdict: error.verdict,
       others: error.others,
     };
-    this.#engine()?.onLayerDivergence(channel, finding);
+    this.engine?.onLayerDivergence(channel, finding);
   }
 
   get alarms(): readonly Alarm[] {
@@ -374,8 +375,7 @@ export class LocalApplication implements Application, ProposalSink {
   expire(nowMs: number): readonly ReadId[] {
     // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
-    const explain = (): string | undefined =>
-      (connections ??= this.#engine()?.describeConnections());
+    const explain = (): string | undefined => (connections ??= this.engine?.describeConnections());
     this.#proposals.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
     return this.#barriers.expire(nowMs, explain);
   }

@@ -125,35 +125,27 @@ export function checkSkippedSlotsNotExecuted(
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
 }
 
-/**
- * Opens the state machine and replays the decided slots that follow its snapshot. Resolves with the
- * last slot that the state included before the replay.
- */
+/** Opens the state machine and replays the decided slots that follow its snapshot. */
 export async function restoreStateMachine(
   log: Pick<LogStore, 'read'>,
   restored: StartupLog,
   stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
-  skipPlan?: { readonly slotsToCheck: readonly Slot[]; record(): Promise<void> },
-  clock?: Clock,
-): Promise<Slot> {
+): Promise<void> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
-  checkSkippedSlotsNotExecuted(skipPlan?.slotsToCheck ?? [], runner);
-  await skipPlan?.record(); // Writes the list of skipped slots to the log.
-  const { stateThrough } = runner;
-  if (!runner.isAwaitingSnapshot)
-    await replay(log, restored.decidedThrough, runner, snapshots, clock);
-  return stateThrough;
+  await replayLog(log, restored.decidedThrough, runner, snapshots);
 }
 
-async function replay(
+/** Executes the decided slots that follow the loaded state, unless a snapshot must come first. */
+export async function replayLog(
   log: Pick<LogStore, 'read'>,
   through: Slot,
   runner: StateMachineRunner,
-  snapshots: SnapshotSource | undefined,
-  clock: Clock | undefined,
+  snapshots?: SnapshotSource,
+  clock?: Clock,
 ): Promise<void> {
+  if (runner.isAwaitingSnapshot) return;
   let sliceStartMs = clock?.nowMs() ?? 0;
   while (runner.executedThrough < through) {
     const next = runner.executedThrough + 1;

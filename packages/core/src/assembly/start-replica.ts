@@ -4,21 +4,15 @@
  */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { Replica, ReplicaOptions } from '../api/api.ts';
-import { startThread } from '../worker/start-thread.ts';
+import type { Clock } from '../ports/clock.ts';
+import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import {
-  checksumAt,
-  createEngine,
-  type EngineResources,
-  openEngineResources,
-  startEngine,
-} from '../engine/open-engine.ts';
-import { restoreStateMachine } from '../application/restore.ts';
+import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
@@ -27,6 +21,12 @@ import { systemRandom } from '../ports/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
 import { resolveLogger } from '../ports/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
+import {
+  type EngineHost,
+  type EngineSettings,
+  openInlineHost,
+  openWorkerHost,
+} from './engine-host.ts';
 import { rawCodec } from './raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
@@ -50,24 +50,37 @@ export async function startReplica<C = Uint8Array, R = Uint8Array>(
 }
 
 const startThreadOrInline = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
-  startReplicaWith(options.isolation === 'thread' ? startThread : startInline, options);
+  startReplicaOn(options, (settings, context) =>
+    options.isolation === 'thread'
+      ? openWorkerHost((data) => startThread(options, data, context.logger), settings, context)
+      : openInlineHost(options, settings, context),
+  );
 
-/** Creates and connects the application and the engine. */
-type StartSides = <C, R>(
+/**
+ * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and
+ * transport) on the calling thread. Messages to and from the engine are still cloned or
+ * transferred, and still arrive asynchronously. `engineClock` defaults to the replica's clock.
+ */
+export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,
-  resolved: ResolvedOptions,
-  context: OpenContext,
-  events: ReplicaEventQueue,
-) => Promise<ReplicaParts>;
+  engineClock: Clock = options.clock ?? systemClock,
+): Promise<Replica<C, R>> =>
+  startReplicaOn(options, (settings, context) =>
+    openWorkerHost(
+      (data) => startInProcess(options, data, context, engineClock),
+      settings,
+      context,
+    ),
+  );
 
-export async function startReplicaWith<C, R>(
-  start: StartSides,
+async function startReplicaOn<C, R>(
   options: ReplicaOptions<C, R>,
+  openHost: (settings: EngineSettings, context: OpenContext) => Promise<EngineHost>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
   for (const layer of options.layers ?? []) checkNoDuplicateCore({ [layer.name]: layer.engine });
   const { limits } = resolved;
-  const { group, self, stateMachine } = options;
+  const { group, lease, peers = [], self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
   const logger = resolveLogger(options.logger, group, self);
@@ -78,9 +91,10 @@ export async function startReplicaWith<C, R>(
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const diagnosticsSource = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(diagnosticsSource));
-  const sides = await withUnusedMachine(stateMachine, () =>
-    start(options, resolved, context, events),
-  );
+  const sides = await withUnusedMachine(stateMachine, async () => {
+    const host = await openHost({ ...resolved, group, self, peers, lease }, context);
+    return assemble(host, options, resolved, context, events);
+  });
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   const { policy, timings } = resolved;
   const settings = { limits, policy, timings };
@@ -124,86 +138,48 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
   }
 }
 
-/** Runs both sides on this thread, where they call each other directly. */
-async function startInline<C, R>(
-  options: ReplicaOptions<C, R>,
+/** Creates the application and its layers, loads the saved state, and starts the engine. */
+async function assemble<C, R>(
+  host: EngineHost,
+  { layers = [], stateMachine }: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
 ): Promise<ReplicaParts> {
-  const { self, limits, clock, logger } = context;
-  const { timings, skips: skipOptions, support, policy } = resolved;
-  const { layers = [], stateMachine, lease, peers = [] } = options;
-  const resources = await openEngineResources({ ...options, layers }, context, skipOptions);
+  const { clock, group, logger } = context;
+  const { membership, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
     await applicationLayers?.close();
-    await resources.close();
+    await host.close();
   };
   try {
-    const { recovered } = resources;
-    const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
-    const application: LocalApplication = new LocalApplication({
-      group: context.group,
-      self,
-      runId,
-      limits,
-      skip: new Set(recovered.skippedSlots),
-      recordedDivergence: recovered.recordedDivergence,
+    const application = new LocalApplication({
+      ...context,
+      runId: host.runId,
+      skip: new Set(skips.slots),
+      recordedDivergence,
       truncatesLog: resolved.support.truncatesLog,
-      clock,
-      logger,
       stateMachine,
       metrics: instrumentation.metrics,
       emit: events.emit,
-      engine: () => engine,
     });
-    const deps = { ...instrumentation, application };
-    const engineOptions = { timings, peers, lease, runId, support, policy };
-    const engine = createEngine(engineOptions, context, resources, deps);
+    const engine = host.connect(application, instrumentation);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       ...application.layerServices,
-      group: recovered.membership?.group,
-      initialState: recovered.membership?.initialState,
-      membership: recovered.membership,
-      setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
-      setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
-      sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
-      fail: (error) => engine.fail(asRslError(error)),
+      ...engine.layerServices,
+      group: membership?.group,
+      initialState: membership?.initialState,
+      membership,
     });
     application.attachLayers(applicationLayers);
-    engine.onStateRestored(
-      await restoreState(application, applicationLayers, resources, stateMachine, context),
-    );
-    const { isAwaitingSnapshot } = application.progress;
-    startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
-    return { application, engine, store: recovered.info.store, close };
+    const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
+    await openStateMachine(log, stateMachine, application.progress, applicationLayers);
+    checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
+    return { application, engine: await engine.start(applicationLayers), store, close };
   } catch (error) {
     await close();
     throw error;
   }
-}
-
-/** Loads the saved state and replays the log after it. Resolves with the saved state's slot. */
-function restoreState(
-  { metrics, progress }: LocalApplication,
-  layers: ApplicationLayers,
-  resources: EngineResources,
-  stateMachine: StateMachine,
-  { clock, group, logger }: OpenContext,
-): Promise<Slot> {
-  const { log, recovered, skipPlan } = resources;
-  const { info, membership } = recovered;
-  const restored = {
-    ...recovered.restored,
-    group,
-    store: info.store,
-    membership,
-    logger,
-    checksumAt: (slot: Slot) => checksumAt(resources, slot),
-  };
-  const snapshots = layers.isEmpty ? undefined : layers;
-  const reader = metrics.measureReads(log);
-  return restoreStateMachine(reader, restored, stateMachine, progress, snapshots, skipPlan, clock);
 }

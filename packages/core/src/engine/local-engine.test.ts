@@ -150,7 +150,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     clock,
     silentLogger,
   );
-  const application: LocalApplication = new LocalApplication({
+  const application = new LocalApplication({
     group: 'tested',
     self: 1,
     runId: 1,
@@ -163,7 +163,6 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     emit: (event, payload) => {
       if (event === 'leading') leaderships.push(payload as Leadership);
     },
-    engine: () => engine,
   });
   const engine = new LocalEngine({
     ...instrumentation,
@@ -185,6 +184,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     userData: { leaderCookie: undefined, votePayload: 0n },
     election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });
+  application.engine = engine;
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);
   // A new store may vote once its start record is durable.

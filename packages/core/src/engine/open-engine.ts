@@ -7,7 +7,7 @@ import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { mayPeersReplaceState, type StoreId } from '../paxos/membership.ts';
-import type { ProtocolFactory } from '../paxos/protocol.ts';
+import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
@@ -27,7 +27,7 @@ export interface EngineFactories {
   readonly log: Factory<LogStore>;
   readonly transport: Factory<Transport>;
   /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
-  readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
+  readonly layers?: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
 
 export interface EngineResources {
@@ -56,7 +56,7 @@ export async function openEngineResources(
     const skipPlan = planSkips(log, stored, skips, context);
     const recovered = { ...stored, skippedSlots: skipPlan.slots };
     const layers = new Map<number, EngineLayer>();
-    for (const { channel, engine } of factories.layers)
+    for (const { channel, engine } of factories.layers ?? [])
       layers.set(channel, await engine.open(context));
     const transport = await factories.transport.open(context);
     const close = async (): Promise<void> => {
@@ -189,6 +189,21 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
       throw wrongStateError(`is older than group ${membership.group}, which was just created`);
     return makeProtocol(membership, restored);
   };
+}
+
+/** What the application must know about the log at startup. Survives structured cloning. */
+export interface OpenedLog
+  extends Pick<RecoveredState, 'membership' | 'recordedDivergence'>,
+    Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
+  readonly store: StoreId;
+  readonly skips: Pick<SkipPlan, 'slots' | 'slotsToCheck'>;
+}
+
+export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
+  const { info, membership, recordedDivergence } = recovered;
+  const { decidedThrough, firstSlot } = recovered.restored;
+  const skips = { slots: skipPlan.slots, slotsToCheck: skipPlan.slotsToCheck };
+  return { store: info.store, membership, recordedDivergence, decidedThrough, firstSlot, skips };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

@@ -45,7 +45,6 @@ function createFixture(overrides: Partial<Limits> = {}) {
       silentLogger,
     ).metrics,
     emit: () => undefined,
-    engine: () => undefined,
   });
   const ring = new RingWriter(memory, () => undefined);
   const credit = new StagingCredit(creditMemory, limits.stagedBytesMax);

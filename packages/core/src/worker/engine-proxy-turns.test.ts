@@ -49,7 +49,6 @@ function createFixture() {
     stateMachine: machine,
     metrics,
     emit: (event) => void events.push(event),
-    engine: () => engine,
   });
   const shared = {
     slots: allocateRing(65_536),
@@ -73,6 +72,7 @@ function createFixture() {
     },
     0,
   );
+  application.engine = engine;
   const decide = (slot: number, value = noOp): boolean =>
     slots.tryWrite(slotRecordKind, encodeSlotRecord({ slot, live: true, value }));
   const deliverEvents = (

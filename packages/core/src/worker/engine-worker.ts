@@ -9,6 +9,7 @@ import { type Instrumentation, createInstrumentation } from '../metrics/instrume
 import {
   checksumAt,
   createEngine,
+  describeLog,
   type EngineFactories,
   type EngineResources,
   openEngineResources,
@@ -33,8 +34,12 @@ import { createForwardingLogger } from './forwarding-logger.ts';
 import { ApplicationProxy } from './application-proxy.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
-import { wakeMessage, type MessageToEngine, type MessageFromEngine } from './messages.ts';
-import type { EngineStartupData } from './start-worker-engine.ts';
+import {
+  type EngineStartupData,
+  type MessageFromEngine,
+  type MessageToEngine,
+  wakeMessage,
+} from './messages.ts';
 
 export interface EngineWorkerOptions {
   readonly data: EngineStartupData;
@@ -101,7 +106,7 @@ export class EngineWorker {
         this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
-      hasLayers: factories.layers.length > 0,
+      hasLayers: (factories.layers ?? []).length > 0,
       onLayerRequest: (channel, request) => send({ kind: 'layer-request', channel, request }),
       onSnapshotInstalled: (slot) => send({ kind: 'snapshot-installed', slot }),
       onTurnEnd: () => this.#onTurnEnd(),
@@ -117,23 +122,11 @@ export class EngineWorker {
       this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
-      const { restored, info, membership, recordedDivergence } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
       const deps = { ...this.#instrumentation, application: this.#application };
       this.#engine = createEngine(data, this.#context, resources, deps);
       this.#events.flush();
-      const { firstSlot, decidedThrough } = restored;
-      const { initialState, group } = membership ?? {};
-      const { slots, slotsToCheck } = resources.skipPlan;
-      const state = {
-        group,
-        initialState,
-        membership,
-        firstSlot,
-        decidedThrough,
-        recordedDivergence,
-      };
-      send({ kind: 'opened', store: info.store, ...state, skips: { slots, slotsToCheck } });
+      send({ kind: 'opened', ...describeLog(resources) });
     } catch (error) {
       this.#fail(error);
       await this.close();

@@ -6,14 +6,13 @@
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api/api.ts';
+import type { OpenedLog } from '../engine/open-engine.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
-import type { SkipPlan } from '../engine/skipped-slots.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import type { RecordedDivergence } from '../paxos/log-record.ts';
-import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
@@ -66,6 +65,9 @@ export interface EngineThreadData {
   readonly policy: ElectionPolicy;
 }
 
+/** An engine thread's startup data, without its MessagePort and its component factories. */
+export type EngineStartupData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
+
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /** Replica events and log lines, which are delivered in order. */
@@ -96,20 +98,7 @@ export type MessageFromEngine =
    */
   | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
   /** The log and transport are open, and the engine is waiting for `start`. */
-  | {
-      readonly kind: 'opened';
-      /** The random ID of the log. */
-      readonly store: StoreId;
-      readonly group: GroupId | undefined;
-      /** The backup that the group was bootstrapped from, if any. */
-      readonly initialState: InitialState | undefined;
-      readonly membership?: Membership | undefined;
-      readonly firstSlot: Slot;
-      readonly decidedThrough: Slot;
-      readonly skips: Pick<SkipPlan, 'slotsToCheck' | 'slots'>;
-      /** An unresolved mismatch with another member, which means that the state may be wrong. */
-      readonly recordedDivergence: RecordedDivergence | undefined;
-    }
+  | ({ readonly kind: 'opened' } & OpenedLog)
   /** Answers `read-checksum`. The checksum is undefined if the log has no value in that slot. */
   | { readonly kind: 'checksum'; readonly checksum: number | undefined }
   /** Replay has finished and the engine has started. */

@@ -1,27 +1,30 @@
-/** Creates the worker thread that runs a replica's engine (the protocol, log and transport). */
+/** Creates the worker that runs a replica's engine (the protocol, log and transport). */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api/api.ts';
+import type { EngineFactories } from '../engine/open-engine.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { ReplicaEventQueue } from '../api/events.ts';
-import type { ResolvedOptions } from '../options/options.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
-import type { ReplicaParts } from '../assembly/running-replica.ts';
-import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
+import { EngineWorker } from './engine-worker.ts';
 import { workerEntryOf, resolveWorkerModule } from '../ports/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
-import type { EngineThreadData, MessageFromEngine } from './messages.ts';
+import type {
+  EngineStartupData,
+  EngineThreadData,
+  MessageFromEngine,
+  MessageToEngine,
+} from './messages.ts';
 
 const threadFile = resolveWorkerModule('./engine-thread.js', import.meta.url);
 
-export async function startThread<C, R>(
+export function startThread<C, R>(
   options: ReplicaOptions<C, R>,
-  resolved: ResolvedOptions,
-  context: OpenContext,
-  events: ReplicaEventQueue,
-): Promise<ReplicaParts> {
+  data: EngineStartupData,
+  logger: Logger,
+): WorkerHandle {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
   // A layer is a protocol extension, such as snapshots. Its `engine` part runs on the worker.
@@ -29,9 +32,28 @@ export async function startThread<C, R>(
     channel,
     engine: requireFactorySpec(`layers: ${name}`, engine),
   }));
-  return startWorkerEngine(options, resolved, context, events, (data) =>
-    launchWorker({ ...data, log, transport, layers }, context.logger),
-  );
+  return launchWorker({ ...data, log, transport, layers }, logger);
+}
+
+/** Runs the worker on this thread instead, so that a test can control its `engineClock`. */
+export function startInProcess(
+  factories: EngineFactories,
+  data: EngineStartupData,
+  { clock, logger, random }: OpenContext,
+  engineClock: Clock,
+): WorkerHandle {
+  const post = (message: MessageToEngine): void => {
+    const cloned = structuredClone(message, { transfer: transferListOf(message) });
+    engineClock.defer(() => worker.onMessage(cloned));
+  };
+  const send = (message: MessageFromEngine): void => {
+    const cloned = structuredClone(message, { transfer: transferListOf(message) });
+    clock.defer(() => handle.onMessage(cloned));
+  };
+  const handle: WorkerHandle = new WorkerHandle({ post, terminate: () => handle.onExit() }, logger);
+  const worker = new EngineWorker({ data, factories, clock: engineClock, random, send });
+  void worker.open();
+  return handle;
 }
 
 /** Returns the factory's `remote` field, which describes how to recreate it on a worker thread. */

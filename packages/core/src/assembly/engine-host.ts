@@ -1,0 +1,160 @@
+/**
+ * Runs the engine (protocol, log and transport) on this thread or on a worker thread. A replica is
+ * assembled in the same way in both cases. A *layer* is an extension with a part in the engine and
+ * a part in the application, which runs the state machine.
+ */
+import type {
+  ApplicationLayers,
+  ApplicationLayersOptions,
+} from '../application/application-layers.ts';
+import type { LocalApplication } from '../application/local-application.ts';
+import { replayLog } from '../application/restore.ts';
+import type { Engine } from '../boundary.ts';
+import {
+  checksumAt,
+  createEngine,
+  describeLog,
+  type EngineFactories,
+  type OpenedLog,
+  openEngineResources,
+  startEngine,
+} from '../engine/open-engine.ts';
+import { asRslError } from '../errors/as-rsl-error.ts';
+import type { RslError } from '../errors/errors.ts';
+import type { Limits } from '../limits.ts';
+import type { Instrumentation } from '../metrics/instrumentation.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { OpenContext } from '../ports/factory.ts';
+import { EngineProxy } from '../worker/engine-proxy.ts';
+import type { EngineStartupData, MessageToEngine, SharedBuffers } from '../worker/messages.ts';
+import { allocateRing } from '../worker/ring.ts';
+import { allocateSharedStatus } from '../worker/shared-status.ts';
+import type { WorkerHandle } from '../worker/worker-handle.ts';
+
+/** An engine whose log and transport are open. */
+export interface EngineHost {
+  /** A random number that identifies this start of the replica. */
+  readonly runId: number;
+  readonly log: OpenedLog;
+  /** Resolves with the checksum of the slot's newest value, or undefined if the log has none. */
+  readonly checksumAt: (slot: Slot) => Promise<number | undefined>;
+  connect(application: LocalApplication, instrumentation: Instrumentation): StartingEngine;
+  /** Closes the log and the transport. */
+  close(): Promise<void>;
+}
+
+interface StartingEngine {
+  readonly layerServices: Pick<
+    ApplicationLayersOptions,
+    'fail' | 'sendToEngine' | 'setInitialState' | 'setMembership'
+  >;
+  /** Replays the log after the saved state, which must be loaded, and connects to the peers. */
+  start(layers: ApplicationLayers): Promise<Engine>;
+}
+
+/** The settings for the engine, without those that its host chooses. */
+export type EngineSettings = Omit<EngineStartupData, 'runId' | 'shared'>;
+
+/** Runs the engine on this thread, where it and the application call each other directly. */
+export async function openInlineHost(
+  factories: EngineFactories,
+  settings: EngineSettings,
+  context: OpenContext,
+): Promise<EngineHost> {
+  const resources = await openEngineResources(factories, context, settings.skips);
+  const { log, recovered, skipPlan } = resources;
+  const runId = drawRunId(context);
+  const connect: EngineHost['connect'] = (application, instrumentation) => {
+    const deps = { ...instrumentation, application };
+    const engine = createEngine({ ...settings, runId }, context, resources, deps);
+    application.engine = engine;
+    return {
+      layerServices: {
+        setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
+        setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
+        sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
+        fail: (error) => engine.fail(asRslError(error)),
+      },
+      async start(layers) {
+        const { metrics, progress } = application;
+        await skipPlan.record();
+        const { stateThrough } = progress;
+        const { decidedThrough } = recovered.restored;
+        await replayLog(metrics.measureReads(log), decidedThrough, progress, layers, context.clock);
+        engine.onStateRestored(stateThrough);
+        const { isAwaitingSnapshot } = progress;
+        startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
+        return engine;
+      },
+    };
+  };
+  return {
+    runId,
+    log: describeLog(resources),
+    checksumAt: (slot) => checksumAt(resources, slot),
+    connect,
+    close: () => resources.close(),
+  };
+}
+
+/** Runs the engine on the worker that `launch` starts. The application calls an `EngineProxy`. */
+export async function openWorkerHost(
+  launch: (data: EngineStartupData) => WorkerHandle,
+  settings: EngineSettings,
+  context: OpenContext,
+): Promise<EngineHost> {
+  const data = { ...settings, shared: allocateBuffers(settings.limits), runId: drawRunId(context) };
+  const handle = launch(data);
+  handle.findSnapshotSlot = context.findSnapshotSlot;
+  const log = await handle.opened.catch(async (error: unknown) => {
+    await handle.close();
+    throw error;
+  });
+  const { clock, logger } = context;
+  const send = (request: MessageToEngine): void => handle.send(request);
+  const onFailure = (error: RslError): void => handle.failStartup(error);
+  const connect: EngineHost['connect'] = (application, { counters }) => {
+    let engine: EngineProxy | undefined;
+    // Stands in for the proxy while the saved state is loaded, when a layer may find a divergence.
+    application.engine = {
+      isBlockedByFullLog: false,
+      wake() {},
+      describeConnections: () => '',
+      onLayerDivergence: (channel, finding) => send({ kind: 'layer-divergence', channel, finding }),
+    };
+    return {
+      layerServices: {
+        setInitialState: (initialState) => send({ kind: 'set-initial-state', initialState }),
+        setMembership: (membership) => send({ kind: 'set-membership', membership }),
+        sendToEngine: (channel, response) => send({ kind: 'layer-response', channel, response }),
+        fail: (error) => (engine ? engine.fail(error) : onFailure(asRslError(error))),
+      },
+      async start() {
+        const { executedThrough, isAwaitingSnapshot, stateThrough } = application.progress;
+        send({ kind: 'state-restored', through: stateThrough, isAwaitingSnapshot });
+        const deps = { ...data, application, clock, logger, counters, send, onFailure };
+        application.engine = engine = new EngineProxy(deps, executedThrough);
+        handle.attachEngine(engine);
+        await handle.running;
+        return engine;
+      },
+    };
+  };
+  return {
+    runId: data.runId,
+    log,
+    checksumAt: (slot) => handle.checksumAt(slot),
+    connect,
+    close: () => handle.close(),
+  };
+}
+
+const drawRunId = ({ random }: OpenContext): number => random.nextInt(2 ** 47);
+
+const allocateBuffers = (limits: Limits): SharedBuffers => ({
+  slots: allocateRing(limits.slotRingBytesMax),
+  // Twice the limit on queued commands: this ring also carries reads and execution progress.
+  commands: allocateRing(2 * limits.stagedBytesMax),
+  status: allocateSharedStatus(limits.membersMax),
+  releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
+});
