@@ -92,7 +92,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   /** Validates a remote client's command, and returns the bytes to propose. */
-  admitCommand(bytes: Uint8Array): Uint8Array {
+  validateCommand(bytes: Uint8Array): Uint8Array {
     let command: Invocation;
     try {
       command = this.decodeCommand(bytes);

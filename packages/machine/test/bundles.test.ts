@@ -276,7 +276,7 @@ test.each([[[true, 5]], [[true, -9, 'echo']], [[true, -2, 'echo', 1, 'x']], [[tr
 
 test('a remote client cannot send a bundle, which would bypass the schemas', () => {
   const bundle = packTokens([true, -2, 'echo', 1]);
-  expect(() => recorder.create().codec.admitCommand?.(bundle)).toThrow('the call has no name');
+  expect(() => recorder.create().codec.validateCommand?.(bundle)).toThrow('the call has no name');
 });
 
 test.each(['result', 'error'])('a different %s beside a failed call is detected', async (kind) => {

@@ -253,7 +253,7 @@ test.each<[string, object]>([
 
 test('the options of a remote command are refused in place of its argument', () => {
   const bytes = machineCodec().encodeCommand({ name: 'increment', args: { timeoutMs: 5 } });
-  expect(() => counter.create().codec.admitCommand?.(bytes)).toThrow(
+  expect(() => counter.create().codec.validateCommand?.(bytes)).toThrow(
     invalid('as the second argument'),
   );
 });

@@ -59,9 +59,9 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
-   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Layers wrap the protocol like
-   * middleware, with the first one outermost. Each needs a distinct `Layer.channel`. All members
-   * need the same layers, except while a rolling restart adds a layer; see docs/guide/upgrades.md.
+   * The protocol's optional extensions, from @rsl/snapshot and @rsl/config-change, in that order.
+   * All members need the same layers, except while a rolling restart adds one; see
+   * docs/guide/upgrades.md.
    */
   readonly layers?: readonly Layer[];
   /**

@@ -41,7 +41,7 @@ type EncodedApi = Pick<
   ProposalApi<unknown, unknown>,
   'guardListener' | 'proposeEncoded' | 'proposeMany'
 >;
-type Decoder = Pick<CommandCodec<unknown, unknown>, 'admitCommand' | 'decodeCommand'>;
+type Decoder = Pick<CommandCodec<unknown, unknown>, 'validateCommand' | 'decodeCommand'>;
 type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decoder | undefined };
 
 /** One call of `propose`. */
@@ -92,10 +92,10 @@ export class LocalSessionRelay implements SessionRelay {
     const sessionRef = { slot, offset, acknowledged };
     const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
-    const { admitCommand, decodeCommand } = this.#codec;
+    const { validateCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
-    const skipsValidation = (admitCommand ?? decodeCommand) === undefined;
+    const skipsValidation = (validateCommand ?? decodeCommand) === undefined;
     if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, /* from */ 0, commands);
     else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
   }
@@ -201,11 +201,11 @@ const commandErrorCodes: ReadonlySet<string> = new Set([
  */
 function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
   try {
-    if (codec.admitCommand !== undefined) return codec.admitCommand(command);
+    if (codec.validateCommand !== undefined) return codec.validateCommand(command);
     codec.decodeCommand?.(command);
     return command;
   } catch (cause) {
-    const isDeliberateRejection = codec.admitCommand !== undefined && cause instanceof RslError;
+    const isDeliberateRejection = codec.validateCommand !== undefined && cause instanceof RslError;
     return isDeliberateRejection ? cause : new CommandUnreadableError(cause);
   }
 }

@@ -189,7 +189,7 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Throws FrameError, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
-    const { readGate, rollbackDetector } = this.#components;
+    const { lifecycle, readGate, rollbackDetector } = this.#components;
     admission.onMessage(from, message);
     this.#reportPeerChanges();
     switch (message.kind) {
@@ -210,24 +210,22 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#components.links.onMessage(from.id, message);
         return this.#inbox.scheduleTurn();
       case 'status-request':
-        return this.#lifecycle.runOrFail(() => memberMonitor.onRequest(from.id, message));
+        return lifecycle.runOrFail(() => memberMonitor.onRequest(from.id, message));
       case 'status-reply':
-        this.#lifecycle.runOrFail(() => {
+        lifecycle.runOrFail(() => {
           memberMonitor.onReply(from.id, message);
           readGate.release();
         });
         return this.#inbox.scheduleTurn();
       case 'store-version':
-        return this.#lifecycle.runOrFail(() => rollbackDetector.onStoreVersion(from, message));
+        return lifecycle.runOrFail(() => rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
-        return this.#lifecycle.runOrFail(() =>
-          this.#onRollbackCheck(
-            rollbackDetector.onStoreVersionReply(from, message),
-            message.position,
-          ),
-        );
+        return lifecycle.runOrFail(() => {
+          const outcome = rollbackDetector.onStoreVersionReply(from, message);
+          this.#onRollbackCheck(outcome, message.position);
+        });
       default:
-        return this.#lifecycle.runOrFail(() =>
+        return lifecycle.runOrFail(() =>
           this.#performBootstrap(bootstrapper.onMessage(from, message)),
         );
     }
@@ -278,7 +276,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#drainInputs();
     election.resolvePolicyChanges();
     transferCalls.advance();
-    const protocol = this.protocol;
+    const { protocol } = this;
     if (protocol !== undefined) {
       if (!this.#isLogQueueFull() && !logSpace.pausesProposals) {
         batcher.proposeOrForward(protocol, (value, isLast) => {
@@ -389,7 +387,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #step(input: Input): void {
     const { suspendDetector } = this.#components;
-    const protocol = this.protocol;
+    const { protocol } = this;
     if (protocol === undefined || this.#lifecycle.isStopped) return;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
     this.#options.metrics.nowMs = nowMs;

@@ -67,7 +67,7 @@ export type Effect =
   | { readonly kind: 'leave-space-for-snapshots'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
-  /** Send a message for a layer (middleware around the protocol), which `channel` identifies. */
+  /** Send a message for a layer (an extension of the protocol), which `channel` identifies. */
   | {
       readonly kind: 'layer-send';
       readonly channel: number;

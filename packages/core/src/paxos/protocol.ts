@@ -10,7 +10,7 @@ import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
 /**
- * Implemented by `MultiPaxos` and by the layers (middleware) that wrap it. A protocol does no I/O
+ * Implemented by `MultiPaxos` and by the layers (extensions) that wrap it. A protocol does no I/O
  * and is deterministic: the same inputs at the same times produce the same effects.
  */
 export interface Protocol {

@@ -1,4 +1,4 @@
-/** Recreates the factory for a store, transport or middleware on a worker thread. */
+/** Recreates the factory for a store, transport or layer on a worker thread. */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 

@@ -1,4 +1,4 @@
-/** Builds the list of effects (I/O requests) for a layer: middleware that wraps the protocol. */
+/** Builds the list of effects (I/O requests) for a layer: an extension of the protocol. */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { noEffects } from '../paxos/outbox.ts';

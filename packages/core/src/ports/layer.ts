@@ -1,4 +1,4 @@
-/** The interface for layers: middleware that adds features such as snapshots to the protocol. */
+/** The interface between core and its two optional extensions: snapshots and membership changes. */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -15,6 +15,9 @@ import type { Factory, OpenContext } from './factory.ts';
 import type { Lane, PeerIdentity } from './transport.ts';
 
 /**
+ * Implemented only by @rsl/snapshot and @rsl/config-change, for each of which core has specific
+ * effects and checks. Other layers are not supported.
+ *
  * A layer has two parts. The engine side wraps a `Protocol` in another `Protocol`, which sees the
  * inner protocol's inputs and effects as they pass through. This side must be deterministic and
  * free of I/O. The application side runs with the state machine and may do I/O. It receives the

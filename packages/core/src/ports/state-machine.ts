@@ -219,7 +219,7 @@ export interface CommandCodec<C, R> {
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
    * propose. Throws an RslError to reject the command before it enters the log.
    */
-  admitCommand?(bytes: Uint8Array): Uint8Array;
+  validateCommand?(bytes: Uint8Array): Uint8Array;
   /** Encodes a query. By default, queries are passed through as bytes. */
   encodeQuery?(query: unknown): Uint8Array;
   /** Decodes the bytes that `StateMachine.query` returned. */
