@@ -508,6 +508,8 @@ importers:
         specifier: 'catalog:'
         version: 1.6.32
 
+  packages/bytes: {}
+
   packages/certificates:
     dependencies:
       '@peculiar/x509':
@@ -519,6 +521,9 @@ importers:
 
   packages/client:
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
@@ -545,6 +550,9 @@ importers:
 
   packages/core:
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
@@ -560,6 +568,9 @@ importers:
 
   packages/log-file:
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
@@ -594,6 +605,9 @@ importers:
 
   packages/machine:
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
@@ -666,6 +680,9 @@ importers:
         specifier: workspace:0.x
         version: link:../testing
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
@@ -696,6 +713,9 @@ importers:
 
   packages/testing:
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../bytes
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts

@@ -6,7 +6,7 @@
  */
 import { ensures } from '@rsl/contracts';
 import { AbortedError, OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
-import { plainViewOf } from '@rsl/core/internal';
+import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
 import type { ClientLimits } from './client-options.ts';
 import { isRetryableDenial, remainingMs } from './pending-requests.ts';

@@ -8,10 +8,10 @@ import {
   type ResultListener,
   type RslError,
 } from '@rsl/core';
+import { copyBytes } from '@rsl/bytes';
 import {
   checkInteger,
   checkOptionNames,
-  copyBytes,
   GuardedResultListener,
   suggestName,
 } from '@rsl/core/internal';

@@ -5,13 +5,13 @@
  */
 import { inspect } from 'node:util';
 import { FrameError, QueryFailedError, RslError } from '@rsl/core';
+import { plainViewOf } from '@rsl/bytes';
 import {
   checkSegment,
   checkSegments,
   commandOffsetsOf,
   encodeSegment,
   iterateCommands,
-  plainViewOf,
 } from '@rsl/core/internal';
 import { checkWireError, parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';

@@ -1,5 +1,6 @@
 /** Collects command or query results, and encodes them as a segment (a list of byte strings). */
-import { copyTo, type SegmentFields, SegmentWriter } from '@rsl/core/internal';
+import { copyTo } from '@rsl/bytes';
+import { type SegmentFields, SegmentWriter } from '@rsl/core/internal';
 
 /** The size of the largest typed array that V8 allocates cheaply on its heap. */
 const initialBytes = 64;

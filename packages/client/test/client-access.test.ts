@@ -16,7 +16,8 @@ import {
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
-import { encodeControl, encodeSegment, parseSessionId } from '@rsl/core/internal';
+import { encodeControl } from '../../core/src/sessions/control.ts';
+import { encodeSegment, parseSessionId } from '@rsl/core/internal';
 import { readFrame } from '@rsl/core/protocol';
 import type { ScryptJob } from '../src/access/scrypt-thread.ts';
 import {

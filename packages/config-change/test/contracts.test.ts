@@ -1,6 +1,8 @@
 /** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import { zeroDelayLinks, emptyRestoredState, createStopValue } from '@rsl/core/internal';
+import { zeroDelayLinks } from '../../core/src/paxos/links/link-view.ts';
+import { emptyRestoredState } from '../../core/src/paxos/protocol.ts';
+import { createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
   type LayerContext,

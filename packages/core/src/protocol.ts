@@ -130,3 +130,4 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
+export { roles } from './ports/roles.ts';

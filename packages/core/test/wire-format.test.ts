@@ -1,6 +1,7 @@
 /** Compares the encoding of every message with the golden bytes in fixtures/frames.json. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { crc32 } from '@rsl/bytes';
 import { BatchReader } from '../src/codec/batch.ts';
 import { checkSegment } from '../src/codec/segment.ts';
 import { readFrame } from '../src/codec/frame.ts';
@@ -10,7 +11,6 @@ import {
   encodeMembership,
   fingerprintOf,
 } from '../src/codec/membership-codec.ts';
-import { crc32 } from '../src/codec/checksum.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
 import {
   batch,

@@ -7,13 +7,7 @@ import {
   type ProposeOptions,
   type ReadLevel,
 } from '@rsl/core';
-import {
-  callOptionNames,
-  checkOptionNames,
-  type OptionNames,
-  proposeOptionNames,
-  suggestName,
-} from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames, suggestName } from '@rsl/core/internal';
 import type { Invocation, QueryCallOptions } from './definition.ts';
 
 export type Invoke = (
@@ -21,6 +15,12 @@ export type Invoke = (
   options?: QueryCallOptions & ProposeOptions,
 ) => Promise<unknown>;
 
+const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+const proposeOptionNames: OptionNames<ProposeOptions> = {
+  ...callOptionNames,
+  exclusive: true,
+  last: true,
+};
 export const queryOptionNames: OptionNames<QueryCallOptions> = {
   ...callOptionNames,
   consistency: true,

@@ -6,12 +6,10 @@ import {
   applicationVersionMax,
   checkInteger,
   checkOptionNames,
-  isRole,
   type OptionNames,
-  roles as allRoles,
   suggestName,
 } from '@rsl/core/internal';
-import { coreModuleUrl } from '@rsl/core/protocol';
+import { coreModuleUrl, roles as allRoles } from '@rsl/core/protocol';
 import { type Classes, ClassTable } from './values/class-table.ts';
 import { isEncodedLosslessly } from './values/tokens.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
@@ -236,7 +234,7 @@ function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void
   checkTable('roles', roles, 'role');
   for (const [name, role] of Object.entries(roles)) {
     checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
-    if (!isRole(role))
+    if (role === undefined || !allRoles.includes(role))
       throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
     if (role === 'read-only' && Object.hasOwn(commands, name))
       throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');

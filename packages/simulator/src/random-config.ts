@@ -1,6 +1,6 @@
 /** Derives the limits, timings and clocks of a simulation from its seed. */
 import { defaultTimings, type LeaseOptions, type Limits, type Timings } from '@rsl/core';
-import { leaseMsMax, leaseMsMin } from '@rsl/core/internal';
+import { leaseRangeOf } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 
 const KiB = 1024;
@@ -77,8 +77,7 @@ export function randomClockConfig(random: SeededRandom, timings: Partial<Timings
   const isLeaseOff = random.chance(50);
   const drift = random.pick([0.05, 0.25]);
   const resolved = { ...defaultTimings, ...timings };
-  const durationMsMin = leaseMsMin(drift, resolved);
-  const durationMsMax = Math.min(leaseMsMax, resolved.electionTimeoutMsMin - 1);
+  const { durationMsMin, durationMsMax } = leaseRangeOf(drift, resolved);
   if (isLeaseOff || durationMsMin > durationMsMax)
     return { lease: undefined, initialRates: narrowRates, changedRates: wideRates };
   const durationMs = random.pick([

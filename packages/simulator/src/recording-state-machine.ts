@@ -1,7 +1,7 @@
 /** Wraps the state machine under test and reports what it executes, saves and loads. */
 import { crc32 as crc32OfText } from 'node:zlib';
 import type { Batch, BatchResults, SessionId, SlotContext, StateMachine } from '@rsl/core';
-import { crc32, u32At } from '@rsl/core/internal';
+import { crc32, u32At } from '@rsl/bytes';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */

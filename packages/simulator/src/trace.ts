@@ -1,6 +1,6 @@
 /** A running checksum of every frame, execution and fault, to verify that a run is repeatable. */
 import { crc32 as crc32OfText } from 'node:zlib';
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined;

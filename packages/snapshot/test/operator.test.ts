@@ -1,11 +1,7 @@
 /** Tests the administrative API and the option validation of `snapshots()`. */
 import { createHash } from 'node:crypto';
-import {
-  DigestMachine,
-  MemorySnapshotDisk,
-  memorySnapshots,
-  StandaloneMachine,
-} from '@rsl/testing';
+import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
+import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { snapshots, type SnapshotsOptions } from '../src/snapshots.ts';
 import { membershipOf, TestClock, nextTurn } from './service-fixture.ts';

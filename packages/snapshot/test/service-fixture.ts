@@ -12,12 +12,8 @@ import type {
   StateMachine,
   Value,
 } from '@rsl/core/protocol';
-import {
-  type MemorySnapshotDisk,
-  memorySnapshots,
-  StandaloneLog,
-  StandaloneMachine,
-} from '@rsl/testing';
+import { StandaloneLog, StandaloneMachine } from '../../core/test/standalone-machine.ts';
+import { type MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';
 import { resolveSaveOptions, type SaveOptions } from '../src/service/save-options.ts';
 import type { SnapshotProgress } from '../src/service/progress.ts';

@@ -1,5 +1,5 @@
 /** Byte concatenation for the in-memory stores and transports. */
-import { allocateFromSlab } from '@rsl/core/internal';
+import { allocateFromSlab } from '@rsl/bytes';
 
 /** Copies `parts`, whose lengths must add up to `length`, into a new byte array. */
 export function concatBytes(parts: readonly Uint8Array[], length: number): Uint8Array {

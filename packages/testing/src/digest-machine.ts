@@ -1,6 +1,6 @@
 /** A minimal state machine for tests, whose state is a digest of the commands it has executed. */
 import { crc32 as crc32OfText } from 'node:zlib';
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
 
 /** Describes one batch that a `DigestMachine` has executed. */

@@ -6,7 +6,6 @@
  */
 export { startReplicaWithInProcessWorker } from './in-process-worker.ts';
 export * from './digest-machine.ts';
-export { StandaloneLog, StandaloneMachine } from './standalone-machine.ts';
 export { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 export type { ClientDirection } from './memory-client-connection.ts';
 export { MemoryClientNetwork, type MemoryClientNetworkOptions } from './memory-client-network.ts';

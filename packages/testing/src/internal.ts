@@ -1,7 +1,5 @@
 /** Helpers for `@rsl/simulator`. Applications must not import them. */
-
-export { concatBytes } from './concat-bytes.ts';
 export { EventQueue } from './event-queue.ts';
 export { valueBytesOf } from './memory-disk.ts';
-export { type RemovalReason } from './memory-snapshot-disk.ts';
+export type { RemovalReason } from './memory-snapshot-disk.ts';
 export { MemoryEndpoint, MemoryTransport } from './memory-transport.ts';

@@ -6,7 +6,7 @@ import {
   type Slot,
   StorageError,
 } from '@rsl/core';
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import {
   coreModuleUrl,
   type Factory,

@@ -5,13 +5,8 @@
  * with the other busy flows.
  */
 import type { ReplicaId } from '@rsl/core';
-import {
-  type EngineMessageKind,
-  engineMessageKinds,
-  messageKinds,
-  type WireCode,
-} from '@rsl/core/internal';
-import type { Lane, MessageKind } from '@rsl/core/protocol';
+import { wireCodes } from '@rsl/core/internal';
+import type { Lane } from '@rsl/core/protocol';
 
 /** The time source of `SimulatedLinks`, such as a `SimulatedClock`. */
 export interface LinkClock {
@@ -26,7 +21,7 @@ export interface TrafficFilter {
   readonly from?: ReplicaId;
   readonly to?: ReplicaId;
   /** A core message kind, such as `2a` or `forward`, or the wire code of an extension's message. */
-  readonly kind?: MessageKind | EngineMessageKind | WireCode;
+  readonly kind?: keyof typeof wireCodes | readonly [channel: number, kind: number];
 }
 
 /** A frame on its way through a flow. */
@@ -105,7 +100,7 @@ export class SimulatedLinks {
 
   /** Returns the total size of the matching frames that the transports have accepted. */
   sentBytes({ from, to, kind }: TrafficFilter = {}): number {
-    const code = typeof kind === 'string' ? { ...messageKinds, ...engineMessageKinds }[kind] : kind;
+    const code = typeof kind === 'string' ? wireCodes[kind] : kind;
     let total = 0;
     for (const [id, { sentBytes }] of this.#senders) {
       if (from !== undefined && id !== from) continue;
@@ -132,7 +127,7 @@ export class SimulatedLinks {
    */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
-    // Bytes 2 and 3 of a frame hold its `WireCode`: the channel and the kind.
+    // Bytes 2 and 3 of a frame hold its wire code: the channel and the kind.
     const key = trafficKeyOf(to, frame[2] ?? 0, frame[3] ?? 0);
     sentBytes.set(key, (sentBytes.get(key) ?? 0) + frame.length);
     const rate = Math.min(bytesPerSecond, bytesPerSecondByPeer.get(to) ?? Infinity);

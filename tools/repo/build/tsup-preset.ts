@@ -66,6 +66,7 @@ function configureJavaScript(
     // Contract calls can be removed only if their package is inlined as source.
     noExternal: [
       '@rsl/addon',
+      '@rsl/bytes',
       '@rsl/contracts',
       '@rsl/certificates',
       '@rsl/storage',

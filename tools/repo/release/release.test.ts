@@ -106,7 +106,8 @@ test('each package follows its dependencies, and accepts all of their minor vers
 });
 
 test.each(listPackages(root))('$directory shares core, and refuses npm publish', (one) => {
-  const isApp = one.directory.startsWith('apps/');
-  expect('@rsl/core' in { ...one.manifest.dependencies }).toBe(isApp);
+  // Only a package that is installed on its own brings core. Any other uses that copy, as a peer.
+  const bringsCore = one.directory.startsWith('apps/') || one.directory === 'packages/node';
+  expect('@rsl/core' in { ...one.manifest.dependencies }).toBe(bringsCore);
   expect(one.manifest.scripts?.['prepublishOnly']).toContain('refuse-publish.mjs');
 });

@@ -3,7 +3,8 @@
  * Errors never quote the file, because a misplaced field may be a password.
  */
 import { InvalidOptionError, type Role } from '@rsl/core';
-import { isRole, roles } from '@rsl/core/internal';
+import { isRole } from '@rsl/core/internal';
+import { roles } from '@rsl/core/protocol';
 import { hashFormatText, type PasswordHash, parsePasswordHash } from './password-hash.ts';
 
 export interface UserRecord {

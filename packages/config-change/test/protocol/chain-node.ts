@@ -1,6 +1,8 @@
 /** One replica of a `TestCluster`, which performs effects in place of the engine. */
 import { defaultLimits, type Timings } from '@rsl/core';
-import { fingerprintOf, zeroDelayLinks, MultiPaxos } from '@rsl/core/internal';
+import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
+import { MultiPaxos } from '../../../core/src/paxos/multi-paxos.ts';
+import { fingerprintOf } from '@rsl/core/internal';
 import {
   type Effect,
   type Input,

@@ -1,5 +1,5 @@
 /** A simulated disk for `ChainNode`: log records, pending writes, and one snapshot. */
-import { advanceToSnapshot } from '@rsl/core/internal';
+import { advanceToSnapshot } from '../../../core/src/engine/recovery.ts';
 import {
   type Ballot,
   compareBallots,

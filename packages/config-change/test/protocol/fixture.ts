@@ -1,6 +1,6 @@
 /** Builders for the values, members and memberships used in reconfiguration tests. */
 import { crc32 } from 'node:zlib';
-import { batchKindByte } from '@rsl/core/internal';
+import { batchKindByte } from '../../../core/src/paxos/value.ts';
 import {
   valueKindOf,
   type Member,

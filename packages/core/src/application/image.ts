@@ -14,8 +14,8 @@
  *         sessions            the rest of the header
  *    …  body: the bytes saved by the state machine
  */
+import { crc32 } from '@rsl/bytes';
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
-import { crc32 } from '../codec/checksum.ts';
 import type { Checksums } from '../codec/checksum-history.ts';
 import {
   applicationVersionMax,

@@ -1,7 +1,8 @@
 /** Tests saving and loading snapshot images. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DigestMachine, StandaloneMachine } from '@rsl/testing';
+import { StandaloneMachine } from '../../test/standalone-machine.ts';
+import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';

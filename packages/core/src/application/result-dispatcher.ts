@@ -6,8 +6,8 @@
  * Some commands, such as duplicates, do not execute. A `position` is an index into all commands of
  * the slot, whereas `i` is an index into the commands that execute.
  */
+import { crc32 } from '@rsl/bytes';
 import type { BatchReader } from '../codec/batch.ts';
-import { crc32 } from '../codec/checksum.ts';
 import { mixHash } from '../codec/checksum-history.ts';
 import {
   OutcomeUnknownError,

@@ -1,5 +1,5 @@
 /** Stores one slot's command results back to back in a reused buffer, not as separate objects. */
-import { copyBytes, copyTo } from '../codec/bytes.ts';
+import { copyBytes, copyTo } from '@rsl/bytes';
 import type { PackedResults } from '../sessions/session-state.ts';
 
 /** A buffer that has grown beyond this is released when the next slot starts. */

@@ -1,6 +1,7 @@
 /** Tests restoring a state machine from a snapshot and the log. */
 import { expect, test } from 'vitest';
-import { DigestMachine, type StandaloneLog, StandaloneMachine } from '@rsl/testing';
+import { type StandaloneLog, StandaloneMachine } from '../../test/standalone-machine.ts';
+import { DigestMachine } from '@rsl/testing';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';
 import type { SnapshotSource } from './restore.ts';

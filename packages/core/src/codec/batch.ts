@@ -14,10 +14,11 @@
  *            leader could not propose. Client sessions age by this amount.
  *   32  …    command segments
  */
+import { put16, put32, put64, u32At } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
-import { put16, put32, put64, ByteReader, u32At } from './bytes.ts';
+import { ByteReader } from './bytes.ts';
 import { sealValue } from './checksum.ts';
 import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segment.ts';
 

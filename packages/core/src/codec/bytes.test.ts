@@ -1,8 +1,9 @@
 /** Tests ByteWriter, ByteReader and copyBytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { copyBytes } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
-import { copyBytes, ByteReader, ByteWriter } from './bytes.ts';
+import { ByteReader, ByteWriter } from './bytes.ts';
 
 type Field = 'u8' | 'u16' | 'u32' | 'u64' | 'big64';
 const widths: readonly (readonly [Field, number])[] = [

@@ -1,47 +1,10 @@
-/** Low-level helpers for copying bytes and for reading and writing little-endian fields. */
+/** Writes and reads a sequence of little-endian fields. */
+import { copyBytes, copyTo, put64, u16At, u32At } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
 const twoPow32 = 2 ** 32;
-
-/** Up to this size, copying in a loop is faster than calling `slice` or `set`. */
-const loopCopyBytesMax = 32;
-/** Above this size, `new Uint8Array(view)` is faster than `slice`, which zero-fills its result. */
-const sliceCopyBytesMax = 4_096;
-
-/**
- * Copies a range. Unlike `Buffer.slice`, which returns a view, this always copies. The result has
- * the same class as the input. Throws TypeError if the input is not a typed array.
- */
-export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
-  if (end - start > sliceCopyBytesMax && bytes.constructor === Uint8Array) {
-    return new Uint8Array(bytes.subarray(start, end));
-  }
-  if (end - start > loopCopyBytesMax || bytes.constructor !== Uint8Array) {
-    return Uint8Array.prototype.slice.call(bytes, start, end);
-  }
-  const copy = new Uint8Array(Math.max(0, end - start));
-  for (let i = 0; i < copy.length; i += 1) copy[i] = bytes[start + i] as number;
-  return copy;
-}
-
-/** Returns a plain Uint8Array view of `bytes`. A Buffer's `subarray` is several times slower. */
-export const plainViewOf = (bytes: Uint8Array): Uint8Array =>
-  new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-
-export function copyTo(
-  target: Uint8Array,
-  offset: number,
-  bytes: Uint8Array,
-  start = 0,
-  end = bytes.length,
-): void {
-  if (end - start <= loopCopyBytesMax) {
-    for (let i = start; i < end; i += 1) target[offset + i - start] = bytes[i] as number;
-  } else
-    target.set(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), offset);
-}
 
 export class ByteWriter {
   #bytes = new Uint8Array(512);
@@ -125,30 +88,7 @@ export class ByteWriter {
   }
 }
 
-// These helpers avoid a DataView, because creating one is too slow for just a few fields.
-
-export function put16(bytes: Uint8Array, offset: number, value: number): void {
-  bytes[offset] = value;
-  bytes[offset + 1] = value >>> 8;
-}
-
-export function put32(bytes: Uint8Array, offset: number, value: number): void {
-  put16(bytes, offset, value);
-  put16(bytes, offset + 2, value >>> 16);
-}
-
-export function put64(bytes: Uint8Array, offset: number, value: number): void {
-  put32(bytes, offset, value >>> 0);
-  put32(bytes, offset + 4, Math.floor(value / twoPow32));
-}
-
 const scratchView = new DataView(new ArrayBuffer(8));
-
-const u16At = (bytes: Uint8Array, offset: number): number =>
-  (bytes[offset] as number) | ((bytes[offset + 1] as number) << 8);
-
-export const u32At = (bytes: Uint8Array, offset: number): number =>
-  (u16At(bytes, offset) | (u16At(bytes, offset + 2) << 16)) >>> 0;
 
 /** Reads little-endian fields from untrusted bytes. Reading past the end throws FrameError. */
 export class ByteReader {

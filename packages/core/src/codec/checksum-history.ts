@@ -6,8 +6,9 @@
  * last 64 slots, the last 64 multiples of 16, the last 64 multiples of 256, and so on. Two such
  * histories share slots even if one replica is millions of slots behind the other.
  */
+import { put32, u32At } from '@rsl/bytes';
 import type { Slot } from '../paxos/slot.ts';
-import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
+import type { ByteReader, ByteWriter } from './bytes.ts';
 
 /** Two running checksums. Each is the sum, modulo 2^32, of one hash per slot. */
 export interface Checksums {

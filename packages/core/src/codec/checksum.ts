@@ -1,10 +1,8 @@
 /** Checksums for values, and the hash used for group IDs. */
 import { createHash } from 'node:crypto';
+import { crc32 } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import { batchKindByte, noOpKindByte, stopKindByte, type Value } from '../paxos/value.ts';
-import { crc32 } from './crc32.ts';
-
-export { crc32 };
 
 /** Pairs `bytes` with their checksum to form a Paxos value. Never modify the bytes afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });

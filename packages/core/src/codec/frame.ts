@@ -16,12 +16,12 @@
  *       32      …  message fields; see message-codec.ts
  *        …      …  value bytes; the length and checksum of each value are message fields
  */
+import { allocateFromSlab, copyBytes, crc32, put32 } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
-import { copyBytes, put32, ByteReader, ByteWriter } from './bytes.ts';
-import { verifyValue, crc32 } from './checksum.ts';
-import { allocateFromSlab } from './slab.ts';
+import { ByteReader, ByteWriter } from './bytes.ts';
+import { verifyValue } from './checksum.ts';
 
 export const frameVersion = 1;
 export const frameHeaderBytes = 32;

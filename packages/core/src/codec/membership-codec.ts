@@ -4,10 +4,11 @@
  */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
+import { crc32 } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import type { InitialState, Member, Membership, ReplicaId } from '../paxos/membership.ts';
 import { stopKindByte, type Value } from '../paxos/value.ts';
-import { crc32, digest64, sealValue } from './checksum.ts';
+import { digest64, sealValue } from './checksum.ts';
 
 const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });

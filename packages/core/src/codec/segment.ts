@@ -20,12 +20,12 @@
  *
  * Next come the commands' end offsets (u32 each, relative to the first command), then the commands.
  */
+import { allocateFromSlab, copyTo, put16, put32, put64, u32At } from '@rsl/bytes';
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ScratchBuffer } from './scratch-buffer.ts';
-import { allocateFromSlab } from './slab.ts';
-import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
+import { ByteReader } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 

@@ -9,7 +9,7 @@
  * would waste bandwidth resending them.
  */
 import { ensures, invariant } from '@rsl/contracts';
-import { u32At } from '../codec/bytes.ts';
+import { u32At } from '@rsl/bytes';
 import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { FrameError } from '../errors/errors.ts';

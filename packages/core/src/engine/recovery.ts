@@ -1,6 +1,6 @@
 /** Scans the log at startup and rebuilds the state that the protocol resumes from. */
 import { unreachable } from '@rsl/contracts';
-import { copyBytes } from '../codec/bytes.ts';
+import { copyBytes } from '@rsl/bytes';
 import { CorruptionError } from '../errors/errors.ts';
 import { applyMigration } from '../migration/migrated-log.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';

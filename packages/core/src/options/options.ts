@@ -369,11 +369,16 @@ export function checkLease(lease: LeaseOptions, timings: Timings): void {
     const reason = `expected a fraction from ${driftMin} to ${driftMax}, got ${String(drift)}`;
     throw new InvalidOptionError('lease.drift', reason);
   }
-  const durationMsMin = leaseMsMin(drift, timings);
-  const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
+  const { durationMsMin, durationMsMax } = leaseRangeOf(drift, timings);
   if (durationMsMin > durationMsMax) {
     const reason = `${drift} is too high: a ${durationMsMax} ms lease would expire before renewal`;
     throw new InvalidOptionError('lease.drift', reason);
   }
   checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);
 }
+
+/** Returns the valid durations of a lease. There are none if the minimum exceeds the maximum. */
+export const leaseRangeOf = (drift: number, timings: Timings) => ({
+  durationMsMin: leaseMsMin(drift, timings),
+  durationMsMax: Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax),
+});

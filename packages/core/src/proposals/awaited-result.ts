@@ -1,6 +1,6 @@
 /** Settles the promise of one proposed command. */
+import { copyBytes } from '@rsl/bytes';
 import type { ResultListener } from '../api/api.ts';
-import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import type { LatencySampler } from './guarded-results.ts';
 

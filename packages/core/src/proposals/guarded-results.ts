@@ -1,6 +1,6 @@
 /** Wraps a caller's result listener, so that its exceptions are logged and affect nothing else. */
+import { copyBytes } from '@rsl/bytes';
 import type { ResultListener } from '../api/api.ts';
-import { copyBytes } from '../codec/bytes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 

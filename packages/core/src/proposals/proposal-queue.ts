@@ -11,8 +11,8 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
+import { copyBytes } from '@rsl/bytes';
 import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts';
-import { copyBytes } from '../codec/bytes.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import {
   segmentHeaderBytesOf,

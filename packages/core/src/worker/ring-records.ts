@@ -2,10 +2,10 @@
  * Encodes the records that two threads exchange through ring buffers. A record consists of 8-byte
  * floats in native byte order, followed by any raw bytes.
  */
+import { copyBytes } from '@rsl/bytes';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import { copyBytes } from '../codec/bytes.ts';
 import type { ExecutionProgress } from '../boundary.ts';
 
 const bytesPerNumber = 8;

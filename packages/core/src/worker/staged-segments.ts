@@ -7,8 +7,8 @@
  * thread itself resends them once it has executed a batch from a later leader.
  */
 import { ensures } from '@rsl/contracts';
+import { u32At } from '@rsl/bytes';
 import type { CommandSource } from '../boundary.ts';
-import { u32At } from '../codec/bytes.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 
 /** The offset of the command count in a segment's header. */

@@ -26,7 +26,7 @@
  * record can still be identified when its value is corrupt.
  */
 import { requires } from '@rsl/contracts';
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';

@@ -5,8 +5,9 @@
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
+import { tracingChannel } from 'node:diagnostics_channel';
 import { OverloadedError, ResultGoneError } from '@rsl/core';
-import { alwaysFitsBytes, type BundleTarget, commandChannel } from '@rsl/core/internal';
+import { alwaysFitsBytes, type BundleTarget } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import {
@@ -31,6 +32,8 @@ const largeBurstCalls = 128;
  * stays valid even if the group's size limit is lowered.
  */
 const bundleBytesMax = alwaysFitsBytes;
+
+const commandChannel = tracingChannel('rsl:command');
 
 type Settle = (outcome: unknown) => void;
 

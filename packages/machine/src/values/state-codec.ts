@@ -8,7 +8,7 @@
  * A repeated property or class name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
  */
-import { put32, u32At } from '@rsl/core/internal';
+import { put32, u32At } from '@rsl/bytes';
 import type { ClassTable } from './class-table.ts';
 import { PointInTimeSource } from './point-in-time-source.ts';
 import { packTokens, unpackTokens } from './tokens.ts';

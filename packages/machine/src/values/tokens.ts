@@ -13,7 +13,7 @@
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { copyTo } from '@rsl/core/internal';
+import { copyTo } from '@rsl/bytes';
 
 export const tags = {
   null: 0,

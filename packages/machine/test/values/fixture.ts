@@ -1,5 +1,5 @@
 /** Classes, round trips, and a description of values that does not use the encoding. */
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import { ClassTable } from '../../src/values/class-table.ts';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { saveState, StateLoader } from '../../src/values/state-codec.ts';

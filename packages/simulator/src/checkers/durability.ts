@@ -1,6 +1,6 @@
 /** Checks that no promise, vote or lease grant is sent before it is durable on the sender. */
 import type { Ballot, Slot } from '@rsl/core';
-import { readMessage } from '@rsl/core/internal';
+import { decodeMessage } from '@rsl/core/internal';
 import {
   compareBallots,
   formatBallot,
@@ -50,13 +50,12 @@ export class DurabilityChecker {
 
   onFrame(from: number, disks: ProcessDisks, frame: Uint8Array): void {
     if (frame[channelOffset] !== paxosChannel || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
-    const message = readMessage(readFrame(frame));
-    if (message !== undefined) this.#onMessage(from, disks, message);
+    this.#onMessage(from, disks, decodeMessage(readFrame(frame)));
   }
 
-  #onMessage(from: number, disks: ProcessDisks, message: Message): void {
+  #onMessage(from: number, disks: ProcessDisks, message: ReturnType<typeof decodeMessage>): void {
     const { disk } = disks;
-    switch (message.kind) {
+    switch (message?.kind) {
       case '1a':
         return this.#checkPromise(from, message.ballot, '1a');
       case '1b':

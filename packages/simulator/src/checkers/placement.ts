@@ -3,12 +3,11 @@
  * alone in its slot. With `last`, it must also be the leader's final proposal in that ballot.
  */
 import type { Slot } from '@rsl/core';
-import { batchHeaderBytes, ByteReader, placementOf } from '@rsl/core/internal';
+import { BatchReader } from '@rsl/core/internal';
 import { formatBallot, sameBallot, valueKindOf, type Vote } from '@rsl/core/protocol';
 import { check } from './check.ts';
 
-/** The byte offset, in a batch, of the ballot in which the batch was created. */
-const batchBallotOffset = 16;
+const batch = new BatchReader();
 
 export class PlacementChecker {
   readonly #exclusiveIds = new Set<number>();
@@ -45,9 +44,7 @@ export class PlacementChecker {
  * later leader that only re-proposes the batch may go on to propose further slots.
  */
 function isOriginalLastCommand({ ballot, value }: Vote): boolean {
-  const { bytes } = value;
-  const hasNoCommands = bytes.length === batchHeaderBytes;
-  if (valueKindOf(value) !== 'batch' || hasNoCommands) return false;
-  if (placementOf(bytes.subarray(batchHeaderBytes)) !== 'last') return false;
-  return sameBallot(ballot, new ByteReader(bytes, batchBallotOffset).ballot());
+  if (valueKindOf(value) !== 'batch') return false;
+  batch.open(value);
+  return batch.segments[0]?.placement === 'last' && sameBallot(ballot, batch.ballot);
 }

@@ -1,25 +1,17 @@
 /** Tests which patterns of resends `WastedBytesChecker` accepts. */
 import { expect, test } from 'vitest';
-import {
-  engineMessageKinds,
-  messageKinds,
-  sealValue,
-  writeEngineMessage,
-  writeMessage,
-} from '@rsl/core/internal';
-import { FrameWriter, type Message, noGroup } from '@rsl/core/protocol';
+import { crc32 } from '@rsl/bytes';
+import { encodeMessage } from '@rsl/core/internal';
+import { noGroup } from '@rsl/core/protocol';
 import { WastedBytesChecker } from './wasted-bytes.ts';
 
 const envelope = { group: noGroup, configuration: 1, fingerprint: 0 };
 const ballot = { configuration: 1, round: 1, proposer: 1 };
-const value = sealValue(new Uint8Array(100).fill(1));
+const bytes = new Uint8Array(100).fill(1);
+const value = { bytes, checksum: crc32(bytes) };
 
-function encode(message: Message): Uint8Array {
-  const writer = new FrameWriter();
-  writer.begin(...messageKinds[message.kind], envelope);
-  writeMessage(message, writer);
-  return Buffer.concat(writer.end());
-}
+const encode = (message: Parameters<typeof encodeMessage>[0]): Uint8Array =>
+  encodeMessage(message, envelope);
 
 const phase2a = (slot: number): Uint8Array =>
   encode({ kind: '2a', ballot, base: 1, slot, decidedThrough: 0, value });
@@ -27,12 +19,8 @@ const phase2a = (slot: number): Uint8Array =>
 const reply = (fromSlot: number): Uint8Array =>
   encode({ kind: 'learn-reply', fromSlot, firstSlot: 1, decidedThrough: 20, values: [value] });
 
-function forward(number: number): Uint8Array {
-  const writer = new FrameWriter();
-  writer.begin(...engineMessageKinds.forward, envelope);
-  writeEngineMessage({ kind: 'forward', ballot, number, segments: value.bytes }, writer);
-  return Buffer.concat(writer.end());
-}
+const forward = (number: number): Uint8Array =>
+  encode({ kind: 'forward', ballot, number, segments: bytes });
 
 test.each([
   ['2a messages', phase2a, phase2a],

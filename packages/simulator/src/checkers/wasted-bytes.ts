@@ -4,7 +4,8 @@
  * applies to 2a messages, forwarded commands, catch-up replies and snapshot chunks.
  */
 import type { ReplicaId } from '@rsl/core';
-import { readMessage, u32At } from '@rsl/core/internal';
+import { u32At } from '@rsl/bytes';
+import { decodeMessage } from '@rsl/core/internal';
 import { readFrame } from '@rsl/core/protocol';
 import { CheckFailedError } from './check.ts';
 
@@ -58,7 +59,7 @@ export class WastedBytesChecker {
    */
   onFrame(from: ReplicaId, to: ReplicaId, bytes: Uint8Array): void {
     if (this.#links === undefined) return;
-    const message = readMessage(readFrame(bytes));
+    const message = decodeMessage(readFrame(bytes));
     // Reset the counts, because a new leader must collect undecided values and propose them again.
     if (message?.kind === '1b') return this.#links.clear();
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);

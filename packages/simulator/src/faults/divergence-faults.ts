@@ -5,7 +5,8 @@
  * these faults are injected in a separate round at the end of a run.
  */
 import type { ReplicaId } from '@rsl/core';
-import { Quorum, sealValue } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
+import { Quorum } from '@rsl/core/internal';
 import type { StoredValue } from '@rsl/core/protocol';
 import type { MemoryDisk, SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
@@ -188,7 +189,7 @@ export class DivergenceFaults {
       const changed = encodeInstruction({ kind: 'value', copy: digit });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));
-      const value = sealValue(bytes);
+      const value = { bytes, checksum: crc32(bytes) };
       checkers.alteredChecksums.add(value.checksum);
       victim.disk.values.set(stored.slot, { ...stored, value });
     }

@@ -9,7 +9,7 @@
  * Also checks that the frames sent by replicas respect the vetoes and evictions.
  */
 import type { Replica, ReplicaId, Timings } from '@rsl/core';
-import { messageKinds, readMessage } from '@rsl/core/internal';
+import { wireCodes, decodeMessage } from '@rsl/core/internal';
 import { type MessageKind, readFrame } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
@@ -28,7 +28,7 @@ interface Refusal {
 
 /** Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel. */
 const hasKind = (frame: Uint8Array, kind: MessageKind): boolean =>
-  frame[2] === messageKinds[kind][0] && frame[3] === messageKinds[kind][1];
+  frame[2] === wireCodes[kind][0] && frame[3] === wireCodes[kind][1];
 
 export class ElectionFaults {
   readonly #context: FaultContext;
@@ -108,7 +108,7 @@ export class ElectionFaults {
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;
     check(!hasKind(frame, 'pre-vote'), () => `replica ${id} campaigned while it was vetoed`);
-    const message = hasKind(frame, 'heartbeat') ? readMessage(readFrame(frame)) : undefined;
+    const message = hasKind(frame, 'heartbeat') ? decodeMessage(readFrame(frame)) : undefined;
     // A new leader numbers its heartbeats from 1.
     const startsTerm = message?.kind === 'heartbeat' && message.round === 1;
     check(!startsTerm, () => `replica ${id} began a term while it was vetoed`);

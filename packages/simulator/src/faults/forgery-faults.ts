@@ -5,29 +5,16 @@
  * leak no data. The usual checkers detect a forged value that takes effect.
  */
 import type { Membership, ReplicaId } from '@rsl/core';
-import {
-  channels,
-  type EngineMessage,
-  engineMessageKinds,
-  fingerprintOf,
-  messageKinds,
-  readEngineMessage,
-  readMessage,
-  writeEngineMessage,
-  writeMessage,
-} from '@rsl/core/internal';
+import { decodeMessage, encodeMessage, fingerprintOf, wireCodes } from '@rsl/core/internal';
 import {
   encodeMembership,
-  type Envelope,
-  FrameWriter,
-  type Message,
   noGroup,
   type PeerIdentity,
   readFrame,
   type Value,
 } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
-import { concatBytes, type MemoryEndpoint, MemoryTransport } from '@rsl/testing/internal';
+import { type MemoryEndpoint, MemoryTransport } from '@rsl/testing/internal';
 import { check } from '../checkers/check.ts';
 import { memoryAddress, type SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -37,6 +24,8 @@ const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
 const attackMs = 30;
 /** The size limit for a frame that carries neither values nor part of a snapshot. */
 const controlFrameBytesMax = 64;
+const [bootstrapChannel] = wireCodes.discover;
+const firstLayerChannel = 16;
 
 interface Attack {
   readonly attacker: PeerIdentity;
@@ -116,7 +105,7 @@ export class ForgeryFaults {
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
     // Do not replay `store-version` as a removed member, which is allowed to send that message.
-    const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
+    const skippedCode = attacker === stranger ? -1 : codeOf(wireCodes['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
       victim.receive(attacker.id, frame);
@@ -137,7 +126,7 @@ export class ForgeryFaults {
       previous: members,
     };
     const values = this.#recordedValues();
-    const messages: (Message | EngineMessage)[] = [
+    const messages: Parameters<typeof encodeMessage>[0][] = [
       { kind: 'discover' },
       { kind: 'bootstrapped', membership: takeover },
       { kind: 'reconfiguration-complete', membership: takeover },
@@ -147,7 +136,7 @@ export class ForgeryFaults {
       { kind: 'subscribe' },
       { kind: 'read-request', number: 1 },
     ];
-    return messages.map((message) => encode(message, envelope));
+    return messages.map((message) => encodeMessage(message, envelope));
   }
 
   /**
@@ -155,8 +144,8 @@ export class ForgeryFaults {
    * forgery for another slot.
    */
   #recordedValues(): Value[] {
-    const frame = this.#recordedFrames.get(codeOf(messageKinds['2a']));
-    const message = frame === undefined ? undefined : readMessage(readFrame(frame));
+    const frame = this.#recordedFrames.get(codeOf(wireCodes['2a']));
+    const message = frame === undefined ? undefined : decodeMessage(readFrame(frame));
     return message?.kind === '2a' ? [message.value] : [];
   }
 }
@@ -168,28 +157,9 @@ const codeOfFrame = (frame: Uint8Array): number => codeOf([frame[2] ?? 0, frame[
 const isDialedBy = ({ knownPeers }: MemoryEndpoint, id: ReplicaId): boolean =>
   knownPeers.some((peer) => peer.id === id && peer.addresses.memory !== undefined);
 
-const isPaxosMessage = (message: Message | EngineMessage): message is Message =>
-  Object.hasOwn(messageKinds, message.kind);
-
-function encode(message: Message | EngineMessage, envelope: Envelope): Uint8Array {
-  const writer = new FrameWriter();
-  if (isPaxosMessage(message)) {
-    writer.begin(...messageKinds[message.kind], envelope);
-    writeMessage(message, writer);
-  } else {
-    writer.begin(...engineMessageKinds[message.kind], envelope);
-    writeEngineMessage(message, writer);
-  }
-  const parts = writer.end();
-  return concatBytes(
-    parts,
-    parts.reduce((sum, { length }) => sum + length, 0),
-  );
-}
-
 function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
   const frame = readFrame(bytes);
-  const kind = readEngineMessage(frame)?.kind;
+  const kind = decodeMessage(frame)?.kind;
   check(
     (kind === 'discover' || kind === 'not-admitted') && frame.group === noGroup,
     () =>
@@ -205,10 +175,10 @@ function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
 function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent frame ${frame.channel}/${frame.kind} to a removed member`;
-  if (frame.channel === channels.bootstrap) return;
+  if (frame.channel === bootstrapChannel) return;
+  const message = decodeMessage(frame);
   // A `link-echo` leaks nothing: it only returns a timestamp that the removed member sent.
-  if (readEngineMessage(frame)?.kind === 'link-echo') return;
-  const message = readMessage(frame);
+  if (message?.kind === 'link-echo') return;
   if (message?.kind === 'learn-reply') {
     const end = message.fromSlot + message.values.length;
     return check(end <= latest.firstSlot, () => `${problem}, with slots up to ${end - 1}`);
@@ -217,6 +187,6 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
   // the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
   const isSmall = bytes.length <= controlFrameBytesMax;
-  const isFromExtension = frame.channel > channels.clients;
+  const isFromExtension = frame.channel >= firstLayerChannel;
   check(isFromExtension && (isSmall || isAnnouncement), () => problem);
 }

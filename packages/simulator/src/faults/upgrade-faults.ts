@@ -3,7 +3,7 @@
  * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE, as an operator would.
  */
 import type { Limits } from '@rsl/core';
-import { frameOverheadBytes, payloadBytesMaxOf, Quorum } from '@rsl/core/internal';
+import { frameOverheadBytes, Quorum } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { SimProcess } from '../process.ts';
@@ -17,9 +17,8 @@ const frameBytesMax = 2 * largeCommandBytesMax + frameOverheadBytes;
 
 function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
   const batchBytesMax = Math.min(limits.batchBytesMax, commandBytesMax);
-  const payloadBytesMax = payloadBytesMaxOf({ ...limits, batchBytesMax, commandBytesMax });
   const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax);
-  const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * payloadBytesMax);
+  const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * commandBytesMax);
   const queueLimits = { sendQueueBytesMax, forwardedBytesMax };
   return { ...limits, ...queueLimits, batchBytesMax, commandBytesMax, frameBytesMax };
 }

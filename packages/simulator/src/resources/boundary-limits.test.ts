@@ -1,6 +1,7 @@
 /** Tests that the simulator's boundary limits are a faithful scale model. */
 import { expect, test } from 'vitest';
-import { highestLimits, sealValue } from '@rsl/core/internal';
+import { sealValue } from '../../../core/src/codec/checksum.ts';
+import { highestLimits } from '@rsl/core/internal';
 import { SeededRandom } from '@rsl/testing';
 import { exceededLogBound } from '../checkers/bounds.ts';
 import { scaledLogBounds, randomBoundaryLimits } from './boundary-limits.ts';

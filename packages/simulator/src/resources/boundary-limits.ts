@@ -3,13 +3,8 @@
  * simulation too slow, so sizes may be scaled down: one simulated byte then represents `scale` real
  * bytes. Scaling applies to all limits in bytes, including those of the log.
  */
-import type { Limits } from '@rsl/core';
-import {
-  defaultPrimaryLimits,
-  deriveLimits,
-  frameOverheadBytes,
-  highestLimits,
-} from '@rsl/core/internal';
+import { defaultLimits, type Limits, resolveLimits } from '@rsl/core';
+import { frameOverheadBytes, highestLimits } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { LogBounds } from '../checkers/bounds.ts';
 
@@ -34,7 +29,7 @@ const groupSizes: readonly GroupSizes[] = [
   { commandBytesMax: 1_000, scale: 1 },
   // Larger than the spare room in a frame, to expose a frame size limit that is too low.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
-  scaledSizes(4 * KiB, defaultPrimaryLimits.commandBytesMax),
+  scaledSizes(4 * KiB, defaultLimits.commandBytesMax),
   scaledSizes(4 * KiB, highestLimits.commandBytesMax / 4),
   scaledSizes(4 * KiB, highestLimits.commandBytesMax),
   scaledSizes(16 * KiB, highestLimits.commandBytesMax),
@@ -56,9 +51,8 @@ export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): L
   const { scale } = sizes;
   const commandBytesMax = sizes.commandBytesMax * scale;
   const pick = (name: keyof typeof highestLimits, ...extraChoices: number[]): number =>
-    random.pick([...extraChoices, defaultPrimaryLimits[name], highestLimits[name]]);
-  const real = deriveLimits({
-    ...defaultPrimaryLimits,
+    random.pick([...extraChoices, defaultLimits[name], highestLimits[name]]);
+  const real = resolveLimits({
     commandBytesMax,
     batchBytesMax: pick('batchBytesMax', 1, commandBytesMax - scale, commandBytesMax),
     batchCommandsMax: pick('batchCommandsMax', 1, 2),

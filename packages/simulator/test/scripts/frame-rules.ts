@@ -1,5 +1,5 @@
 /** The rules with which a script holds, drops and releases individual frames. */
-import { channels, engineMessageKinds, messageKinds } from '@rsl/core/internal';
+import { wireCodes } from '@rsl/core/internal';
 
 /** Matches frames by kind, sender and recipient. `*` matches anything. */
 export interface FramePattern {
@@ -19,10 +19,7 @@ interface HeldFrame extends FramePattern {
 }
 
 const kindOfCode = new Map(
-  Object.entries({ ...messageKinds, ...engineMessageKinds }).map(([kind, [channel, code]]) => [
-    `${channel}.${code}`,
-    kind,
-  ]),
+  Object.entries(wireCodes).map(([kind, [channel, code]]) => [`${channel}.${code}`, kind]),
 );
 
 /** Parses script arguments such as `2a 1>3` or `* 1>*`. */
@@ -39,7 +36,7 @@ export function kindOf(frame: Uint8Array): string {
   const [channel = -1, code] = frame.subarray(2, 4);
   const kind = kindOfCode.get(`${channel}.${code}`);
   if (kind === undefined) throw new Error(`unknown frame kind ${code} on channel ${channel}`);
-  return channel === channels.bootstrap ? 'bootstrap' : kind;
+  return channel === wireCodes.discover[0] ? 'bootstrap' : kind;
 }
 
 export class FrameRules {

@@ -1,6 +1,7 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type StateMachine } from '@rsl/core';
 import {
+  applicationVersionMax,
   checkOptionNames,
   createEmptyImage,
   openEmpty,
@@ -57,7 +58,6 @@ export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & Content
 
 /** The slot of the empty state that `createSnapshot` starts from. */
 const emptyStateSlot = 1;
-const applicationVersionMax = 65_535;
 
 const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
   to: true,

@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
-import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { emptyMembership } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
@@ -13,6 +13,7 @@ import { streamContent } from '../stream-content.ts';
 import {
   writeInitialState,
   type RestoreTarget,
+  type SourceState,
   type RestoredBackup,
 } from './write-initial-state.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
@@ -52,7 +53,7 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
 /** Like `restoreBackup`, but passes the state machine's data through `rewrite`, if given. */
 export async function restoreAndRewrite(
   options: RestoreBackupOptions,
-  rewrite: ImageChanges['body'],
+  rewrite: SourceState['body'],
 ): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {

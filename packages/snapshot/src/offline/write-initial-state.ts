@@ -1,6 +1,6 @@
 /** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
 import { InvalidOptionError } from '@rsl/core';
-import { type ImageChanges, toInitialStateImage } from '@rsl/core/internal';
+import { toInitialStateImage } from '@rsl/core/internal';
 import {
   type InitialState,
   type GroupId,
@@ -64,7 +64,7 @@ export interface SourceState {
   /** Streams the serialized state. */
   readonly image: () => AsyncIterable<Uint8Array>;
   /** Replaces the state machine's part of the serialized state. */
-  readonly body?: ImageChanges['body'];
+  readonly body?: NonNullable<Parameters<typeof toInitialStateImage>[1]>['body'];
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 

@@ -2,8 +2,8 @@
  * Downloads one snapshot from a peer (the source), and switches peers if the source fails. The
  * chunks go to the local snapshot store, through `out.sendToApplication`.
  */
-import { zeroDelayLinks, TransferTimer } from '@rsl/core/internal';
-import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
+import { TransferTimer } from '@rsl/core/internal';
+import type { LinkView, ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
@@ -36,7 +36,7 @@ export class SnapshotDownload {
     sources: SourceSelector,
     options: Options,
     nowMs: number,
-    links = zeroDelayLinks, // Tells the stall timer whether data is still in transit.
+    links: LinkView, // Tells the stall timer whether data is still in transit.
   ) {
     this.#stallTimer = new TransferTimer(links, 'inbound');
     this.meta = meta;

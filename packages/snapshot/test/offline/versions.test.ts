@@ -1,5 +1,6 @@
 /** Tests that the group's application version survives a snapshot, a replay and a restore. */
-import { DigestMachine, MemorySnapshotDisk, StandaloneLog } from '@rsl/testing';
+import { StandaloneLog } from '../../../core/test/standalone-machine.ts';
+import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
 import { replay, restoreBackup } from '../../src/offline/index.ts';

@@ -1,6 +1,6 @@
 /** Creates a `LayerContext` for protocol tests. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import { zeroDelayLinks } from '@rsl/core/internal';
+import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
 import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */

@@ -1,6 +1,7 @@
 /** Tests how `SnapshotDownload` requests chunks, switches sources, and commits a copy. */
 import type { Effect } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
+import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
 import { SnapshotDownload } from '../../src/protocol/snapshot-download.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';
 import { SourceSelector } from '../../src/protocol/source-selector.ts';
@@ -21,7 +22,13 @@ class Fixture {
 
   constructor(...sourceIds: number[]) {
     for (const id of sourceIds) this.sources.onOffer(id, [meta], false);
-    this.download = new SnapshotDownload({ meta, requestId: 1 }, this.sources, options, 0);
+    this.download = new SnapshotDownload(
+      { meta, requestId: 1 },
+      this.sources,
+      options,
+      0,
+      zeroDelayLinks,
+    );
     this.download.onFileOpened(0, 0, this.out);
   }
 
@@ -129,6 +136,7 @@ test('commits an empty snapshot without requesting a chunk', () => {
     new SourceSelector(() => 0),
     options,
     0,
+    zeroDelayLinks,
   );
   download.onFileOpened(0, 0, out);
   expect(out.drain()).toMatchObject([{ kind: 'layer-request', request: { kind: 'commit' } }]);

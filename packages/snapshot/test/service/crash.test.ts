@@ -1,12 +1,7 @@
 /** Tests that a replica recovers its state after a crash at any file system call. */
 import type { Slot, SnapshotMeta, Value } from '@rsl/core/protocol';
-import {
-  DigestMachine,
-  MemorySnapshotDisk,
-  SeededRandom,
-  type StandaloneLog,
-  StandaloneMachine,
-} from '@rsl/testing';
+import { type StandaloneLog, StandaloneMachine } from '../../../core/test/standalone-machine.ts';
+import { DigestMachine, MemorySnapshotDisk, SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { ServiceFixture } from '../service-fixture.ts';
 import { type CrashImage, FakeFileSystem } from '../fake-file-system.ts';

@@ -1,5 +1,6 @@
 /** Tests the main use cases of `SnapshotService`: startup, a bounded log, and operator control. */
-import { DigestMachine, MemorySnapshotDisk, StandaloneLog } from '@rsl/testing';
+import { StandaloneLog } from '../../../core/test/standalone-machine.ts';
+import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';

@@ -1,17 +1,13 @@
 /** Runs a state machine without consensus, for testing extensions such as snapshots. */
 import { defaultLimits, type Membership, type Slot } from '@rsl/core';
-import {
-  encodeControl,
-  encodeSegment,
-  LocalReplicatedState,
-  ProposalQueue,
-  restoreStateMachine,
-  sealBatch,
-  type SegmentSession,
-  type SessionKey,
-  type SnapshotSource,
-  StateMachineRunner,
-} from '@rsl/core/internal';
+import { LocalReplicatedState } from '../src/application/replicated-state.ts';
+import { restoreStateMachine, type SnapshotSource } from '../src/application/restore.ts';
+import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
+import { sealBatch } from '../src/codec/batch.ts';
+import { encodeSegment, type SegmentSession } from '../src/codec/segment.ts';
+import { ProposalQueue } from '../src/proposals/proposal-queue.ts';
+import { encodeControl } from '../src/sessions/control.ts';
+import type { SessionKey } from '../src/sessions/session-key.ts';
 import {
   emptyMembership,
   type ReplicatedState,
