@@ -1,6 +1,5 @@
 /** The machine. Servers share this file, and clients need only its type. */
-import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 class Account {
   balance = 0n;

@@ -6,8 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ReplicaStatus } from '@rsl/core';
-import type { MemberAddresses, NodeMember } from '@rsl/node';
+import type { MemberAddresses, NodeMember, ReplicaStatus } from '@rsl/node';
 import getPort from 'get-port';
 
 const folder = await mkdtemp(join(tmpdir(), 'rsl-http-cluster-'));

@@ -3,8 +3,13 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { ApplicationError, RslError } from '@rsl/core';
-import { type MemberAddresses, type MembersChange, startNode } from '@rsl/node';
+import {
+  ApplicationError,
+  type MemberAddresses,
+  type MembersChange,
+  RslError,
+  startNode,
+} from '@rsl/node';
 import { store } from './store.ts';
 
 const [id = '', members = '', dataDir = '', action] = process.argv.slice(2);

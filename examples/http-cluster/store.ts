@@ -1,6 +1,5 @@
 /** A key-value store. */
-import { ApplicationError } from '@rsl/core';
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/node';
 import { z } from 'zod';
 
 export const store = defineMachine({

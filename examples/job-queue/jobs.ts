@@ -1,6 +1,5 @@
 /** A job queue that assigns each job to one worker at a time, until it is acknowledged. */
-import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export interface Job {
   readonly id: number;

@@ -1,6 +1,5 @@
 /** A lock service in which each lock belongs to a session. */
-import { ApplicationError, type SessionId } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { ApplicationError, defineMachine, type SessionId } from '@rsl/node';
 
 export const lockService = defineMachine({
   state: () => ({ lastToken: 0, locks: new Map<string, { session: SessionId; token: number }>() }),

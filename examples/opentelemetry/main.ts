@@ -9,9 +9,7 @@ import {
   NodeTracerProvider,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node';
-import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
-import { connect, startNode } from '@rsl/node';
+import { ApplicationError, connect, defineMachine, startNode } from '@rsl/node';
 import getPort from 'get-port';
 import { traceRsl } from './tracing.ts';
 

@@ -7,7 +7,7 @@ import type {
   LeadershipMessage,
   ReadMessage,
   SlotMessage,
-} from '@rsl/core';
+} from '@rsl/node';
 
 const tracer = trace.getTracer('rsl');
 

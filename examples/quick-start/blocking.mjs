@@ -1,7 +1,7 @@
 // A command blocks the main thread for longer than the election timeout. The protocol runs on a
 // worker thread, so the leader does not change.
 import assert from 'node:assert/strict';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine } from '@rsl/node';
 import { startLocalGroup } from './local-group.mjs';
 
 const machine = defineMachine({

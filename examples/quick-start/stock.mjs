@@ -1,6 +1,5 @@
 // stock.mjs: the state, and the functions that change and read it.
-import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export const stock = defineMachine({
   state: () => ({ counts: new Map() }),

@@ -1,6 +1,5 @@
 /** The machine under test: a bank whose total balance must never change. */
-import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export const accounts = ['anna', 'ben', 'cora'];
 

@@ -1,5 +1,5 @@
 /** Shows what the simulator reports for a machine that keeps data outside its state. */
-import { defineMachine } from '@rsl/machine';
+import { defineMachine } from '@rsl/node';
 import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 

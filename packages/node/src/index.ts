@@ -1,10 +1,36 @@
 /**
  * Runs a replicated state machine with `startNode`, and calls it from another process with
- * `connect`.
+ * `connect`. It re-exports what an application needs from the packages that it combines.
  *
  * @module @rsl/node
  */
 export { createUsers, type Credentials, hashPassword, type Users } from '@rsl/client';
+export {
+  type Alarm,
+  type AlarmMessage,
+  ApplicationError,
+  type CallOptions,
+  type CommandMessage,
+  type DiagnosticSource,
+  type ExecutedSlot,
+  type Leadership,
+  type LeadershipMessage,
+  type Logger,
+  type MembershipMessage,
+  type ProposeOptions,
+  type ReadMessage,
+  type ReplicaStatus,
+  RslError,
+  type RslErrorCode,
+  type SessionId,
+  silentLogger,
+  type SlotMessage,
+  type StateMachine,
+  type StopMessage,
+} from '@rsl/core';
+// Every type is needed, because the declarations of an application's machine may refer to it.
+export type * from '@rsl/machine';
+export { defineMachine, SnapshotMap } from '@rsl/machine';
 export type {
   AddressResolver,
   AuthorizeRequest,

@@ -18,8 +18,7 @@ describe.each(published)('the README of $name', ({ name, path }) => {
   test('starts with a line that installs everything that the first example needs', () => {
     expect(install).toMatch(/^```sh\nnpm install /);
     const imported = examples[0]?.match(/(?<=from ')@rsl\/[\w-]+/g) ?? [];
-    const needed = [name, ...imported, ...(isLibrary ? ['@rsl/core'] : [])];
-    expect(install.split(/\s/)).toEqual(expect.arrayContaining(needed));
+    expect(install.split(/\s/)).toEqual(expect.arrayContaining([name, ...imported]));
   });
 
   test('continues with an example that is not an excerpt', () => {

@@ -8,12 +8,16 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const packages = [
   'admin',
+  'client',
   'config-change',
   'core',
   'log-file',
   'log-nvm',
+  'machine',
   'node',
+  'simulator',
   'snapshot',
+  'testing',
   'transport-rdma',
   'transport-tcp',
 ];

@@ -106,7 +106,8 @@ test('each package follows its dependencies, and accepts all of their minor vers
 });
 
 test.each(listPackages(root))('$directory shares core, and refuses npm publish', (one) => {
-  // Only a package that is installed on its own brings core. Any other uses that copy, as a peer.
+  // A library shares the application's copy of core, as a peer. @rsl/node also depends on core,
+  // because Yarn does not install peers.
   const bringsCore = one.directory.startsWith('apps/') || one.directory === 'packages/node';
   expect('@rsl/core' in { ...one.manifest.dependencies }).toBe(bringsCore);
   expect(one.manifest.scripts?.['prepublishOnly']).toContain('refuse-publish.mjs');

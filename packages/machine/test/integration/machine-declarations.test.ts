@@ -31,7 +31,7 @@ export const bank = defineMachine({
   },
 });
 
-export const deposit = (commands: import('@rsl/core').Commands<typeof bank>): Promise<bigint> =>
+export const deposit = (commands: import('@rsl/machine').Commands<typeof bank>): Promise<bigint> =>
   commands.deposit({ id: 'alice', amount: 5n });
 `;
 

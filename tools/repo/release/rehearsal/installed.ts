@@ -41,10 +41,10 @@ async function checkAddonRebuild(app: TutorialApp, cwd: string): Promise<void> {
 
 /** In both builds, a stack trace must name the line of the TypeScript source that made the call. */
 export async function checkSourceMaps(app: TutorialApp): Promise<void> {
-  const file = 'core/src/machine/define-machine.ts';
+  const file = 'machine/src/define-machine.ts';
   const lines = readFileSync(join(root, 'packages', file), 'utf8').split('\n');
   const line = lines.indexOf('  checkDefinition(definition);') + 1;
-  const code = "import('@rsl/core').then((core) => core.defineMachine({}))";
+  const code = "import('@rsl/node').then((rsl) => rsl.defineMachine({}))";
   for (const build of ['production', 'development']) {
     const failure = app.sh(`node --enable-source-maps --conditions=${build} --eval "${code}"`);
     await assert.rejects(failure, new RegExp(`node_modules/@rsl/${file}:${line}:3`));
@@ -57,7 +57,8 @@ export async function checkTwoCores(app: TutorialApp, oldVersion: string): Promi
   await app.sh(`${app.manager} add old-core@npm:@rsl/core@${oldVersion}`);
   const code = `
     import { fileLog } from '@rsl/log-file';
-    import { defineMachine, startReplica } from 'old-core';
+    import { defineMachine } from '@rsl/machine';
+    import { startReplica } from 'old-core';
     import { tcp } from '@rsl/transport-tcp';
     const stateMachine = defineMachine({ state: () => ({}), commands: { noop() {} } }).create();
     const parts = { stateMachine, log: fileLog('unused'), transport: tcp('127.0.0.1:0') };
