@@ -7,7 +7,7 @@ const excerpt = (context: string, code: string): string =>
   `<!-- context: ${context} -->\n${block('ts', code)}`;
 const machine = (name: string, commands: string): string =>
   excerpt(
-    "import { ApplicationError, defineMachine } from '@rsl/core'; let outside = 0;",
+    "import { ApplicationError, defineMachine } from '@rsl/node'; let outside = 0;",
     `const ${name} = defineMachine({ state: () => ({}), commands: { ${commands} } });`,
   );
 const printing = (output: string): string =>
