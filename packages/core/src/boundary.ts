@@ -167,12 +167,9 @@ export interface Engine {
   /** Says which members are connected and why the others are not, for an error message. */
   describeConnections(): string;
   counters(): Record<string, number>; // Event counts since the replica started.
-  /**
-   * Returns the engine's metrics. Returns undefined if both sides share a thread, because the
-   * application then already has them.
-   */
-  metrics(reset: boolean): EngineMetrics | undefined;
-  histograms(): EngineHistograms | undefined;
+  /** Absent if both sides share a thread, because the application then already has the metrics. */
+  metrics?(reset: boolean): EngineMetrics;
+  histograms?(): EngineHistograms | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;
 }

@@ -1,7 +1,7 @@
 /** Runs a state machine without consensus, for testing extensions such as snapshots. */
 import { defaultLimits, type Membership, type Slot } from '@rsl/core';
 import { LocalReplicatedState } from '../src/application/replicated-state.ts';
-import { restoreStateMachine, type SnapshotSource } from '../src/application/restore.ts';
+import { openStateMachine, replayLog, type SnapshotSource } from '../src/application/restore.ts';
 import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSegment, type SegmentSession } from '../src/codec/segment.ts';
@@ -104,7 +104,8 @@ export class StandaloneMachine {
       logger: silentLogger,
       checksumAt: async (slot: Slot) => (await this.log.read(slot, slot))[0]?.value.checksum,
     };
-    await restoreStateMachine(this.log, restored, this.#machine, this.#runner, snapshots);
+    await openStateMachine(restored, this.#machine, this.#runner, snapshots);
+    await replayLog(this.log, decidedThrough, this.#runner, snapshots);
   }
 
   /** Executes commands in the next slot, as if another replica had proposed them. */

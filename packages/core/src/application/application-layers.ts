@@ -65,13 +65,8 @@ export class ApplicationLayers implements SnapshotSource {
     let result: 'awaiting-snapshot' | undefined;
     for (const [channel, layer] of this.#layers) {
       const context: ApplicationLayerContext = {
-        state: options.state,
-        group: options.group,
-        initialState: options.initialState,
-        membership: options.membership,
+        ...options,
         setAlarms: (alarms) => options.setAlarms(alarms, channel),
-        setInitialState: (initialState) => options.setInitialState(initialState),
-        setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
         // If this replica has diverged, `setDivergence` persists that fact before stopping it.
         fail: (error) =>
@@ -80,7 +75,6 @@ export class ApplicationLayers implements SnapshotSource {
             : options.fail(error),
         setDivergence: (error) => options.setDivergence(error, channel),
         setDivergedPeers: (error) => options.setDivergedPeers(error, channel),
-        divergence: () => options.divergence(),
       };
       result = (await layer.start(context, firstSlot)) ?? result;
     }

@@ -125,18 +125,6 @@ export function checkSkippedSlotsNotExecuted(
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
 }
 
-/** Opens the state machine and replays the decided slots that follow its snapshot. */
-export async function restoreStateMachine(
-  log: Pick<LogStore, 'read'>,
-  restored: StartupLog,
-  stateMachine: StateMachine,
-  runner: StateMachineRunner,
-  snapshots?: SnapshotSource,
-): Promise<void> {
-  await openStateMachine(restored, stateMachine, runner, snapshots);
-  await replayLog(log, restored.decidedThrough, runner, snapshots);
-}
-
 /** Executes the decided slots that follow the loaded state, unless a snapshot must come first. */
 export async function replayLog(
   log: Pick<LogStore, 'read'>,

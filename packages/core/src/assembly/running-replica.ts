@@ -38,7 +38,7 @@ import { LocalSession } from '../application/local-session.ts';
 import { LocalSessionRelay } from '../application/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
-import type { Limits, Timings } from '../limits.ts';
+import type { Limits } from '../limits.ts';
 import type { BundleTarget } from '../api/bundle-target.ts';
 import {
   callOptionNames,
@@ -49,9 +49,9 @@ import {
   checkReadLevel,
   encodeText,
   noOptions,
+  type ResolvedOptions,
   resolveLeaderCookie,
 } from '../options/options.ts';
-import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -75,12 +75,9 @@ export interface ReplicaParts {
   readonly close: () => Promise<void>;
 }
 
-export interface RunningReplicaContext<C, R> extends ReplicaParts {
+export interface RunningReplicaContext<C, R> extends ReplicaParts, ResolvedOptions {
   readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
-  readonly limits: Limits;
-  readonly timings: Timings;
-  readonly policy: ElectionPolicy;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Identifies this replica in messages on diagnostics channels. */
@@ -332,12 +329,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { reset = false } = options;
     const { application, engine } = this.#context;
     const counters = this.#combineCounters(engine.counters());
-    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
+    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics?.(reset) };
   }
 
   histograms(): ReplicaHistograms {
     const { application, engine } = this.#context;
-    return { ...application.metrics.totals(), ...engine.histograms() };
+    return { ...application.metrics.totals(), ...engine.histograms?.() };
   }
 
   #combineCounters(engineCounters: Readonly<Record<string, number>>): Record<string, number> {

@@ -89,23 +89,21 @@ async function startReplicaOn<C, R>(
     return (await layer?.findSnapshotSlot?.(context, id)) ?? 0;
   };
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
-  const diagnosticsSource = { group, replica: self };
-  const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(diagnosticsSource));
+  const source = { group, replica: self };
+  const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
   const sides = await withUnusedMachine(stateMachine, async () => {
     const host = await openHost({ ...resolved, group, self, peers, lease }, context);
     return assemble(host, options, resolved, context, events);
   });
   const codec = stateMachine.codec ?? rawCodec<C, R>();
-  const { policy, timings } = resolved;
-  const settings = { limits, policy, timings };
   return new RunningReplica(options, {
+    ...resolved,
     ...sides,
-    ...settings,
     events,
     codec,
     clock,
     logger,
-    source: diagnosticsSource,
+    source,
   });
 }
 

@@ -1,14 +1,12 @@
 /** The options for creating the engine, the part of a replica that runs the protocol. */
 import type { Application } from '../boundary.ts';
-import type { Limits, Timings } from '../limits.ts';
+import type { Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Support } from '../options/options.ts';
-import type { ReplicaId } from '../paxos/membership.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
-import type { Clock } from '../ports/clock.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { LayerCodec, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import type { Logger } from '../ports/logger.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { ElectionState } from './leadership/election-control.ts';
 import type { RecoveredState } from './recovery.ts';
@@ -16,13 +14,10 @@ import type { RecoveredState } from './recovery.ts';
 /** What the protocol and its layers read from the engine's components. */
 export type ProtocolServices = Pick<LayerContext, 'capabilitiesOf' | 'links' | 'logUsage'>;
 
-export interface LocalEngineOptions extends Instrumentation {
-  readonly group: string;
-  readonly self: ReplicaId;
-  readonly limits: Limits;
+export interface LocalEngineOptions
+  extends Instrumentation,
+    Pick<OpenContext, 'clock' | 'group' | 'limits' | 'logger' | 'self'> {
   readonly timings: Timings;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;

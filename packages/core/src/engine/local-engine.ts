@@ -9,7 +9,7 @@
  *   replica vote.
  */
 import { requires, unreachable } from '@rsl/contracts';
-import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
+import type { Application, Engine, EngineCalls, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -292,7 +292,7 @@ export class LocalEngine implements Engine, TransportEvents {
       batcher.sendAcks();
     }
     groupCommit.flush();
-    logSpace.onAppended();
+    this.#components.disk.onAppended();
     this.#components.links.flush();
     this.#advanceQuiescence();
     outbound.onTurnEnd();
@@ -634,15 +634,6 @@ export class LocalEngine implements Engine, TransportEvents {
 
   describeConnections(): string {
     return describeConnections(this.status(), this.#options.self);
-  }
-
-  /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
-  metrics(): EngineMetrics | undefined {
-    return undefined;
-  }
-
-  histograms(): undefined {
-    return undefined;
   }
 
   counters(): Record<string, number> {

@@ -6,7 +6,7 @@ import type { Timings } from '../limits.ts';
 import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import { mayPeersReplaceState, type StoreId } from '../paxos/membership.ts';
+import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
@@ -130,52 +130,40 @@ export function createEngine(
   const { peers, lease, runId, support } = options;
   const timings = { ...options.timings };
   const election = { policy: options.policy, timings };
-  const { created: isNewStore, store: storeId } = recovered.info;
+  const { created: isNewStore, store } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
-  const paxosFactoryOf =
-    (links: LinkView): ProtocolFactory =>
-    (membership, restored) => {
-      // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
-      // started from an empty state would diverge. If the snapshot layer is present, it handles this
-      // case itself and clears `isAwaitingSnapshot`.
-      if (restored.isAwaitingSnapshot)
-        throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
-      checkLostVotes(membership, restored, storeId, context);
-      const baseSettings = { self, store: storeId, limits, timings, random, userData };
-      const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
-      const { policy } = election;
-      return new MultiPaxos(membership, restored, { ...settings, policy, links }, clock.nowMs());
-    };
+  const makePaxos = (membership: Membership, restored: RestoredState, links: LinkView) => {
+    // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
+    // started from an empty state would diverge. If the snapshot layer is present, it handles this
+    // case itself and clears `isAwaitingSnapshot`.
+    if (restored.isAwaitingSnapshot)
+      throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
+    checkLostVotes(membership, restored, store, context);
+    const base = { self, store, limits, timings, random, userData, policy: election.policy, links };
+    const settings = lease === undefined ? base : { ...base, lease };
+    return new MultiPaxos(membership, restored, settings, clock.nowMs());
+  };
   const createProtocolFactory = (services: ProtocolServices): ProtocolFactory => {
     const layerContext: LayerContext = {
       ...services,
       self,
-      store: storeId,
+      store,
       isNewStore,
       limits,
       timings,
       randomInt: (limit) => random.nextInt(limit),
       groupSettings: () => deps.application.progress.settings,
     };
-    const makeProtocol = [...layers.values()].reduceRight(
+    const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
       (inner, layer) => layer.wrap(inner, layerContext),
-      paxosFactoryOf(services.links()),
+      (membership, restored) => makePaxos(membership, restored, services.links()),
     );
-    return withStoredStateCheck(makeProtocol, storeId);
+    return withStoredStateCheck(makeProtocol, store);
   };
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
-  return new LocalEngine({
-    ...common,
-    ...deps,
-    log,
-    recovered,
-    createProtocolFactory,
-    detectSuspends: lease !== undefined,
-    support,
-    userData,
-    election,
-  });
+  const state = { log, recovered, support, userData, election, createProtocolFactory };
+  return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
 }
 
 /**

@@ -5,18 +5,15 @@
  */
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
-import type { LeaseOptions, ReplicaEvents } from '../api/api.ts';
-import type { OpenedLog } from '../engine/open-engine.ts';
+import type { ReplicaEvents } from '../api/api.ts';
+import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
-import type { Limits, SlowThresholds, Timings } from '../limits.ts';
-import type { SkipOptions, Support } from '../options/options.ts';
+import type { ResolvedOptions } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
-import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
 import type { EventPayload } from '../api/events.ts';
@@ -41,32 +38,20 @@ export interface SharedBuffers {
   readonly releasedBytes: SharedArrayBuffer;
 }
 
-/** The `workerData` of an engine thread. Must survive structured cloning. */
-export interface EngineThreadData {
-  readonly port: MessagePort;
+/** An engine's settings and shared buffers. Must survive structured cloning. */
+export interface EngineStartupData extends EngineOptions, ResolvedOptions {
+  readonly group: string;
+  readonly self: ReplicaId;
   readonly shared: SharedBuffers;
+}
+
+/** The `workerData` of an engine thread. */
+export interface EngineThreadData extends EngineStartupData {
+  readonly port: MessagePort;
   readonly log: FactorySpec;
   readonly transport: FactorySpec;
   readonly layers: readonly { readonly channel: number; readonly engine: FactorySpec }[];
-  readonly group: string;
-  readonly self: ReplicaId;
-  readonly limits: Limits;
-  readonly timings: Timings;
-  /** The thresholds above which an operation is reported as slow. */
-  readonly slow: SlowThresholds;
-  /** The slots that the operator has chosen not to execute. */
-  readonly skips: SkipOptions;
-  readonly peers: readonly PeerAddress[];
-  readonly lease: LeaseOptions | undefined;
-  /** A random number that changes each time the replica starts. */
-  readonly runId: number;
-  /** The versions and layers that this replica supports. */
-  readonly support: Support;
-  readonly policy: ElectionPolicy;
 }
-
-/** An engine thread's startup data, without its MessagePort and its component factories. */
-export type EngineStartupData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 

@@ -32,7 +32,28 @@ export function startThread<C, R>(
     channel,
     engine: requireFactorySpec(`layers: ${name}`, engine),
   }));
-  return launchWorker({ ...data, log, transport, layers }, logger);
+  const { port1: port, port2 } = new MessageChannel();
+  const worker = createWorker({ ...data, log, transport, layers, port: port2 });
+  const post = (request: MessageToEngine): void =>
+    port.postMessage(request, transferListOf(request));
+  const handle = new WorkerHandle({ post, terminate: () => void worker.terminate() }, logger);
+  port.on('message', (response: MessageFromEngine) => handle.onMessage(response));
+  // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
+  // last messages.
+  const drainPort = (): void => {
+    for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
+      handle.onMessage(next.message as MessageFromEngine);
+  };
+  worker.on('error', (error) => {
+    drainPort();
+    handle.onError(error);
+  });
+  worker.on('exit', () => {
+    drainPort();
+    port.close();
+    handle.onExit();
+  });
+  return handle;
 }
 
 /** Runs the worker on this thread instead, so that a test can control its `engineClock`. */
@@ -64,38 +85,6 @@ function requireFactorySpec(option: string, { remote }: Factory<unknown>): Facto
     option,
     `${reason}; use another implementation or isolation: 'inline'`,
   );
-}
-
-function launchWorker(
-  data: EngineStartupData & Pick<EngineThreadData, 'layers' | 'log' | 'transport'>,
-  logger: Logger,
-): WorkerHandle {
-  const { port1: port, port2 } = new MessageChannel();
-  const worker = createWorker({ ...data, port: port2 });
-  const handle: WorkerHandle = new WorkerHandle(
-    {
-      post: (request) => port.postMessage(request, transferListOf(request)),
-      terminate: () => void worker.terminate(),
-    },
-    logger,
-  );
-  port.on('message', (response: MessageFromEngine) => handle.onMessage(response));
-  // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
-  // last messages.
-  const drainPort = (): void => {
-    for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
-      handle.onMessage(next.message as MessageFromEngine);
-  };
-  worker.on('error', (error) => {
-    drainPort();
-    handle.onError(error);
-  });
-  worker.on('exit', () => {
-    drainPort();
-    port.close();
-    handle.onExit();
-  });
-  return handle;
 }
 
 function createWorker(workerData: EngineThreadData): Worker {

@@ -32,6 +32,7 @@ export class DiskSpaceMonitor {
     return this.#setFree(this.#bytesFree - bytes);
   }
 
+  /** Call after each pass of the event loop, once its records have been appended. */
   onAppended(): void {
     this.#unappendedBytes = 0;
   }

@@ -103,11 +103,6 @@ export class LogSpace {
     return this.#disk.consume(bytes) && this.isLow;
   }
 
-  /** Call after each pass of the event loop, once its records have been appended. */
-  onAppended(): void {
-    this.#disk.onAppended();
-  }
-
   onTick(nowMs: number): void {
     const info = this.#deps.log.info();
     this.usage = info;
