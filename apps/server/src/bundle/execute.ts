@@ -232,8 +232,8 @@ export class BundleExecutor {
   }
 
   /**
-   * Like `#chargeEstimate`, for a command inside a transaction. The whole transaction was estimated before
-   * it started, but its writes can make its later commands costlier.
+   * Like `#chargeEstimate`, for a command inside a transaction. The whole transaction was
+   * estimated before it started, but its writes can make its later commands costlier.
    */
   #chargeEstimateInTransaction(command: StateCommand): void {
     const { keyspace } = this;
