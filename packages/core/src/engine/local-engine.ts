@@ -351,7 +351,8 @@ export class LocalEngine implements Engine, TransportEvents {
     if (alarms !== undefined) memberMonitor.setAdmissionAlarms(alarms);
     this.#flushAdmission();
     this.#performBootstrap(bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs));
-    this.#onRollbackCheck(rollbackDetector.onTick(nowMs));
+    this.#onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
+    rollbackDetector.onTick(nowMs);
     memberMonitor.onTick(nowMs);
     readGate.release();
     memberMonitor.checkDivergenceIfDue(nowMs);

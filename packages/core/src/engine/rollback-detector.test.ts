@@ -98,7 +98,10 @@ class Cluster {
 
   tick(ms: number): void {
     this.nowMs += ms;
-    for (const [id, detector] of this.detectors) this.#onOutcome(id, detector.onTick(this.nowMs));
+    for (const [id, detector] of this.detectors) {
+      this.#onOutcome(id, detector.recheckIfDue(this.nowMs));
+      detector.onTick(this.nowMs);
+    }
   }
 
   /** Advances a store's log position. */

@@ -119,13 +119,20 @@ export class RollbackDetector {
     if (this.#membership !== undefined) this.#report(peer.id);
   }
 
-  onTick(nowMs: number): CheckOutcome {
-    const isDue = nowMs - this.#reportedAtMs >= this.#deps.reportEveryMs;
-    if (this.#membership === undefined || !isDue) return undefined;
+  /** Checks again, because a voter that has not replied may be gone. Call before `onTick`. */
+  recheckIfDue(nowMs: number): CheckOutcome {
+    return this.#isReportDue(nowMs) ? this.#passIfConfirmed() : undefined;
+  }
+
+  onTick(nowMs: number): void {
+    if (!this.#isReportDue(nowMs)) return;
     this.#reportedAtMs = nowMs;
     this.#reportIfChanged();
     if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
-    return this.#passIfConfirmed();
+  }
+
+  #isReportDue(nowMs: number): boolean {
+    return this.#membership !== undefined && nowMs - this.#reportedAtMs >= this.#deps.reportEveryMs;
   }
 
   get isCheckComplete(): boolean {
