@@ -105,6 +105,7 @@ export class StandaloneMachine {
       checksumAt: async (slot: Slot) => (await this.log.read(slot, slot))[0]?.value.checksum,
     };
     await openStateMachine(restored, this.#machine, this.#runner, snapshots);
+    if (this.#runner.isAwaitingSnapshot) return;
     await replayLog(this.log, decidedThrough, this.#runner, snapshots);
   }
 

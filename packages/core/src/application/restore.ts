@@ -125,7 +125,7 @@ export function checkSkippedSlotsNotExecuted(
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
 }
 
-/** Executes the decided slots that follow the loaded state, unless a snapshot must come first. */
+/** Executes the decided slots that follow the loaded state, and passes them to `snapshots`. */
 export async function replayLog(
   log: Pick<LogStore, 'read'>,
   through: Slot,
@@ -133,7 +133,6 @@ export async function replayLog(
   snapshots?: SnapshotSource,
   clock?: Clock,
 ): Promise<void> {
-  if (runner.isAwaitingSnapshot) return;
   let sliceStartMs = clock?.nowMs() ?? 0;
   while (runner.executedThrough < through) {
     const next = runner.executedThrough + 1;

@@ -64,6 +64,15 @@ export async function openInlineHost(
   const resources = await openEngineResources(factories, context, settings.skips);
   const { log, recovered, skipPlan } = resources;
   const runId = drawRunId(context);
+  /** Resolves with the last slot that the state included before the replay. */
+  const replay = async ({ metrics, progress }: LocalApplication, layers: ApplicationLayers) => {
+    await skipPlan.record();
+    const { isAwaitingSnapshot, stateThrough } = progress;
+    const { decidedThrough } = recovered.restored;
+    if (!isAwaitingSnapshot)
+      await replayLog(metrics.measureReads(log), decidedThrough, progress, layers, context.clock);
+    return stateThrough;
+  };
   const connect: EngineHost['connect'] = (application, instrumentation) => {
     const deps = { ...instrumentation, application };
     const engine = createEngine({ ...settings, runId }, context, resources, deps);
@@ -76,13 +85,8 @@ export async function openInlineHost(
         fail: (error) => engine.fail(asRslError(error)),
       },
       async start(layers) {
-        const { metrics, progress } = application;
-        await skipPlan.record();
-        const { stateThrough } = progress;
-        const { decidedThrough } = recovered.restored;
-        await replayLog(metrics.measureReads(log), decidedThrough, progress, layers, context.clock);
-        engine.onStateRestored(stateThrough);
-        const { isAwaitingSnapshot } = progress;
+        engine.onStateRestored(await replay(application, layers));
+        const { isAwaitingSnapshot } = application.progress;
         startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
         return engine;
       },

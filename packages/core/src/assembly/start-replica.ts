@@ -91,10 +91,10 @@ async function startReplicaOn<C, R>(
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const source = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
-  const sides = await withUnusedMachine(stateMachine, async () => {
-    const host = await openHost({ ...resolved, group, self, peers, lease }, context);
-    return assemble(host, options, resolved, context, events);
-  });
+  const settings = { ...resolved, group, self, peers, lease };
+  const sides = await withUnusedMachine(stateMachine, () =>
+    assemble(openHost(settings, context), options, resolved, context, events),
+  );
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   return new RunningReplica(options, {
     ...resolved,
@@ -138,13 +138,14 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
 
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
-  host: EngineHost,
+  opening: Promise<EngineHost>,
   { layers = [], stateMachine }: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
 ): Promise<ReplicaParts> {
   const { clock, group, logger } = context;
+  const host = await opening;
   const { membership, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
