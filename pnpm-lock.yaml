@@ -608,6 +608,10 @@ importers:
       '@rsl/core':
         specifier: workspace:^
         version: link:../core
+    devDependencies:
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
 
   packages/transport-rdma:
     dependencies:

@@ -31,7 +31,7 @@ const modeDescriptions = {
 const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
-    const hasCorruptValues = state.lost.size > 0;
+    const hasCorruptValues = state.acceptor.lost.size > 0;
     if (hasCorruptValues) await findIntactValues(state);
   },
 };
@@ -88,7 +88,7 @@ export class FileLogStore implements LogStore {
   truncate(before: Slot): void {
     requires(() => Number.isSafeInteger(before), 'file-9: a truncation point is an integer');
     if (before <= this.#state.firstSlot) return;
-    this.#state.firstSlot = before;
+    this.#state.acceptor.truncate(before);
     this.#components.appender.scheduleTruncationWrite();
   }
 
@@ -115,7 +115,8 @@ export class FileLogStore implements LogStore {
   info(): LogInfo {
     const { created, options, pool, diskMonitor } = this.#components;
     diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
-    const { store, firstSlot, lastSlot, bytesUsed, position } = this.#state;
+    const { store, bytesUsed, position, acceptor } = this.#state;
+    const { firstSlot, lastSlot, damaged, lostTail } = acceptor;
     return {
       store,
       created,
@@ -123,8 +124,8 @@ export class FileLogStore implements LogStore {
       lastSlot,
       bytesUsed: bytesUsed + pool.spareBytes,
       bytesFree: pool.bytesFree,
-      damaged: this.#state.lost.damagedSlots(firstSlot),
-      lostTail: this.#state.votes.lostTail,
+      damaged,
+      lostTail,
       position,
       copyStatus: this.#copyStatus,
       mode: modeDescriptions[options.sync],

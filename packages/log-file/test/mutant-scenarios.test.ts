@@ -10,7 +10,6 @@ import {
   createFileSystem,
   type FileTask,
 } from '../src/format/file-system.ts';
-import { SlotTable } from '../src/read/slot-table.ts';
 import type { IoCallback, Writer } from '../src/write/writer.ts';
 import {
   append,
@@ -234,13 +233,4 @@ test('never returns a value that was corrupted while the log is open (P12)', asy
   fs.closeSync(fd);
   await expect(log.read(1, 1, KiB)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   await log.close();
-});
-
-test("does not let a later vote replace a decided value's location (P11)", () => {
-  const table = new SlotTable();
-  const decided = { slot: 4, ballot: undefined, offset: 64, length: 1, checksum: 1 };
-  const ballot = { configuration: 1, round: 9, proposer: 1 };
-  table.add(decided);
-  table.add({ ...decided, ballot, offset: 128 });
-  expect(table.find(4)).toEqual(decided);
 });

@@ -39,7 +39,7 @@ export async function discardDamagedHead(
   // Every slot from `firstSlot` on must still have a record, even if its value is corrupt.
   const neededThrough = Math.max(end.votes.through, highestSlot);
   for (let slot = firstSlot; slot <= neededThrough; slot += 1)
-    if (state.find(slot) === undefined && !state.lostValues.isDamaged(slot)) return false;
+    if (state.find(slot) === undefined && !state.acceptor.lost.isDamaged(slot)) return false;
   writeMetadataArea(native, path, { identity, records }, range);
   const fields = { path, snapshotSlot, position: damageEnd };
   logger.warn(

@@ -47,7 +47,7 @@ class RingInspector {
     const copyStatus = compareFileIds(identity.origin, fileIdOfPath(path));
     const copied = copyStatus === 'copied';
     this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
-    this.#summary.lostTail = identity.lostTail;
+    if (identity.lostTail !== undefined) this.#summary.acceptor.applyLostTail(identity.lostTail);
   }
 
   async run(): Promise<LogReport> {
@@ -90,7 +90,7 @@ class RingInspector {
 
   #addMetadata(record: LogRecord, position: number): void {
     if (record.kind === 'vote' || record.kind === 'decided') return;
-    this.#summary.applyMetadataRecord(record);
+    this.#summary.acceptor.metadata.apply(record);
     this.#add(record, position);
   }
 
@@ -102,7 +102,7 @@ class RingInspector {
     // was decided by then.
     const isFormerVote = ballot !== undefined && position < positionAtIdChange;
     if (!isFormerVote || slot <= decidedAtIdChange)
-      this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
+      this.#summary.applyValue(slot, ballot, /* raisesPromise */ !isFormerVote, isValueCorrupt);
     if (isValueCorrupt)
       this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`);
     const kind = ballot === undefined ? 'decided' : 'vote';

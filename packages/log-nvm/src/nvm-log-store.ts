@@ -9,7 +9,7 @@ import type {
   StoredValue,
   StoreId,
 } from '@rsl/core/protocol';
-import { type CopyStatus, generateStoreId, trackBallots } from '@rsl/storage';
+import { type CopyStatus, generateStoreId } from '@rsl/storage';
 import { Committer } from './committer.ts';
 import { fileIdOfPath } from './temp-file.ts';
 import { openNativeLog, type NativeLog } from './native-log.ts';
@@ -65,11 +65,11 @@ export class NvmLogStore implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    const tracker = trackBallots(visit);
+    const replay = this.#state.acceptor.startReplay(visit);
     // First replay the metadata records, such as the promise, that are no longer in the ring.
-    for (const record of this.#state.currentHead().metadata) tracker.visit(record);
-    this.#replayRing(tracker.visit);
-    tracker.finish(this.#state.promise);
+    for (const record of this.#state.currentHead().metadata) replay.visit(record);
+    this.#replayRing(replay.visit);
+    replay.finish();
     return this.info();
   }
 
@@ -77,9 +77,9 @@ export class NvmLogStore implements LogStore {
     const state = this.#state;
     scanRing(this.#path, this.#native, state, state.identity.gaps, (memory, header, position) => {
       const ballot = ballotOf(memory, header);
+      const hasOldStoreId = state.hasOldStoreId(position);
       const hasSlot = isSlotRecord(header);
-      if (hasSlot && header.slot < state.firstSlot) return;
-      if (hasSlot && state.isObsoleteVote(position, header.slot, ballot)) return;
+      if (hasSlot && !state.acceptor.isRetained(header.slot, ballot, hasOldStoreId)) return;
       if (header.isValueCorrupt) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(header.slot, ballot, position);
@@ -87,8 +87,7 @@ export class NvmLogStore implements LogStore {
       }
       const record = readRecord(memory, header);
       // Skip promises from before the last `changeStoreId`, which made this replica a new acceptor.
-      const { positionAtIdChange } = state.identity;
-      const isObsoletePromise = record?.kind === 'promise' && position < positionAtIdChange;
+      const isObsoletePromise = record?.kind === 'promise' && hasOldStoreId;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });
   }
@@ -100,13 +99,13 @@ export class NvmLogStore implements LogStore {
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     if (this.#closing !== undefined) throw closedError();
-    const { firstSlot, lostValues } = this.#state;
+    const { firstSlot, lost } = this.#state.acceptor;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
       // If the slot's latest value is corrupt, fail rather than return an older vote.
-      if (lostValues.isDamaged(slot)) throw this.#corruptValueError(slot, unknownPosition);
+      if (lost.isDamaged(slot)) throw this.#corruptValueError(slot, unknownPosition);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;
       bytes += entry.length;
@@ -149,7 +148,8 @@ export class NvmLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { identity, firstSlot, lastSlot, tail, lostValues, ringBytes } = this.#state;
+    const { identity, tail, ringBytes, acceptor } = this.#state;
+    const { firstSlot, lastSlot, damaged, lostTail } = acceptor;
     // Exclude truncated records, even if the ring's head has not yet advanced past them.
     const bytesUsed = tail - this.#state.findHeadAfterTruncation().position;
     return {
@@ -159,8 +159,8 @@ export class NvmLogStore implements LogStore {
       lastSlot,
       bytesUsed,
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
-      damaged: lostValues.damagedSlots(firstSlot),
-      lostTail: identity.lostTail,
+      damaged,
+      lostTail,
       position: tail,
       copyStatus: this.#copyStatus,
       mode: this.#mode,

@@ -3,15 +3,12 @@
  * then the value, padded to whole lines. The native addon later fills in two header fields: the
  * record's position and the checksum of the header itself.
  */
-import { crc32 } from 'node:zlib';
-import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
-import type { ByteView } from '@rsl/storage';
-import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
-import { decodeMigration, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import { type ByteView, getUint53, RecordCodec, roundUp, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
-const twoPow32 = 2 ** 32;
+const codec = new RecordCodec(layout);
 
 /** The record kinds. Do not reorder: each is stored as its index plus 1, and 0 marks padding. */
 const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
@@ -61,7 +58,7 @@ export function writePackedRecords(
     const value = values[i] as Uint8Array;
     const header = next;
     next = writeKindAndValue(target, header, kinds.indexOf(record.kind) + 1, value);
-    writeFields(target.view, header, record, value);
+    codec.encode(target.view, header, record, value);
   }
   return next;
 }
@@ -84,47 +81,6 @@ export function writeKindAndValue(
   bytes.set(value, at + lineBytes);
   bytes.fill(0, at + lineBytes + value.length, next);
   return next;
-}
-
-/**
- * Writes the header fields that depend on the record's kind. 'start' and 'lease' records have no
- * slot or ballot, so they use those fields for their data.
- */
-function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8Array): void {
-  switch (record.kind) {
-    case 'promise':
-      return writeBallot(view, at, record.ballot);
-    case 'vote':
-      writeBallot(view, at, record.vote.ballot);
-      return writeSlotAndChecksum(view, at, record.slot, record.vote.value.checksum);
-    case 'decided':
-      return writeSlotAndChecksum(view, at, record.slot, record.value.checksum);
-    case 'decided-through':
-      return writeSlotAndChecksum(view, at, record.slot);
-    case 'start':
-      view.setUint32(at + layout.configurationAt, record.nonce % twoPow32, true);
-      view.setUint32(at + layout.roundAt, Math.floor(record.nonce / twoPow32), true);
-      return writeSlotAndChecksum(view, at, record.count);
-    case 'lease':
-      return writeSlotAndChecksum(view, at, record.leaseMs);
-    default:
-      writeValueChecksum(view, at, crc32(value));
-  }
-}
-
-function writeSlotAndChecksum(view: DataView, at: number, slot: number, checksum = 0): void {
-  setUint53(view, at + layout.slotAt, slot);
-  writeValueChecksum(view, at, checksum);
-}
-
-export function writeValueChecksum(view: DataView, at: number, checksum: number): void {
-  view.setUint32(at + layout.checksumAt, checksum, true);
-}
-
-function writeBallot(view: DataView, at: number, ballot: Ballot): void {
-  view.setUint16(at + layout.proposerAt, ballot.proposer, true);
-  view.setUint32(at + layout.configurationAt, ballot.configuration, true);
-  view.setUint32(at + layout.roundAt, ballot.round, true);
 }
 
 /** A parsed record header. The addon has already verified the header's checksum. */
@@ -154,60 +110,14 @@ export const isSlotRecord = ({ kind }: RecordHeader): boolean =>
 
 /** Returns the ballot of a vote record, or undefined for any other kind of record. */
 export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>
-  kind === voteKind ? readBallot(view, at) : undefined;
-
-const readBallot = (view: DataView, at: number): Ballot => ({
-  configuration: view.getUint32(at + layout.configurationAt, true),
-  round: view.getUint32(at + layout.roundAt, true),
-  proposer: view.getUint16(at + layout.proposerAt, true),
-});
+  kind === voteKind ? codec.readBallot(view, at) : undefined;
 
 /**
  * Decodes a record, or returns undefined for an unknown kind or an unparsable value. The result may
  * alias `memory`.
  */
-export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | undefined {
-  const { view } = memory;
-  const { at, slot, checksum } = header;
-  const bytes = storedValueOf(memory, header);
-  const kind = kinds[header.kind - 1];
-  switch (kind) {
-    case 'promise':
-      return { kind, ballot: readBallot(view, at) };
-    case 'vote':
-      return { kind, slot, vote: { ballot: readBallot(view, at), value: { bytes, checksum } } };
-    case 'decided':
-      return { kind, slot, value: { bytes, checksum } };
-    case 'decided-through':
-      return { kind, slot };
-    case 'configuration':
-    case 'bootstrap': {
-      const membership = membershipFromJson(bytes);
-      return membership && { kind, membership };
-    }
-    case 'start': {
-      const low = view.getUint32(at + layout.configurationAt, true);
-      const nonce = low + view.getUint32(at + layout.roundAt, true) * twoPow32;
-      return { kind, count: slot, nonce };
-    }
-    case 'store-versions': {
-      const storeVersions = decodeStoreVersions(bytes);
-      return storeVersions && { kind, storeVersions };
-    }
-    case 'lease':
-      return { kind, leaseMs: slot };
-    case 'skipped-slots': {
-      const slots = decodeSkippedSlots(bytes);
-      return slots && { kind, slots };
-    }
-    case 'divergence':
-      return decodeDivergence(bytes);
-    case 'migration':
-      return decodeMigration(bytes);
-    default:
-      return undefined;
-  }
-}
+export const readRecord = (memory: ByteView, header: RecordHeader): LogRecord | undefined =>
+  codec.decode(memory.view, header, kinds[header.kind - 1], storedValueOf(memory, header));
 
 export const storedValueOf = ({ bytes }: ByteView, { at, length }: RecordHeader): Uint8Array =>
   bytes.subarray(at + lineBytes, at + lineBytes + length);

@@ -6,7 +6,7 @@
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
-import { byteViewOf, LostValues, MetadataRecords, SlotIndex, VoteTracker } from '@rsl/storage';
+import { AcceptorState, byteViewOf, SlotIndex } from '@rsl/storage';
 import type { NvmIdentity } from './identity.ts';
 import type { MetadataArea } from './metadata-area.ts';
 import type { CommittedState, NativeLog } from './native-log.ts';
@@ -35,51 +35,31 @@ export class RingState {
   /** The durable records lie between the byte positions `head` and `tail`. */
   head: number;
   tail: number;
-  firstSlot: Slot; // Lower slots have been truncated.
   readonly ringBytes: number;
-  readonly lostValues = new LostValues(); // Tracks corrupt values.
+  readonly acceptor = new AcceptorState();
 
   readonly #index = new SlotIndex();
-  readonly #metadata = new MetadataRecords();
-  readonly #votes = new VoteTracker();
   #spans: Span[] = [];
-  #lastVoteSlot: Slot = 0;
-  #lastDecidedSlot: Slot = 0;
 
   /** Starts from the saved metadata records. The caller then applies the records in the ring. */
   constructor(identity: NvmIdentity, range: CommittedState, metadata: readonly LogRecord[]) {
     this.identity = identity;
     this.head = range.head;
     this.tail = range.tail;
-    this.firstSlot = range.firstSlot;
     this.ringBytes = range.ringBytes;
-    if (identity.lostTail !== undefined) this.#votes.addLostTail(identity.lostTail);
-    for (const record of metadata) this.#metadata.apply(record);
+    this.acceptor.truncate(range.firstSlot);
+    this.acceptor.applyStoreIdChange(identity.decidedAtIdChange);
+    if (identity.lostTail !== undefined) this.acceptor.applyLostTail(identity.lostTail);
+    for (const record of metadata) this.acceptor.metadata.apply(record);
   }
 
-  get lastSlot(): Slot {
-    const highestSlot = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
-    return highestSlot >= this.firstSlot ? highestSlot : 0;
+  get firstSlot(): Slot {
+    return this.acceptor.firstSlot;
   }
 
-  /** The highest ballot promised or voted in under the current store ID. */
-  get promise(): Ballot | undefined {
-    return this.#metadata.promise;
-  }
-
-  /**
-   * True for a vote cast under an earlier store ID, unless its slot was known to be decided when
-   * the ID changed. `ballot` is undefined for a decided value, which is never obsolete.
-   */
-  isObsoleteVote(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
-    const { decidedAtIdChange } = this.identity;
-    return ballot !== undefined && !this.#hasCurrentStoreId(position) && slot > decidedAtIdChange;
-  }
-
-  /** True if the record at `position` was written under the current store ID. */
-  #hasCurrentStoreId(position: number): boolean {
-    const { positionAtIdChange } = this.identity;
-    return position >= positionAtIdChange;
+  /** True if the record at `position` was written under an earlier store ID. */
+  hasOldStoreId(position: number): boolean {
+    return position < this.identity.positionAtIdChange;
   }
 
   /** Updates the state with one record from the ring. Returns false if the record is malformed. */
@@ -92,34 +72,25 @@ export class RingState {
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return false;
     // A promise made under an earlier store ID is not binding.
-    if (record.kind !== 'promise' || this.#hasCurrentStoreId(position))
-      this.#metadata.apply(record);
+    if (record.kind !== 'promise' || !this.hasOldStoreId(position))
+      this.acceptor.metadata.apply(record);
     return true;
   }
 
   #applyValue(span: Span, memory: ByteView, header: RecordHeader, position: number): void {
     const { slot, length, checksum, isValueCorrupt } = header;
     const ballot = ballotOf(memory, header);
-    if (this.isObsoleteVote(position, slot, ballot)) return;
-    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
-    else {
-      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-      if (this.#hasCurrentStoreId(position)) this.#metadata.raisePromise(ballot);
-      this.#votes.addVote(slot, ballot);
-    }
+    const hasOldStoreId = this.hasOldStoreId(position);
+    if (this.acceptor.isObsoleteVote(slot, ballot, hasOldStoreId)) return;
     span.maxSlot = Math.max(span.maxSlot, slot);
+    const raisesPromise = !hasOldStoreId;
+    if (isValueCorrupt)
+      return this.acceptor.applyLostValue(slot, ballot, raisesPromise, this.#index.find(slot));
+    this.acceptor.applyValue(slot, ballot, raisesPromise);
     if (slot < this.firstSlot) return;
-    if (isValueCorrupt) {
-      this.markLost(slot, ballot, position);
-      return;
-    }
-    this.lostValues.markIntact(slot, ballot);
-    const indexed = this.#index.find(slot);
-    // A vote never replaces a decided value.
-    if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
     // The index has 32-bit fields, so split the position across `segment` and `offset`.
-    const location = { segment: Math.floor(position / twoPow32), offset: position % twoPow32 };
-    this.#index.put({ slot, ballot, ...location, length, checksum, relocated: false });
+    const segment = Math.floor(position / twoPow32);
+    this.#index.put({ slot, ballot, segment, offset: position % twoPow32, length, checksum });
   }
 
   /**
@@ -128,15 +99,15 @@ export class RingState {
    */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
-    this.lostValues.markLost(slot, ballot);
+    this.acceptor.lost.markLost(slot, ballot);
     if (indexed !== undefined && indexed.position !== position)
-      this.lostValues.markIntact(slot, indexed.ballot);
+      this.acceptor.lost.markIntact(slot, indexed.ballot);
   }
 
   #getOrStartSpan(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.position < this.ringBytes / spansPerRing) return last;
-    const span = { position, maxSlot: 0, metadata: this.#metadata.records() };
+    const span = { position, maxSlot: 0, metadata: this.acceptor.metadata.records() };
     this.#spans.push(span);
     return span;
   }
@@ -148,19 +119,19 @@ export class RingState {
   }
 
   truncate(firstSlot: Slot): void {
-    this.firstSlot = firstSlot;
-    this.#index.dropBefore(firstSlot, () => {});
+    this.acceptor.truncate(firstSlot);
+    this.#index.dropBefore(firstSlot);
   }
 
   /** Returns how far the head can advance without discarding `firstSlot` or any later slot. */
   findHeadAfterTruncation(): RingHead {
     const firstNeededSpan = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return firstNeededSpan ?? { position: this.tail, metadata: this.#metadata.records() };
+    return firstNeededSpan ?? { position: this.tail, metadata: this.acceptor.metadata.records() };
   }
 
   currentHead(): RingHead {
     const [first] = this.#spans;
-    return { position: this.head, metadata: first?.metadata ?? this.#metadata.records() };
+    return { position: this.head, metadata: first?.metadata ?? this.acceptor.metadata.records() };
   }
 
   advanceHead(head: number): void {
@@ -170,7 +141,7 @@ export class RingState {
 
   /** Returns the identity record that must be written to change the store ID to `store`. */
   nextIdentity(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
-    const decidedAtIdChange = this.#metadata.decidedThrough;
+    const decidedAtIdChange = this.acceptor.metadata.decidedThrough;
     const identity = { ...this.identity, end: undefined, lostTail: undefined };
     return { ...identity, store, origin, positionAtIdChange: this.tail, decidedAtIdChange };
   }
@@ -185,15 +156,11 @@ export class RingState {
 
   /** Returns the identity record with an end marker for the current tail. */
   identityWithEndMarker(): NvmIdentity {
-    // Omit `decided-through`. Suppose that slot 7 has a vote for A, followed by the decided value
-    // B. If the log lost B, restoring "decided through slot 7" would make A look decided.
-    const packed = packRecords(
-      this.#metadata.records().filter(({ kind }) => kind !== 'decided-through'),
-    );
+    const packed = packRecords(this.acceptor.restorableRecords());
     const bytes = new Uint8Array(packed.bytes);
     writePackedRecords(byteViewOf(bytes), 0, packed);
     const records = Buffer.from(bytes).toString('base64');
-    const end = { position: this.tail, votes: this.#votes.bounds, records };
+    const end = { position: this.tail, votes: this.acceptor.voteBounds, records };
     // Forget the gaps (ranges of lost records) that the head has passed.
     return { ...this.identity, end, gaps: this.identity.gaps?.filter(({ to }) => to > this.head) };
   }
@@ -205,12 +172,9 @@ export class RingState {
   applyIdentity(identity: NvmIdentity): void {
     const { decidedAtIdChange } = identity;
     this.identity = identity;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedAtIdChange);
-    this.#votes.clear();
-    this.#metadata.clearPromise();
+    this.acceptor.applyStoreIdChange(decidedAtIdChange);
     for (const span of this.#spans) span.metadata = withoutPromise(span.metadata);
-    this.#index.dropVotesAbove(decidedAtIdChange, () => {});
-    this.lostValues.dropVotesAbove(decidedAtIdChange);
+    this.#index.dropVotesAbove(decidedAtIdChange);
   }
 }
 

@@ -3,14 +3,11 @@
  * This private package is bundled into @rsl/log-file, @rsl/log-nvm and @rsl/snapshot.
  *
  * The separate entry points `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a
- * worker thread can import them cheaply.
+ * worker thread can import them cheaply. The entry point `acceptor-state` performs no I/O.
  */
+export { AcceptorState, type LogRecordVisitor } from './acceptor-state.ts';
 export { DamageList } from './damage-list.ts';
-export { decodeDivergence } from './divergence-codec.ts';
-export { type LogRecordVisitor, trackBallots, valueBytesOf } from './log-records.ts';
-export { LostValues } from './lost-values.ts';
 export { MetadataRecords } from './metadata-records.ts';
-export { decodeMigration } from './migration-codec.ts';
 export { getUint53, type ByteView, byteViewOf, roundUp, setUint53 } from './byte-view.ts';
 export {
   compareFileIds,
@@ -20,8 +17,6 @@ export {
   unknownFileId,
   warnMovedOptionIgnored,
 } from './file-id.ts';
-export { decodeSkippedSlots } from './skipped-slots-codec.ts';
+export { RecordCodec, valueBytesOf } from './record-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
-export { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 export { generateStoreId } from './store-id.ts';
-export { VoteTracker } from './vote-tracker.ts';

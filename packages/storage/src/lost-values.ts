@@ -14,6 +14,8 @@ interface SlotState {
   hasIntactDecision?: boolean;
 }
 
+const noSlots: ReadonlyMap<Slot, Ballot> = new Map();
+
 export class LostValues {
   readonly #bySlot = new Map<Slot, SlotState>();
 
@@ -48,6 +50,7 @@ export class LostValues {
    * `zeroBallot` if it has no vote.
    */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
+    if (this.#bySlot.size === 0) return noSlots;
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;

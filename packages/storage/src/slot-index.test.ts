@@ -29,7 +29,7 @@ const steps = fc.array(
       arbitrary: fc.record({
         kind: fc.constant('put' as const),
         slot,
-        round: fc.nat({ max: 40 }),
+        round: fc.oneof(fc.constant(0), fc.nat({ max: 40 })),
       }),
     },
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('truncate' as const), before: slot }) },
@@ -52,8 +52,10 @@ function checkAgainstModel(operations: readonly Step[]): void {
   operations.forEach((step, i) => {
     if (step.kind === 'put') {
       const value = createEntry(step.slot, step.round, i + 1);
-      expect(index.put(value)).toEqual(model.get(step.slot));
-      model.set(step.slot, value);
+      const previous = model.get(step.slot);
+      const isVoteAfterDecision = previous && !previous.ballot && value.ballot;
+      expect(index.put(value)).toEqual(isVoteAfterDecision ? value : previous);
+      if (!isVoteAfterDecision) model.set(step.slot, value);
       return;
     }
     const removed: SlotIndexEntry[] = [];

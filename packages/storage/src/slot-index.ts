@@ -1,9 +1,11 @@
 /**
- * Maps each slot in one replica's log to the location of its decided value, or else its newest
- * vote. The index uses 28 bytes per slot, in typed arrays sorted by slot. It is optimized for
- * appending at the end, truncating at the front, and filling a gap in ascending order.
+ * Maps each slot in a log, or in one of its files, to the location of its decided value, or else
+ * its newest vote. The index uses 28 bytes per slot, in typed arrays sorted by slot. It is
+ * optimized for appending at the end, truncating at the front, and filling a gap in ascending
+ * order.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
+import { replacesValue } from './acceptor-state.ts';
 
 export interface ValueLocation {
   readonly slot: Slot;
@@ -21,6 +23,9 @@ export interface SlotIndexEntry extends ValueLocation {
   /** True if compaction moved the value here from an older segment. */
   readonly relocated: boolean;
 }
+
+/** An index of a single file may omit `segment` and `relocated`. */
+type NewEntry = Partial<SlotIndexEntry> & ValueLocation;
 
 /** Stored instead of an index into `#ballots`, to mark a decided value. */
 const noBallot = 0x7fff_ffff;
@@ -54,33 +59,37 @@ export class SlotIndex {
     return isStored ? this.#entryAt(i) : undefined;
   }
 
-  /** Stores an entry. Returns the slot's previous entry, if any. */
-  put(value: SlotIndexEntry): SlotIndexEntry | undefined {
+  /**
+   * Stores an entry, unless it is a vote and the slot has a decided value. Returns the entry that
+   * is no longer needed: the slot's previous entry, if any, or else the rejected vote.
+   */
+  put<Entry extends NewEntry>(value: Entry): Entry | SlotIndexEntry | undefined {
     let i = this.#search(value.slot);
     if (i === this.#end || this.#slots[i] !== value.slot) i = this.#reserve(i, value.slot);
     const previous = this.#isVacant(i) ? undefined : this.#entryAt(i);
+    if (!replacesValue(previous, value.ballot)) return value;
     if (previous === undefined) this.#vacantCount -= 1;
     this.#set(i, value);
     return previous;
   }
 
-  dropBefore(before: Slot, onDrop: (value: SlotIndexEntry) => void): void {
+  dropBefore(before: Slot, onDrop?: (value: SlotIndexEntry) => void): void {
     const to = this.#search(before);
     for (let i = this.#start; i < to; i++) {
       if (this.#isVacant(i)) this.#vacantCount -= 1;
-      else onDrop(this.#entryAt(i));
+      else onDrop?.(this.#entryAt(i));
     }
     this.#start = to;
     if (this.#start > capacityMin && this.#start > this.#end / 2) this.#resize();
   }
 
-  dropVotesAbove(through: Slot, onDrop: (value: SlotIndexEntry) => void): void {
+  dropVotesAbove(through: Slot, onDrop?: (value: SlotIndexEntry) => void): void {
     let to = this.#search(through + 1);
     for (let i = to; i < this.#end; i++) {
       const entry = this.#isVacant(i) ? undefined : this.#entryAt(i);
       // Keep decided values and vacant entries.
       if (entry?.ballot === undefined) this.#move(i, to++);
-      else onDrop(entry);
+      else onDrop?.(entry);
     }
     this.#end = to;
   }
@@ -126,9 +135,9 @@ export class SlotIndex {
     };
   }
 
-  #set(i: number, entry: SlotIndexEntry): void {
-    const { slot, ballot, segment, offset, length, checksum, relocated } = entry;
-    const ballotWord = this.#internBallot(ballot) + (relocated ? relocatedBit : 0);
+  #set(i: number, entry: NewEntry): void {
+    const { slot, ballot, segment = 0, offset, length, checksum, relocated } = entry;
+    const ballotWord = this.#internBallot(ballot) + (relocated === true ? relocatedBit : 0);
     this.#slots[i] = slot;
     this.#words[wordsPerSlot * i] = segment;
     this.#words[wordsPerSlot * i + 1] = offset;

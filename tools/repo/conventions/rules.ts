@@ -28,7 +28,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/transport-tcp',
   ],
   'packages/certificates': ['@peculiar/x509', 'reflect-metadata'],
-  'packages/storage': ['@rsl/core'],
+  'packages/storage': ['@rsl/contracts', '@rsl/core'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],
   'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],

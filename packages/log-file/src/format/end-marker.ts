@@ -19,7 +19,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Slot, StoreId } from '@rsl/core/protocol';
-import type { ByteView, CopyStatus, FileId, MetadataRecords, VoteTracker } from '@rsl/storage';
+import type { AcceptorState, ByteView, CopyStatus, FileId } from '@rsl/storage';
 import { byteViewOf, compareFileIds, getUint53, roundUp, setUint53 } from '@rsl/storage';
 import { statFileId } from '@rsl/storage';
 import { readFileId, writeFileId } from './header-file-id.ts';
@@ -57,15 +57,11 @@ export interface StoredEndMarker extends EndMarker {
 export const endMarkerFiles = (directory: string): readonly string[] =>
   ['end.0', 'end.1'].map((name) => path.join(directory, name));
 
-/**
- * Returns one replica's records for the marker, except `decided-through`. If the log lost a slot's
- * decided value but kept an older vote for that slot, restoring `decided-through` could make the
- * older vote look decided.
- */
-export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
-  ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),
+/** Returns one replica's records for the marker. */
+export const endMarkerRecords = (acceptor: AcceptorState): FileRecord[] => [
+  ...acceptor.restorableRecords(),
   // Upper bounds on the slots and ballots of the votes that a lost tail could have held.
-  ...lostTailRecords(votes.bounds),
+  ...lostTailRecords(acceptor.voteBounds),
 ];
 
 export function mergeIntoWriteGroup(byOwner: RecordsByOwner) {

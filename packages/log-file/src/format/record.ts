@@ -25,13 +25,11 @@
  * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
  * record can still be identified when its value is corrupt.
  */
-import { requires } from '@rsl/contracts';
 import { crc32 } from '@rsl/core/internal';
 import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
-import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
+import { zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
-import { decodeMigration, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import { getUint53, RecordCodec, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import type { LostTailRecord } from '@rsl/storage/inspect';
 import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
@@ -44,7 +42,13 @@ export const recordHeaderBytes = 32;
 const writeGroupMagic = 0x67_4c_53_52;
 const carryOverFlag = 1;
 const relocatedFlag = 1;
-const twoTo32 = 2 ** 32;
+const codec = new RecordCodec({
+  proposerAt: 2,
+  configurationAt: 4,
+  roundAt: 8,
+  checksumAt: 16,
+  slotAt: 24,
+});
 
 export type FileRecord = LogRecord | SharedRecord | LostTailRecord;
 
@@ -70,7 +74,6 @@ const kinds: readonly FileRecord['kind'][] = [
 ];
 
 export const lostTailKind = kinds.indexOf('lost-tail') + 1;
-export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
@@ -179,61 +182,20 @@ export function sealWriteGroup(target: ByteView, at: number, length: number, see
 
 function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uint8Array): void {
   view.setUint32(at, kinds.indexOf(record.kind) + 1, true);
-  setBallot(view, at, zeroBallot);
   view.setUint32(at + 12, value.length, true);
-  let slot = 0;
-  let checksum = 0;
   switch (record.kind) {
-    case 'promise':
-      setBallot(view, at, record.ballot);
-      break;
-    case 'vote':
-      setBallot(view, at, record.vote.ballot);
-      slot = record.slot;
-      checksum = record.vote.value.checksum;
-      break;
-    case 'decided':
-      slot = record.slot;
-      checksum = record.value.checksum;
-      break;
+    case 'owner':
+      return codec.writeFields(view, at, zeroBallot, 0, crc32(value));
     case 'lost-vote':
-      setBallot(view, at, record.ballot);
-      slot = record.slot;
-      break;
+      return codec.writeFields(view, at, record.ballot, record.slot);
     case 'lost-tail':
-      setBallot(view, at, record.ballot);
-      slot = record.through;
-      break;
-    case 'decided-through':
+      return codec.writeFields(view, at, record.ballot, record.through);
     case 'first-slot':
     case 'lost-decided':
-      slot = record.slot;
-      break;
-    case 'start':
-      requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2: a nonce fits 48 bits');
-      view.setUint32(at + 4, record.nonce % twoTo32, true);
-      view.setUint32(at + 8, Math.floor(record.nonce / twoTo32), true);
-      slot = record.count;
-      break;
-    case 'lease':
-      slot = record.leaseMs;
-      break;
+      return codec.writeFields(view, at, zeroBallot, record.slot);
     default:
-      checksum = crc32(value);
+      return codec.encode(view, at, record, value);
   }
-  requires(() => Number.isSafeInteger(slot) && slot >= 0, 'file-3: a slot is a natural number');
-  view.setUint32(at + 16, checksum, true);
-  setUint53(view, at + 24, slot);
-}
-
-function setBallot(view: DataView, at: number, ballot: Ballot): void {
-  requires(
-    () => ballot.configuration < twoTo32 && ballot.round < twoTo32 && ballot.proposer < 65_536,
-    'file-4: a ballot fits its header fields',
-  );
-  view.setUint16(at + 2, ballot.proposer, true);
-  view.setUint32(at + 4, ballot.configuration, true);
-  view.setUint32(at + 8, ballot.round, true);
 }
 
 /**
@@ -330,11 +292,7 @@ export const isValueIntact = (bytes: Uint8Array, record: StoredRecord): boolean 
     ? record.checksum === 0
     : crc32(bytes.subarray(record.valueAt, record.valueAt + record.length)) === record.checksum;
 
-export const ballotAt = (view: DataView, at: number): Ballot => ({
-  configuration: view.getUint32(at + 4, true),
-  round: view.getUint32(at + 8, true),
-  proposer: view.getUint16(at + 2, true),
-});
+export const ballotAt = (view: DataView, at: number): Ballot => codec.readBallot(view, at);
 
 export const voteBoundsOf = ({ view }: ByteView, { at, slot }: StoredRecord): VoteBounds => ({
   through: slot,
@@ -356,47 +314,6 @@ export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,
 ): LogRecord | undefined {
-  const { at, slot } = stored;
   const value = bytes.subarray(stored.valueAt, stored.valueAt + stored.length);
-  const kind = kinds[stored.kind - 1] as FileRecord['kind'];
-  switch (kind) {
-    case 'promise':
-      return { kind, ballot: ballotAt(view, at) };
-    case 'vote': {
-      const vote = {
-        ballot: ballotAt(view, at),
-        value: { bytes: value, checksum: stored.checksum },
-      };
-      return { kind, slot, vote };
-    }
-    case 'decided':
-      return { kind, slot, value: { bytes: value, checksum: stored.checksum } };
-    case 'decided-through':
-      return { kind, slot };
-    case 'configuration':
-    case 'bootstrap': {
-      const membership = membershipFromJson(value);
-      return membership && { kind, membership };
-    }
-    case 'store-versions': {
-      const storeVersions = decodeStoreVersions(value);
-      return storeVersions && { kind, storeVersions };
-    }
-    case 'start': {
-      const nonce = view.getUint32(at + 4, true) + view.getUint32(at + 8, true) * twoTo32;
-      return { kind, count: slot, nonce };
-    }
-    case 'lease':
-      return { kind, leaseMs: slot };
-    case 'skipped-slots': {
-      const slots = decodeSkippedSlots(value);
-      return slots && { kind, slots };
-    }
-    case 'divergence':
-      return decodeDivergence(value);
-    case 'migration':
-      return decodeMigration(value);
-    default:
-      return undefined;
-  }
+  return codec.decode(view, stored, kinds[stored.kind - 1], value);
 }

@@ -134,7 +134,7 @@ export class RecordCollector {
   #applyHeader(header: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);
     if (summary === undefined) return;
-    summary.applyTruncation(header.firstSlot);
+    summary.acceptor.truncate(header.firstSlot);
     summary.position = positionAfter(summary.position, header);
   }
 
@@ -166,8 +166,9 @@ export class RecordCollector {
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isCorrupt);
     if (stored.kind === lostTailKind) {
-      summary.lostTail = voteBoundsOf(memory, stored);
-      return { kind: 'lost-tail', ...summary.lostTail };
+      const bounds = voteBoundsOf(memory, stored);
+      summary.acceptor.applyLostTail(bounds);
+      return { kind: 'lost-tail', ...bounds };
     }
     if (!isLogRecordKind(stored.kind)) {
       return stored.ownerId === soleOwnerId
@@ -175,7 +176,7 @@ export class RecordCollector {
         : applySharedRecord(summary, stored, memory);
     }
     const record = decodeRecord(memory, stored) as MetadataRecord | undefined;
-    if (record !== undefined) summary.applyMetadataRecord(record);
+    if (record !== undefined) summary.acceptor.metadata.apply(record);
     return record;
   }
 
@@ -214,7 +215,7 @@ function applySlotRecord(
 ): InspectedRecord['record'] {
   const { slot, valueAt, length: bytes, checksum } = stored;
   const ballot = ballotOf(stored, memory);
-  summary.applyValue(slot, ballot, stored.relocated, isCorrupt);
+  summary.applyValue(slot, ballot, /* raisesPromise */ !stored.relocated, isCorrupt);
   const value = isCorrupt ? undefined : memory.bytes.subarray(valueAt, valueAt + bytes);
   return { kind: ballot === undefined ? 'decided' : 'vote', slot, ballot, bytes, checksum, value };
 }
@@ -226,15 +227,15 @@ function applySharedRecord(
 ): SharedRecord | undefined {
   switch (kind) {
     case firstSlotKind:
-      summary.applyTruncation(slot);
+      summary.acceptor.truncate(slot);
       return { kind: 'first-slot', slot };
     case lostVoteKind: {
       const ballot = ballotAt(memory.view, at);
-      summary.applyLostValuePlaceholder(slot, ballot);
+      summary.acceptor.applyLostValue(slot, ballot, /* raisesPromise */ false);
       return { kind: 'lost-vote', slot, ballot };
     }
     case lostDecidedKind:
-      summary.applyLostValuePlaceholder(slot, undefined);
+      summary.acceptor.applyLostValue(slot, undefined);
       return { kind: 'lost-decided', slot };
     default:
       return undefined;

@@ -3,12 +3,11 @@ import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, LogTruncatedError } from '@rsl/core';
 import type { Slot, StoredValue } from '@rsl/core/protocol';
-import type { ValueLocation } from '@rsl/storage';
+import { SlotIndex, type ValueLocation } from '@rsl/storage';
 import { forEachValue, type LogState } from './log-state.ts';
 import { blockBytes } from '../format/record.ts';
 import { type Segment, withPinnedSegments } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
-import { SlotTable } from './slot-table.ts';
 
 /** Values that are at most this many bytes apart in a file are fetched with a single read. */
 const gapBytesMax = 16 * 1024;
@@ -53,7 +52,7 @@ export class LogReader {
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
       // If the slot's value is corrupt, fail rather than fall back to an older vote.
-      if (this.#state.lost.isDamaged(slot)) {
+      if (this.#state.acceptor.lost.isDamaged(slot)) {
         const file = segments.find((segment) => segment.coversSlot(slot))?.file ?? '';
         throw new CorruptionError(file, 0, `the value of slot ${slot} was lost to corruption`);
       }
@@ -101,7 +100,7 @@ export class LogReader {
     return vote ?? 'no-value';
   }
 
-  async #getSlotTable(segment: Segment): Promise<SlotTable> {
+  async #getSlotTable(segment: Segment): Promise<SlotIndex> {
     while (segment.table === undefined) {
       let loading = this.#pendingTableLoads.get(segment);
       if (loading === undefined) {
@@ -121,12 +120,12 @@ export class LogReader {
  * written is always in memory.
  */
 async function loadSlotTable(segment: Segment): Promise<void> {
-  const table = new SlotTable();
+  const table = new SlotIndex();
   const reader = await SegmentReader.open(segment);
   try {
     const { firstWriteGroupNumber } = segment.header;
     const visit: WriteGroupVisitor = (memory, offset, header, corruptOffsets) =>
-      forEachValue(memory, offset, header, corruptOffsets, (value) => table.add(value));
+      forEachValue(memory, offset, header, corruptOffsets, (value) => table.put(value));
     // Start after the segment's header, which fills the first block.
     const scan = await reader.scan(blockBytes, firstWriteGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);

@@ -5,8 +5,7 @@
  * new acceptor.
  */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
-import { MetadataRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
-import { VoteTracker } from '@rsl/storage';
+import { AcceptorState, type ByteView, type ValueLocation } from '@rsl/storage';
 import { type EndMarker, endMarkerRecords, type RecordsByOwner } from '../format/end-marker.ts';
 import { SegmentCatalog } from './segment-catalog.ts';
 import {
@@ -28,22 +27,11 @@ import type { Segment } from './segment.ts';
 /** The `ownerId` of every record, unless several replicas share the log. */
 export const soleOwnerId = 0;
 
-/** How many segments keep their slot table (an index of 24 bytes per slot) in memory. */
+/** How many segments keep their slot table (an index of 28 bytes per slot) in memory. */
 export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
-  firstSlot: Slot = 1;
-  /**
-   * The slots up to this one were known to be decided when the store ID last changed, so their
-   * votes remain valid.
-   */
-  oldVotesValidThrough: Slot = 0;
-  readonly lost = new LostValues(); // The slots whose values are corrupt.
-  readonly votes = new VoteTracker();
-  #lastVoteSlot: Slot = 0;
-  #lastDecidedSlot: Slot = 0;
-  readonly #metadata = new MetadataRecords();
-
+  readonly acceptor = new AcceptorState();
   /** The segments whose slot table is in memory, least recently used first. */
   readonly #cachedSegments: Segment[] = [];
 
@@ -54,9 +42,9 @@ export class LogState extends SegmentCatalog {
   override add(segment: Segment): void {
     const previous = this.segments.at(-1);
     if (previous !== undefined && previous.header.store !== segment.header.store)
-      this.#discardAcceptorState();
+      this.acceptor.applyStoreIdChange();
     super.add(segment);
-    this.firstSlot = Math.max(this.firstSlot, (segment.header.discardedThrough ?? 0) + 1);
+    this.acceptor.truncate((segment.header.discardedThrough ?? 0) + 1);
     this.markRecentlyUsed(segment);
   }
 
@@ -70,37 +58,19 @@ export class LogState extends SegmentCatalog {
     for (const other of this.#cachedSegments.splice(victim, 1)) other.table = undefined;
   }
 
-  get lastSlot(): Slot {
-    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
-    return max >= this.firstSlot ? max : 0;
+  get firstSlot(): Slot {
+    return this.acceptor.firstSlot;
   }
 
-  /** The highest ballot promised or voted in under the current store ID. */
-  get promise(): Ballot | undefined {
-    return this.#metadata.promise;
-  }
-
-  /**
-   * True for a vote cast under an earlier store ID, unless its slot was known to be decided when
-   * the ID changed. `ballot` is undefined for a decided value, which is never obsolete.
-   */
+  /** True for a vote in `segment` that a change of the store ID has discarded. */
   isObsoleteVote(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
-    return ballot !== undefined && slot > this.oldVotesValidThrough && this.hasOldStoreId(segment);
+    return this.acceptor.isObsoleteVote(slot, ballot, this.hasOldStoreId(segment));
   }
 
   override changeStoreId(store: StoreId): void {
     if (this.current.header.store === store) return;
     this.store = store;
-    this.#discardAcceptorState();
-  }
-
-  /** Discards the promised ballot and the votes that are not known to be decided. */
-  #discardAcceptorState(): void {
-    this.oldVotesValidThrough = this.#metadata.decidedThrough;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesValidThrough);
-    this.votes.clear();
-    this.#metadata.clearPromise();
-    this.lost.dropVotesAbove(this.oldVotesValidThrough);
+    this.acceptor.applyStoreIdChange();
   }
 
   oldestNeededSegment(): number {
@@ -110,12 +80,13 @@ export class LogState extends SegmentCatalog {
 
   /** Builds a new segment's first write group, which repeats the promise and other metadata. */
   buildMetadataCarryOver(): WriteGroup {
-    return buildWriteGroup([...this.#metadata.records(), ...lostTailRecords(this.votes.lostTail)]);
+    const { metadata, lostTail } = this.acceptor;
+    return buildWriteGroup([...metadata.records(), ...lostTailRecords(lostTail)]);
   }
 
   buildEndMarker(): EndMarker {
     const { store, position, firstSlot } = this;
-    const records = new Map([[soleOwnerId, endMarkerRecords(this.#metadata, this.votes)]]);
+    const records = new Map([[soleOwnerId, endMarkerRecords(this.acceptor)]]);
     return { store, position, firstSlot, oldestNeededSegment: this.oldestNeededSegment(), records };
   }
 
@@ -129,7 +100,9 @@ export class LogState extends SegmentCatalog {
     const restored = (marker.records.get(soleOwnerId) ?? []).filter(
       ({ kind }) => marker.store === this.store || (kind !== 'promise' && kind !== 'lost-tail'),
     );
-    const surviving = this.#metadata.records().filter(({ kind }) => kind === 'decided-through');
+    const surviving = this.acceptor.metadata
+      .records()
+      .filter(({ kind }) => kind === 'decided-through');
     return new Map([[soleOwnerId, [...restored, ...surviving]]]);
   }
 
@@ -157,17 +130,17 @@ export class LogState extends SegmentCatalog {
         return true;
       }
       if (record.kind === lostTailKind) {
-        this.votes.addLostTail(voteBoundsOf(memory, record));
+        this.acceptor.applyLostTail(voteBoundsOf(memory, record));
         return true;
       }
       const decoded = decodeRecord(memory, record);
       if (decoded === undefined) return false;
-      this.#metadata.apply(decoded);
+      this.acceptor.metadata.apply(decoded);
       return true;
     });
     this.nextGroupNumber = header.number + 1;
     this.advancePosition(header);
-    this.firstSlot = Math.max(this.firstSlot, header.firstSlot);
+    this.acceptor.truncate(header.firstSlot);
     segment.end = header.offset + header.length;
     return isValid;
   }
@@ -178,19 +151,13 @@ export class LogState extends SegmentCatalog {
    */
   #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
-    if (isLost) this.lost.markLost(slot, ballot);
+    if (isLost) this.acceptor.applyLostValue(slot, ballot);
     else {
-      this.lost.markIntact(slot, ballot);
-      segment.table?.add(value);
+      this.acceptor.applyValue(slot, ballot);
+      segment.table?.put(value);
     }
     if (slot < segment.minSlot) segment.minSlot = slot;
     if (slot > segment.maxSlot) segment.maxSlot = slot;
-    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
-    else {
-      this.votes.addVote(slot, ballot);
-      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-      this.#metadata.raisePromise(ballot);
-    }
   }
 }
 

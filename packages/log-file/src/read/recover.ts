@@ -84,7 +84,7 @@ export async function recoverSegments(
 }
 
 /**
- * For each corrupt value in `state.lost`, rescans the log for an intact record of the same value.
+ * For each corrupt value in `state.acceptor.lost`, rescans the log for an intact record of the same value.
  * The first scan misses an intact record that precedes the corrupt one.
  */
 export async function findIntactValues(state: LogState): Promise<void> {
@@ -93,7 +93,8 @@ export async function findIntactValues(state: LogState): Promise<void> {
     try {
       const markIntact: WriteGroupVisitor = (memory, at, header, lost) =>
         forEachValue(memory, at, header, lost, ({ slot, ballot }) => {
-          if (!state.isObsoleteVote(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
+          if (!state.isObsoleteVote(segment, slot, ballot))
+            state.acceptor.lost.markIntact(slot, ballot);
         });
       await reader.scan(blockBytes, segment.header.firstWriteGroupNumber, markIntact, segment.end);
     } finally {

@@ -3,7 +3,7 @@
  * files, which contain write groups (atomic appends) of records.
  */
 import { CorruptionError } from '@rsl/core';
-import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage';
+import type { ByteView, LogRecordVisitor } from '@rsl/storage';
 import { ballotOf, type LogState } from './log-state.ts';
 import type { StoredRecord } from '../format/record.ts';
 import { blockBytes, decodeRecord, forEachRecord, isSlotRecord } from '../format/record.ts';
@@ -16,8 +16,9 @@ export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
-  const lostCountBefore = state.lost.size;
-  const tracker = trackBallots(visit);
+  const { acceptor } = state;
+  const lostCountBefore = acceptor.lost.size;
+  const replay = acceptor.startReplay(visit);
   for (const [i, segment] of [...state.segments].entries()) {
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
@@ -26,7 +27,7 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       // only in the first segment, or if the records just before the segment were lost.
       if (i > 0 && header.isCarryOver && !segment.header.followsLostTail) return;
       forEachRecord(memory, offset, header, (stored) => {
-        replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);
+        replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), replay.visit);
         return true; // Continue with the next record.
       });
     };
@@ -41,10 +42,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     }
   }
   // If the replay marked more values as lost, look for intact copies elsewhere in the log.
-  if (state.lost.size > lostCountBefore) await findIntactValues(state);
-  // A vote in ballot 7 also promises ballot 7, but that vote may have been truncated or corrupted.
-  // Emit a promise record, unless a ballot at least as high as the promise was replayed.
-  tracker.finish(state.promise);
+  if (acceptor.lost.size > lostCountBefore) await findIntactValues(state);
+  replay.finish();
 }
 
 function replayRecord(
@@ -57,9 +56,9 @@ function replayRecord(
 ): void {
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
-    if (stored.slot < state.firstSlot || state.isObsoleteVote(segment, stored.slot, ballot)) return;
+    if (!state.acceptor.isRetained(stored.slot, ballot, state.hasOldStoreId(segment))) return;
     // Mark a corrupt value as lost. The damage may have occurred since the log was opened.
-    if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
+    if (isCorrupt) return state.acceptor.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);
   // A log that gets a new store ID becomes a new acceptor, which is not bound by earlier promises.

@@ -1,8 +1,8 @@
 /** The in-memory description of one log segment file. */
 import type { Slot } from '@rsl/core/protocol';
+import { SlotIndex } from '@rsl/storage';
 import { blockBytes } from '../format/record.ts';
 import { type SegmentHeader, checksumSeedOf } from '../format/segment-header.ts';
-import { SlotTable } from './slot-table.ts';
 
 export class Segment {
   readonly file: string;
@@ -14,7 +14,7 @@ export class Segment {
   minSlot: Slot = Number.POSITIVE_INFINITY;
   maxSlot: Slot = 0;
   /** Maps slots to file offsets. Undefined if evicted to save memory; rebuilt on demand. */
-  table: SlotTable | undefined = new SlotTable();
+  table: SlotIndex | undefined = new SlotIndex();
   /** The number of reads in progress. While there are any, the file is not deleted or recycled. */
   readerCount = 0;
 

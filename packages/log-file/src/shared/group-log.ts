@@ -100,17 +100,17 @@ export class GroupLog implements LogStore {
    * slots without values.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
-    const { requestedFirstSlot: slot, id } = this.#owner;
+    const { acceptor, id } = this.#owner;
     if (!this.#isTruncationPending || records.length === 0) return buildWriteGroup(records, id);
-    return buildWriteGroup([{ kind: 'first-slot', slot }, ...records], id);
+    return buildWriteGroup([{ kind: 'first-slot', slot: acceptor.firstSlot }, ...records], id);
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
     requires(isRange, 'file-14: a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
-    const { requestedFirstSlot } = this.#owner;
-    if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
+    const { firstSlot } = this.#owner.acceptor;
+    if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const located = this.#locateValues(from, to, bytesMax);
     const segments = new Set(located.map(({ segment }) => segment));
     return withPinnedSegments([...segments], () =>
@@ -120,13 +120,13 @@ export class GroupLog implements LogStore {
 
   #locateValues(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
     const { state, directory } = this.#storage;
-    const { index, lost: corruptValues } = this.#owner;
+    const { index, acceptor } = this.#owner;
     const located: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
       const location = index.find(slot);
       // If the slot's value is corrupt, fail rather than fall back to an older vote.
-      if (corruptValues.isDamaged(slot)) {
+      if (acceptor.lost.isDamaged(slot)) {
         const file = location === undefined ? directory : state.segmentAt(location.segment).file;
         throw new CorruptionError(file, location?.offset ?? 0, `slot ${slot} has a corrupt value`);
       }
@@ -140,7 +140,7 @@ export class GroupLog implements LogStore {
 
   truncate(before: Slot): void {
     requires(() => Number.isSafeInteger(before), 'file-15: a truncation point is an integer');
-    if (before <= this.#owner.requestedFirstSlot) return;
+    if (before <= this.#owner.acceptor.firstSlot) return;
     this.#isTruncationPending = true;
     this.#storage.truncate(this.#owner, before);
   }
@@ -168,17 +168,18 @@ export class GroupLog implements LogStore {
 
   info(): LogInfo {
     const { created } = this.#deps;
-    const { store, requestedFirstSlot, lastSlot, liveBytes, position, copied, lost } = this.#owner;
+    const { store, liveBytes, position, copied, acceptor } = this.#owner;
+    const { firstSlot, lastSlot, damaged, lostTail } = acceptor;
     const { bytesFree, options, isOnOtherDevice } = this.#storage;
     return {
       store,
       created,
-      firstSlot: requestedFirstSlot,
+      firstSlot,
       lastSlot,
       bytesUsed: liveBytes,
       bytesFree,
-      damaged: lost.damagedSlots(requestedFirstSlot),
-      lostTail: this.#owner.votes.lostTail,
+      damaged,
+      lostTail,
       position,
       copyStatus: copied ? 'copied' : isOnOtherDevice ? 'device-changed' : 'original',
       mode: modeDescriptions[options.sync],
@@ -195,8 +196,8 @@ export class GroupLog implements LogStore {
     const owner = this.#owner;
     try {
       await this.#storage.appendAsync(emptyAppend);
-      const slot = owner.requestedFirstSlot;
-      if (slot > owner.firstSlot) {
+      const slot = owner.acceptor.firstSlot;
+      if (slot > owner.durableFirstSlot) {
         await this.#storage.appendAsync(buildWriteGroup([{ kind: 'first-slot', slot }], owner.id));
       }
     } catch {

@@ -1,7 +1,7 @@
 /** Replays the records of one replica (the owner) from a log that many replicas share. */
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
-import { type LogRecordVisitor, type SlotIndexEntry, trackBallots } from '@rsl/storage';
+import type { LogRecordVisitor, SlotIndexEntry } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
 import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
 import { decodeRecord, forEachRecord, isSlotRecord, isLogRecordKind } from '../format/record.ts';
@@ -19,27 +19,27 @@ export async function replayOwnerRecords(
   owner: RecordOwner,
   target: LogRecordVisitor,
 ): Promise<void> {
-  const { visit, finish: replayPromiseIfMissing } = trackBallots(target);
+  const { acceptor } = owner;
+  const { visit, finish } = acceptor.startReplay(target);
   const segments = [...state.segments];
   const oldestSequence = (segments[0] as Segment).sequence;
   owner.appendLocations.dropBefore(oldestSequence);
   const locations = owner.appendLocations.toArray();
   const relocatedValues = [...owner.index.values()].filter(
-    ({ relocated, slot }) => relocated && slot >= owner.requestedFirstSlot,
+    ({ relocated, slot }) => relocated && slot >= acceptor.firstSlot,
   );
   await withPinnedSegments(segments, async () => {
     // If some of the owner's records were in segment files that have been deleted, replay the
     // metadata from memory. Do this first, so that newer records override it.
     if (owner.hasAppendsBefore(oldestSequence))
-      for (const record of owner.metadata.records()) visit(record);
+      for (const record of acceptor.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
     // If the end of the log was lost, recovery restored the metadata from a separate copy. That
     // copy may be newer than the records above, so replay it last.
-    if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
+    if (owner.hasRestoredMetadata) for (const record of acceptor.metadata.records()) visit(record);
   });
-  // The record that held the highest ballot may have been truncated or corrupted.
-  replayPromiseIfMissing(owner.metadata.promise);
+  finish();
 }
 
 /** Replays the values that compaction moved out of older segments. */
@@ -100,9 +100,7 @@ function replayAppend(
     if (isSlotRecord(stored)) {
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
-      if (slot < owner.requestedFirstSlot) return true;
-      const isOldVote = isFromOldStoreId && ballot !== undefined;
-      if (isOldVote && slot > owner.oldVotesValidThrough) return true;
+      if (!owner.acceptor.isRetained(slot, ballot, isFromOldStoreId)) return true;
       if (corruptRecords.has(stored.at)) {
         // The value is corrupt, so record the loss instead of replaying the value.
         const fileOffset = header.offset + stored.valueAt - at;

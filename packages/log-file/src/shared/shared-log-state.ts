@@ -67,7 +67,7 @@ export class SharedLogState extends SegmentCatalog {
   }
 
   truncate(owner: RecordOwner, before: Slot): void {
-    owner.requestedFirstSlot = before;
+    owner.acceptor.truncate(before);
     this.#pendingTruncations.add(owner);
   }
 
@@ -83,8 +83,8 @@ export class SharedLogState extends SegmentCatalog {
     const records: FileRecord[] = [];
     const ownerIds: number[] = []; // One for each record.
     for (const owner of this.owners.values()) {
-      records.push({ kind: 'owner', owner: owner.entry }, ...owner.metadata.records());
-      records.push(...lostTailRecords(owner.votes.lostTail));
+      records.push({ kind: 'owner', owner: owner.entry }, ...owner.acceptor.metadata.records());
+      records.push(...lostTailRecords(owner.acceptor.lostTail));
       while (ownerIds.length < records.length) ownerIds.push(owner.id);
     }
     const writeGroup = buildWriteGroup(records, ownerIds);
@@ -94,8 +94,8 @@ export class SharedLogState extends SegmentCatalog {
 
   buildEndMarker(): EndMarker {
     const records = new Map<number, FileRecord[]>();
-    for (const { id, entry, metadata, votes } of this.owners.values())
-      records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
+    for (const { id, entry, acceptor } of this.owners.values())
+      records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(acceptor)]);
     const { store, position, firstSlot } = this;
     // Make recovery from a lost tail fail if any segment is missing. For example, compaction copies
     // values from segment 3 to the tail, and deletes segment 3. If the tail is then lost, so are
@@ -109,7 +109,9 @@ export class SharedLogState extends SegmentCatalog {
     for (const [id, restored] of marker.records) {
       const owner = this.owners.get(id);
       // The marker has no `decided-through` record, so take it from the surviving log.
-      const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
+      const surviving = owner?.acceptor.metadata
+        .records()
+        .filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
       // An owner whose log position still matches the marker has lost no records. Omit the marker's
       // `lost-tail` record for that owner, or the owner would act as if it had lost votes.
@@ -120,7 +122,7 @@ export class SharedLogState extends SegmentCatalog {
       records.set(id, [
         ...restored.filter(({ kind }) => !isIntact || kind !== 'lost-tail'),
         // If the owner lost a tail on an earlier occasion, keep the record of that loss.
-        ...lostTailRecords(isIntact ? owner.votes.lostTail : undefined),
+        ...lostTailRecords(isIntact ? owner.acceptor.lostTail : undefined),
         ...(surviving ?? []),
       ]);
     }
@@ -131,7 +133,7 @@ export class SharedLogState extends SegmentCatalog {
     if (this.#pendingTruncations.size === 0) return undefined;
     const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
     const records = owners.map(
-      ({ requestedFirstSlot: slot }): FileRecord => ({ kind: 'first-slot', slot }),
+      ({ acceptor }): FileRecord => ({ kind: 'first-slot', slot: acceptor.firstSlot }),
     );
     const ids = owners.map(({ id }) => id);
     return buildWriteGroup(records, ids);
@@ -197,9 +199,10 @@ export class SharedLogState extends SegmentCatalog {
       }
     } else if (kind === firstSlotKind) {
       owner.applyTruncation(slot);
-      if (owner.firstSlot >= owner.requestedFirstSlot) this.#pendingTruncations.delete(owner);
+      if (owner.durableFirstSlot >= owner.acceptor.firstSlot)
+        this.#pendingTruncations.delete(owner);
     } else if (kind === lostTailKind) {
-      owner.votes.addLostTail(voteBoundsOf(memory, record));
+      owner.acceptor.applyLostTail(voteBoundsOf(memory, record));
     } else if (kind === lostVoteKind) {
       // Compaction writes this kind and the next in place of a corrupt record that it cannot copy.
       const ballot = ballotAt(memory.view, record.at);
@@ -239,6 +242,6 @@ export class SharedLogState extends SegmentCatalog {
 }
 
 function applyMetadataRecord(owner: RecordOwner, record: LogRecord | undefined): boolean {
-  if (record !== undefined) owner.metadata.apply(record);
+  if (record !== undefined) owner.acceptor.metadata.apply(record);
   return record !== undefined;
 }

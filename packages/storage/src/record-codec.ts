@@ -1,0 +1,159 @@
+/**
+ * Encodes and decodes log records for any log store. A record has a header with a ballot, a slot
+ * and a checksum, and may have a value. Each store chooses where the header fields are, and how it
+ * stores the record's kind and length. Integers are little-endian.
+ *
+ * Two kinds reuse header fields. A `start` record has its nonce in the ballot's configuration and
+ * round, and its count in the slot. A `lease` record has its duration in the slot.
+ */
+import { crc32 } from 'node:zlib';
+import { requires } from '@rsl/contracts';
+import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import { membershipFromJson, membershipToJson, zeroBallot } from '@rsl/core/protocol';
+import { setUint53 } from './byte-view.ts';
+import { decodeDivergence, encodeDivergence } from './divergence-codec.ts';
+import { decodeMigration, encodeMigration } from './migration-codec.ts';
+import { decodeSkippedSlots, encodeSkippedSlots } from './skipped-slots-codec.ts';
+import { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
+
+/** The byte offsets of the fields in a record header. */
+export interface RecordLayout {
+  readonly proposerAt: number; // u16
+  readonly configurationAt: number; // u32
+  readonly roundAt: number; // u32
+  readonly slotAt: number; // u64
+  readonly checksumAt: number; // u32, the CRC-32 of the value
+}
+
+const twoPow32 = 2 ** 32;
+const noBytes = new Uint8Array(0);
+
+/** Returns the bytes stored after a record's header, or none if the record fits in its header. */
+export function valueBytesOf(record: LogRecord): Uint8Array {
+  switch (record.kind) {
+    case 'vote':
+      return record.vote.value.bytes;
+    case 'decided':
+      return record.value.bytes;
+    case 'configuration':
+    case 'bootstrap':
+      return membershipToJson(record.membership);
+    case 'store-versions':
+      return encodeStoreVersions(record.storeVersions);
+    case 'skipped-slots':
+      return encodeSkippedSlots(record.slots);
+    case 'divergence':
+      return encodeDivergence(record);
+    case 'migration':
+      return encodeMigration(record.migration);
+    default:
+      return noBytes;
+  }
+}
+
+export class RecordCodec {
+  readonly #layout: RecordLayout;
+
+  constructor(layout: RecordLayout) {
+    this.#layout = layout;
+  }
+
+  /** Writes the fields of the header at offset `at`. `value` is the result of `valueBytesOf`. */
+  encode(view: DataView, at: number, record: LogRecord, value: Uint8Array): void {
+    switch (record.kind) {
+      case 'promise':
+        return this.writeFields(view, at, record.ballot, 0);
+      case 'vote': {
+        const { vote, slot } = record;
+        return this.writeFields(view, at, vote.ballot, slot, vote.value.checksum);
+      }
+      case 'decided':
+        return this.writeFields(view, at, zeroBallot, record.slot, record.value.checksum);
+      case 'decided-through':
+        return this.writeFields(view, at, zeroBallot, record.slot);
+      case 'start': {
+        const { nonce, count } = record;
+        requires(() => nonce >= 0 && nonce < 2 ** 48, 'stored-1: a nonce fits 48 bits');
+        const [configuration, round] = [nonce % twoPow32, Math.floor(nonce / twoPow32)];
+        return this.writeFields(view, at, { configuration, round, proposer: 0 }, count);
+      }
+      case 'lease':
+        return this.writeFields(view, at, zeroBallot, record.leaseMs);
+      default:
+        return this.writeFields(view, at, zeroBallot, 0, crc32(value));
+    }
+  }
+
+  writeFields(view: DataView, at: number, ballot: Ballot, slot: Slot, checksum = 0): void {
+    requires(() => Number.isSafeInteger(slot) && slot >= 0, 'stored-2: a slot is a natural number');
+    requires(
+      () => ballot.configuration < twoPow32 && ballot.round < twoPow32 && ballot.proposer < 65_536,
+      'stored-3: a ballot fits its header fields',
+    );
+    const layout = this.#layout;
+    view.setUint16(at + layout.proposerAt, ballot.proposer, true);
+    view.setUint32(at + layout.configurationAt, ballot.configuration, true);
+    view.setUint32(at + layout.roundAt, ballot.round, true);
+    setUint53(view, at + layout.slotAt, slot);
+    view.setUint32(at + layout.checksumAt, checksum, true);
+  }
+
+  readBallot(view: DataView, at: number): Ballot {
+    const layout = this.#layout;
+    return {
+      configuration: view.getUint32(at + layout.configurationAt, true),
+      round: view.getUint32(at + layout.roundAt, true),
+      proposer: view.getUint16(at + layout.proposerAt, true),
+    };
+  }
+
+  /**
+   * Decodes the record whose header is at `header.at`. Returns undefined if the value is malformed
+   * or `kind` is not a kind of `LogRecord`. The result refers to `bytes`, without copying them.
+   */
+  decode(
+    view: DataView,
+    header: { readonly at: number; readonly slot: Slot; readonly checksum: number },
+    kind: string | undefined,
+    bytes: Uint8Array,
+  ): LogRecord | undefined {
+    const { at, slot, checksum } = header;
+    switch (kind) {
+      case 'promise':
+        return { kind, ballot: this.readBallot(view, at) };
+      case 'vote': {
+        const ballot = this.readBallot(view, at);
+        return { kind, slot, vote: { ballot, value: { bytes, checksum } } };
+      }
+      case 'decided':
+        return { kind, slot, value: { bytes, checksum } };
+      case 'decided-through':
+        return { kind, slot };
+      case 'configuration':
+      case 'bootstrap': {
+        const membership = membershipFromJson(bytes);
+        return membership && { kind, membership };
+      }
+      case 'start': {
+        const { configuration, round } = this.readBallot(view, at);
+        return { kind, count: slot, nonce: configuration + round * twoPow32 };
+      }
+      case 'store-versions': {
+        const storeVersions = decodeStoreVersions(bytes);
+        return storeVersions && { kind, storeVersions };
+      }
+      case 'lease':
+        return { kind, leaseMs: slot };
+      case 'skipped-slots': {
+        const slots = decodeSkippedSlots(bytes);
+        return slots && { kind, slots };
+      }
+      case 'divergence':
+        return decodeDivergence(bytes);
+      case 'migration':
+        return decodeMigration(bytes);
+      default:
+        return undefined;
+    }
+  }
+}
