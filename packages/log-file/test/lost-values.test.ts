@@ -16,6 +16,7 @@ import {
   createTempDirectory,
   vote,
 } from './fixture.ts';
+import { createSharedLog, openGroup } from './shared/fixture.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 2 });
 const zeroBallot: Ballot = { configuration: 0, round: 0, proposer: 0 };
@@ -287,6 +288,26 @@ describe('a lost value (S3)', () => {
     const { log, records } = await openAndRecover(directory);
     const configurations = records.filter(({ kind }) => kind === 'configuration');
     expect(configurations).toEqual([{ kind: 'configuration', membership }]);
+    await log.close();
+  });
+});
+
+describe.each([
+  ['file', (directory: string) => openFileLog(directory)],
+  ['shared', (directory: string) => openGroup(createSharedLog(directory), 'a')],
+])('a %s log with two copies of a vote, of which one is corrupt', (_, open) => {
+  test.each([0, 1])('reports the slot if copy %i becomes corrupt after open (S3)', async (nth) => {
+    const directory = createTempDirectory();
+    const record = vote(1, 3, 300);
+    const first = await open(directory);
+    await append(first, [record]);
+    await append(first, [record]);
+    await first.close();
+    corruptValue(directory, record, 1 - nth);
+    const log = await open(directory);
+    expect(log.info().damaged.size).toBe(0);
+    corruptValue(directory, record);
+    expect((await log.recover(() => {})).damaged).toEqual(new Map([[1, ballot(3)]]));
     await log.close();
   });
 });

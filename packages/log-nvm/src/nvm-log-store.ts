@@ -17,7 +17,7 @@ import { openLog, type OpenLogResult, type NativeLogFactory } from './open-log.t
 import type { ResolvedOptions } from './options.ts';
 import { ballotOf, isSlotRecord, packRecords, readRecord } from './record.ts';
 import type { RingState } from './ring-state.ts';
-import { scanRing } from './scan.ts';
+import { corruptRecordError, scanRing } from './scan.ts';
 
 const unknownPosition = 0;
 
@@ -81,8 +81,11 @@ export class NvmLogStore implements LogStore {
       const hasSlot = isSlotRecord(header);
       if (hasSlot && !state.acceptor.isRetained(header.slot, ballot, hasOldStoreId)) return;
       if (header.isValueCorrupt) {
-        // The value fails its checksum. It may have become corrupt since the log was opened.
-        state.markLost(header.slot, ballot, position);
+        if (!hasSlot) throw corruptRecordError(this.#path, position);
+        // The slot's current value may have become corrupt since the log was opened. Any other
+        // value was either superseded, or already known to be corrupt.
+        if (state.find(header.slot)?.position === position)
+          state.acceptor.lost.markLost(header.slot, ballot);
         return;
       }
       const record = readRecord(memory, header);

@@ -93,17 +93,6 @@ export class RingState {
     this.#index.put({ slot, ballot, segment, offset: position % twoPow32, length, checksum });
   }
 
-  /**
-   * Records that the value at `position` is corrupt. Also tells `lostValues` if the slot has an
-   * intact record elsewhere, which may be able to replace the corrupt one.
-   */
-  markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
-    const indexed = this.find(slot);
-    this.acceptor.lost.markLost(slot, ballot);
-    if (indexed !== undefined && indexed.position !== position)
-      this.acceptor.lost.markIntact(slot, indexed.ballot);
-  }
-
   #getOrStartSpan(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.position < this.ringBytes / spansPerRing) return last;

@@ -45,6 +45,28 @@ test('reports the slot and ballot of a lost value until it is repaired (S3)', as
   await reopened.close();
 });
 
+test.each([0, 1])('reports a slot if its last intact copy (%i) rots after open', async (nth) => {
+  const file = await createClosedLog(1);
+  const first = await openLog(file);
+  await append(first, [vote(1, 3)]);
+  await first.close();
+  flipBit(file, ringAt + (1 - nth) * voteBytes + layout.lineBytes);
+  const log = await openLog(file);
+  expect(log.info().damaged.size).toBe(0);
+  flipBit(file, ringAt + nth * voteBytes + layout.lineBytes);
+  expect([...(await log.recover(() => {})).damaged.keys()]).toEqual([1]);
+  await log.close();
+});
+
+test('fails recovery if a metadata record becomes corrupt after open', async () => {
+  const file = createTempFilePath();
+  const log = await openLog(file);
+  await append(log, [{ kind: 'skipped-slots', slots: [7] }]);
+  flipBit(file, ringAt + layout.lineBytes);
+  await expect(recoverRecords(log)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  await log.close();
+});
+
 test('rejects a log with a corrupt record header', async () => {
   const file = await createClosedLog(3);
   flipBit(file, ringAt + voteBytes + layout.slotAt);

@@ -23,12 +23,17 @@ export class LostValues {
     return this.#bySlot.size;
   }
 
-  /** Records a lost value. `ballot` is the vote's ballot, or undefined for a decided value. */
+  /**
+   * Records a lost value. `ballot` is the vote's ballot, or undefined for a decided value. Forgets
+   * the slot's intact values, because the lost value may be one of them. The caller must then call
+   * `markIntact` for those that are still intact.
+   */
   markLost(slot: Slot, ballot: Ballot | undefined): void {
-    const state = this.#bySlot.get(slot) ?? {};
-    this.#bySlot.set(slot, state);
-    if (ballot === undefined) state.hasLostDecision = true;
-    else state.lostBallot = maxBallot(state.lostBallot, ballot);
+    const { lostBallot, hasLostDecision = false } = this.#bySlot.get(slot) ?? {};
+    this.#bySlot.set(slot, {
+      lostBallot: ballot === undefined ? lostBallot : maxBallot(lostBallot, ballot),
+      hasLostDecision: hasLostDecision || ballot === undefined,
+    });
   }
 
   /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */

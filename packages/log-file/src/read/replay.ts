@@ -17,7 +17,6 @@ export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
   const { acceptor } = state;
-  const lostCountBefore = acceptor.lost.size;
   const replay = acceptor.startReplay(visit);
   for (const [i, segment] of [...state.segments].entries()) {
     // A background write may extend the segment, so read only up to its current durable end.
@@ -41,8 +40,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       await reader.close();
     }
   }
-  // If the replay marked more values as lost, look for intact copies elsewhere in the log.
-  if (acceptor.lost.size > lostCountBefore) await findIntactValues(state);
+  // If the replay marked values as lost, look for intact copies elsewhere in the log.
+  if (acceptor.lost.size > 0) await findIntactValues(state);
   replay.finish();
 }
 

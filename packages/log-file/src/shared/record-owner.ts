@@ -140,13 +140,14 @@ export class RecordOwner {
     this.acceptor.applyLostValue(slot, ballot, /* raisesPromise */ !relocated, intact);
   }
 
-  /** Like `applyLostValue`, for a value that became corrupt after the log was opened. */
+  /**
+   * Records a corrupt value that a replay found. Ignores a value that is not the indexed one: it
+   * was either superseded, or already known to be corrupt when the log was opened.
+   */
   markLost(slot: Slot, ballot: Ballot | undefined, { segment, offset }: LogLocation): void {
-    this.acceptor.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
-    if (indexed === undefined || (indexed.segment === segment && indexed.offset === offset)) return;
-    // The index points to a different record for this slot, not to the corrupt one.
-    this.acceptor.lost.markIntact(slot, indexed.ballot);
+    if (indexed?.segment === segment && indexed.offset === offset)
+      this.acceptor.lost.markLost(slot, ballot);
   }
 
   /** Applies a durable truncation. */
