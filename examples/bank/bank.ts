@@ -1,5 +1,5 @@
 /** The machine. Servers share this file, and clients need only its type. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 class Account {
   balance = 0n;

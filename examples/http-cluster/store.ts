@@ -1,5 +1,5 @@
 /** A key-value store. */
-import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/core';
+import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/node';
 import { z } from 'zod';
 
 export const store = defineMachine({

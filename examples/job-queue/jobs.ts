@@ -1,5 +1,5 @@
 /** A job queue that assigns each job to one worker at a time, until it is acknowledged. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export interface Job {
   readonly id: number;

@@ -1,5 +1,5 @@
 // stock.mjs: the state, and the functions that change and read it.
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export const stock = defineMachine({
   state: () => ({ counts: new Map() }),

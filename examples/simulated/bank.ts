@@ -1,5 +1,5 @@
 /** The machine under test: a bank whose total balance must never change. */
-import { ApplicationError, defineMachine } from '@rsl/core';
+import { ApplicationError, defineMachine } from '@rsl/node';
 
 export const accounts = ['anna', 'ben', 'cora'];
 

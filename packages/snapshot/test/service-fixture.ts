@@ -12,12 +12,8 @@ import type {
   StateMachine,
   Value,
 } from '@rsl/core/protocol';
-import {
-  StandaloneLog,
-  StandaloneMachine,
-  type MemorySnapshotDisk,
-  memorySnapshots,
-} from '@rsl/core/testing';
+import { StandaloneLog, StandaloneMachine } from '../../core/test/standalone-machine.ts';
+import { type MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';
 import { resolveSaveOptions, type SaveOptions } from '../src/service/save-options.ts';
 import type { SnapshotProgress } from '../src/service/progress.ts';

@@ -25,7 +25,7 @@
  * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
  * record can still be identified when its value is corrupt.
  */
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
