@@ -3,13 +3,8 @@
  * application's thread and exchanges messages with the engine, which runs Paxos and may be on a
  * worker thread.
  */
-import {
-  ChangeUnfinishedError,
-  ClosedError,
-  IllegalChangeError,
-  InvalidOptionError,
-  RetiredError,
-} from '@rsl/core';
+import { ChangeUnfinishedError, ClosedError, IllegalChangeError, RetiredError } from '@rsl/core';
+import { checkInteger } from '@rsl/core/internal';
 import type {
   ApplicationLayerContext,
   ApplicationLayer,
@@ -97,13 +92,10 @@ export class ChangeService implements ApplicationLayer {
   ): Promise<ChangeResult> {
     const replica = this.#replica;
     if (replica === undefined) return Promise.reject(ChangeService.notRunningError());
-    if (!Number.isSafeInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > 2 ** 31 - 1) {
-      const reason = `expected an integer from 1 to ${2 ** 31 - 1}, got ${timeoutMs}`;
-      return Promise.reject(new InvalidOptionError('timeoutMs', reason));
-    }
     this.#lastRequestId += 1;
     const requestId = this.#lastRequestId;
     return new Promise((resolve, reject) => {
+      checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
       this.#calls.set(requestId, { resolve, reject, onProgress });
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
       const submit = (timeoutMs: number): void =>

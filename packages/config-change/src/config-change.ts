@@ -1,6 +1,11 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
+import {
+  checkInteger,
+  checkOptionNames,
+  type OptionNames,
+  resolveWorkerModule,
+} from '@rsl/core/internal';
 import {
   coreModuleUrl,
   type ApplicationLayer,
@@ -85,10 +90,7 @@ const movedMemberNames: OptionNames<Omit<NewMember, 'role'>> = { id: true, addre
 export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
   checkOptionNames(options, optionNames);
   const { lingerMs = defaultLingerMs, onRetired = () => {}, renewsLostStores = false } = options;
-  if (!Number.isSafeInteger(lingerMs) || lingerMs < 0 || lingerMs > 3_600_000) {
-    const reason = `expected an integer from 0 to 3,600,000, got ${lingerMs}`;
-    throw new InvalidOptionError('lingerMs', reason);
-  }
+  checkInteger('lingerMs', lingerMs, 0, 3_600_000);
   return new ConfigChangeLayer({ lingerMs, onRetired }, { lingerMs, renewsLostStores });
 }
 

@@ -47,11 +47,11 @@ export {
 } from './limits.ts';
 export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
 export { createOpenContext } from './migration/migration-options.ts';
+export { checkInteger } from './options/check-integer.ts';
 export {
   callOptionNames,
   checkCallOptions,
   checkGroup,
-  checkInteger,
   checkLease,
   derivedLimitsKey,
   leaseRangeOf,

@@ -1,6 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 import { blockBytes } from './format/record.ts';
 import { segmentBytesFor } from './format/segment-size.ts';
 
@@ -104,12 +104,8 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
   checkOptionNames(overrides, defaultOptions);
   const options = { ...defaultOptions, ...omitUndefined(overrides) };
   checkNonNumericOptions(options);
-  for (const [name, [min, max, step]] of Object.entries(ranges)) {
-    const value = options[name as keyof typeof ranges];
-    if (Number.isSafeInteger(value) && value >= min && value <= max && value % step === 0) continue;
-    const expected = `${step === 1 ? 'an integer' : `a multiple of ${step}`} from ${min} to ${max}`;
-    throw new InvalidOptionError(name, `expected ${expected}, got ${String(value)}`);
-  }
+  for (const [name, [min, max, step]] of Object.entries(ranges))
+    checkInteger(name, options[name as keyof typeof ranges], min, max, step);
   const [bytesMin] = ranges.segmentBytes;
   if (overrides.segmentBytes === undefined)
     options.segmentBytes = segmentBytesFor(options.storeBytesMax, options.segmentBytes, bytesMin);

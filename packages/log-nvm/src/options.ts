@@ -1,6 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 
 const MiB = 1024 * 1024;
 
@@ -54,10 +54,6 @@ export function resolveOptions(path: string, overrides: NvmLogOptions): Resolved
     if (typeof value === 'boolean') continue;
     throw new InvalidOptionError(name, `expected a boolean, got ${String(value)}`);
   }
-  const { bytes } = options;
-  if (!Number.isSafeInteger(bytes) || bytes < bytesMin || bytes > bytesMax || bytes % bytesStep) {
-    const expected = `a multiple of ${bytesStep} from ${bytesMin} to ${bytesMax}`;
-    throw new InvalidOptionError('bytes', `expected ${expected}, got ${String(bytes)}`);
-  }
+  checkInteger('bytes', options.bytes, bytesMin, bytesMax, bytesStep);
   return options;
 }

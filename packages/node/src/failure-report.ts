@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, ReportOptions } from './api.ts';
 
@@ -140,8 +140,8 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
       'reports.directory',
       `expected a path, got ${describeValue(directory)}`,
     );
-  if (Number.isInteger(keep) && keep >= 1 && keep <= 1_000) return reports;
-  throw new InvalidOptionError('reports.keep', `expected 1 to 1000, got ${describeValue(keep)}`);
+  checkInteger('reports.keep', keep, 1, 1_000);
+  return reports;
 }
 
 /**

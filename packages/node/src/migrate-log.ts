@@ -1,6 +1,7 @@
 /** Moves the log of a stopped node to another store. */
 import { existsSync } from 'node:fs';
 import * as core from '@rsl/core';
+import { checkInteger } from '@rsl/core/internal';
 import { describeValue } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { recordLogLocation } from './log-location.ts';
@@ -32,8 +33,7 @@ export async function migrateLog(options: MigrateLogOptions): Promise<core.Migra
     const reason = `expected the node's existing directory, got ${describeValue(dataDir)}`;
     throw new core.InvalidOptionError('dataDir', reason);
   }
-  if (!Number.isInteger(id) || id < 1)
-    throw new core.InvalidOptionError('id', `expected the node's ID, got ${describeValue(id)}`);
+  checkInteger('id', id, 1, 65_535);
   const logs = {
     from: resolveLog({ dataDir, log: from }, 'from'),
     to: resolveLog({ dataDir, log: to }, 'to'),

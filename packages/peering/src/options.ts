@@ -1,6 +1,6 @@
 /** Defaults and validation for the numeric options that all transports share. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 
 /** The default and range of each option. `TcpOptions` in @rsl/transport-tcp documents them. */
 export const peeringRanges = {
@@ -44,21 +44,11 @@ export function parseNumericOptions<Name extends string>(
   checkOptionNames(options, { ...others, ...ranges }, prefix);
   const values = new Map<string, unknown>(Object.entries(options));
   const names = Object.keys(ranges) as Name[];
-  const numbers = names.map((name) => [
-    name,
-    parseInteger(prefix + name, values.get(name), ranges[name]),
-  ]);
+  const numbers = names.map((name) => {
+    const { default: fallback, min, max } = ranges[name];
+    return [name, checkInteger(prefix + name, values.get(name) ?? fallback, min, max)];
+  });
   return Object.fromEntries(numbers) as { [K in Name]: number };
-}
-
-function parseInteger(name: string, option: unknown, range: OptionRange): number {
-  const { min, max } = range;
-  const value: unknown = option ?? range.default;
-  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) {
-    return value;
-  }
-  const message = `must be an integer from ${min} to ${max}, got ${String(value)}`;
-  throw new InvalidOptionError(name, message);
 }
 
 /** Throws RSL_INVALID_OPTION if the option `lesser` exceeds the option `greater`. */

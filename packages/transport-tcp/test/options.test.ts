@@ -47,7 +47,9 @@ test('validates options immediately, and states the allowed range', () => {
   const createWith = (options: object) => () =>
     tcp({ listen: '127.0.0.1:0', ...options } as unknown as TcpOptions);
   expect(createWith({ listen: 7001 })).toThrow(invalid('listen'));
-  expect(createWith({ connectionsMax: 1 })).toThrow(/connectionsMax: must be an integer from 2 to/);
+  expect(createWith({ connectionsMax: 1 })).toThrow(
+    /connectionsMax: expected an integer from 2 to/,
+  );
   expect(createWith({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
   expect(createWith({ deadAfterMs: '5' })).toThrow(invalid('deadAfterMs'));
   expect(createWith({ reconnectDelayMsMin: 100, reconnectDelayMsMax: 99 })).toThrow(

@@ -177,7 +177,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     transport: ['address.ts', 'backoff.ts', 'connection', 'host-lookup.ts', 'link', 'options.ts'],
   },
   'packages/snapshot': {
-    store: ['errors.ts', 'integer-options.ts'],
+    store: ['errors.ts'],
     protocol: ['image-layout.ts', 'integer-options.ts', 'messages.ts'],
     service: [
       'empty-state.ts',

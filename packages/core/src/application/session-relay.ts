@@ -14,7 +14,7 @@ import {
   PermissionDeniedError,
   RslError,
 } from '../errors/errors.ts';
-import { checkInteger } from '../options/options.ts';
+import { checkInteger } from '../options/check-integer.ts';
 import type { Role } from '../ports/client-transport.ts';
 import { checkRole } from '../ports/roles.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';

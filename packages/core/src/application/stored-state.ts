@@ -9,7 +9,7 @@
  */
 import { InvalidOptionError, type RslError } from '../errors/errors.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
-import { checkInteger } from '../options/options.ts';
+import { checkInteger } from '../options/check-integer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine, StoredPosition } from '../ports/state-machine.ts';
 

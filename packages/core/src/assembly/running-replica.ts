@@ -40,11 +40,11 @@ import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { BundleTarget } from '../api/bundle-target.ts';
+import { checkInteger } from '../options/check-integer.ts';
 import {
   callOptionNames,
   checkBoolean,
   checkCallOptions,
-  checkInteger,
   checkPeers,
   checkReadLevel,
   encodeText,

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { PrimaryLimits } from '../limits.ts';
+import { checkInteger } from '../options/check-integer.ts';
 import { resolveLimits } from '../options/options.ts';
 import type { ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -81,8 +82,7 @@ export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSe
     throw new InvalidOptionError('to', 'is the same store as `from`; pass another one');
   if (typeof group !== 'string' || group === '')
     throw new InvalidOptionError('group', `expected a name, got ${JSON.stringify(group)}`);
-  if (!Number.isInteger(self) || self < 1)
-    throw new InvalidOptionError('self', `expected a replica ID, got ${String(self)}`);
+  checkInteger('self', self, 1, 65_535);
   if (
     typeof directory !== 'string' ||
     !statSync(directory, { throwIfNoEntry: false })?.isDirectory()

@@ -4,13 +4,10 @@ import type { ElectionOptions } from '../api/election-api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
 import { type ElectionPolicy, priorityMax } from '../paxos/election/policy.ts';
-import type { ReplicaId } from '../paxos/membership.ts';
+import { checkInteger } from './check-integer.ts';
 
 const replicaIdsMax = 1_024;
 const timeoutMsMax = 2 ** 31;
-
-const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
-  typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 
 /** Returns the initial policy. A `canLead` function is treated as false until its first result. */
 export function resolveElectionPolicy(options: ElectionOptions, timings: Timings): ElectionPolicy {
@@ -30,17 +27,14 @@ export function resolveElectionPolicy(options: ElectionOptions, timings: Timings
   };
 }
 
-export function checkPriority(priority: number): number {
-  if (isIntegerIn(priority, -priorityMax, priorityMax)) return priority;
-  const reason = `expected an integer from ${-priorityMax} to ${priorityMax}`;
-  throw new InvalidOptionError('priority', `${reason}, got ${String(priority)}`);
-}
+export const checkPriority = (priority: number): number =>
+  checkInteger('priority', priority, -priorityMax, priorityMax);
 
 /** Validates the argument of `withholdVotes`. Copies a list, in case the caller modifies it. */
 export function checkWithholdVotesFrom(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
   const isList = Array.isArray(from) && from.length <= replicaIdsMax;
-  if (isList && from.every((id) => isIntegerIn(id, 1, 65_535))) return [...(from as ReplicaId[])];
+  if (isList) return Array.from(from, (id) => checkInteger('from', id, 1, 65_535));
   const reason = `expected 'all' or an array of at most ${replicaIdsMax} replica IDs (1 to 65535)`;
   throw new InvalidOptionError('from', reason);
 }
@@ -53,7 +47,7 @@ export function checkElectionTimeout(
   const fail = (requirement: string): never => {
     throw new InvalidOptionError('timeoutMs', `must be ${requirement}, got ${String(timeoutMs)}`);
   };
-  if (!isIntegerIn(timeoutMs, 1, timeoutMsMax)) fail(`an integer from 1 to ${timeoutMsMax}`);
+  checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
   if (timeoutMs < 3 * heartbeatMs)
     fail(`at least three heartbeat intervals (${3 * heartbeatMs} ms)`);
   if (lease !== undefined && timeoutMs <= lease.durationMs)

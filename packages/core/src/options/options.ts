@@ -9,6 +9,7 @@ import type {
   ReplicaOptions,
 } from '../api/api.ts';
 import type { Placement } from '../codec/segment.ts';
+import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import {
@@ -274,12 +275,6 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
       throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
   }
-}
-
-export function checkInteger(option: string, value: number, min: number, max: number): void {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  const reason = `expected an integer from ${min} to ${max}, got ${String(value)}`;
-  throw new InvalidOptionError(option, reason);
 }
 
 export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(

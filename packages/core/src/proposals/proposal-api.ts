@@ -3,9 +3,9 @@ import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '.
 import type { Placement } from '../codec/segment.ts';
 import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../api/diagnostics.ts';
 import { AbortedError } from '../errors/errors.ts';
+import { checkInteger } from '../options/check-integer.ts';
 import {
   checkCallOptions,
-  checkInteger,
   placementFromOptions,
   proposeManyOptionNames,
 } from '../options/options.ts';

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
+import { checkInteger } from '@rsl/core/internal';
 import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -183,9 +184,7 @@ function validateIdentity({ group, id, store, instance }: LocalIdentity): void {
       `must be 1 to ${groupNameBytesMax} bytes long, got ${bytes}`,
     );
   }
-  if (!Number.isInteger(id) || id < 1 || id > 65_535) {
-    throw new InvalidOptionError('self', `must be an integer from 1 to 65535, got ${id}`);
-  }
+  checkInteger('self', id, 1, 65_535);
   if (!isStoreId(store)) {
     throw new InvalidOptionError('store', `must be 16 lowercase hex digits, got '${store}'`);
   }

@@ -2,6 +2,7 @@
 import { type Batch, InvalidOptionError, type StateMachine } from '@rsl/core';
 import {
   applicationVersionMax,
+  checkInteger,
   checkOptionNames,
   createEmptyImage,
   openEmpty,
@@ -9,7 +10,6 @@ import {
 } from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
-  checkIntegerOption,
   type RestoredBackup,
   type RestoreTarget,
   writeInitialState,
@@ -85,8 +85,8 @@ export async function createSnapshot<S>(
   const editOptions = editOptionsOf<S>(options, 'data');
   const instance = editOptions?.machine.create({ checks: false });
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
-  checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
-  checkIntegerOption('version', version, 1, instance?.version ?? applicationVersionMax);
+  checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
+  checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
   if (instance !== undefined) await openEmpty(instance);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {

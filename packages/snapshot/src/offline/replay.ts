@@ -1,9 +1,10 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
 import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
 import {
+  checkInteger,
   checkOptionNames,
-  type OptionNames,
   OfflineState,
+  type OptionNames,
   sameInitialState,
 } from '@rsl/core/internal';
 import {
@@ -158,9 +159,7 @@ const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): 
     : meta.membership.group === group;
 
 function validateLastSlot(through: Slot, log: DecidedLog, files: readonly SnapshotFile[]): void {
-  if (!Number.isSafeInteger(through) || through < 0) {
-    throw new InvalidOptionError('through', `expected a slot number, got ${through}`);
-  }
+  checkInteger('through', through, 0, Number.MAX_SAFE_INTEGER);
   const lastDecided = Math.max(log.decidedThrough, ...files.map(({ meta }) => meta.slot));
   if (through <= lastDecided) return;
   const problem = `${log.location} has decided slots only through ${lastDecided}`;

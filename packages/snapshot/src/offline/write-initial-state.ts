@@ -1,6 +1,5 @@
 /** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
-import { InvalidOptionError } from '@rsl/core';
-import { toInitialStateImage } from '@rsl/core/internal';
+import { checkInteger, toInitialStateImage } from '@rsl/core/internal';
 import {
   type InitialState,
   type GroupId,
@@ -33,14 +32,6 @@ const targetSlotMax = 2 ** 52;
  * many, or three years of 10,000 slots per second. A power of ten keeps the old slot legible.
  */
 const skippedSlotCount = 10 ** 12;
-
-export function checkIntegerOption(name: string, value: number, min: number, max: number): void {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  throw new InvalidOptionError(
-    name,
-    `expected an integer from ${min} to ${max}, got ${String(value)}`,
-  );
-}
 
 /** The initial state that was written for a new replica. */
 export interface RestoredBackup {
@@ -79,7 +70,7 @@ export async function writeInitialState(
   const { group, slot = isInitial ? sourceSlot : sourceSlot + skippedSlotCount, to } = target;
   // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,
   // and the new group must not reuse them.
-  checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, targetSlotMax));
+  checkInteger('slot', slot, sourceSlot, Math.max(sourceSlot, targetSlotMax));
   const descriptor = { slot, membership: { ...emptyMembership, group: from }, layout: imageLayout };
   const { meta, location } = await writeSnapshot({
     directory: to,

@@ -1,7 +1,6 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
-import { checkInteger } from '../integer-options.ts';
+import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts';
 
 /** Options for `fileSnapshots`. */
@@ -48,7 +47,7 @@ export function resolveStoreOptions(
   }
   checkOptionNames(options, defaultStoreOptions);
   const readInteger = (name: 'chunkBytes' | 'deleteBytesPerSecondMax', min: number, max: number) =>
-    checkInteger(name, options[name] ?? defaultStoreOptions[name], [min, max]);
+    checkInteger(name, options[name] ?? defaultStoreOptions[name], min, max);
   const chunkBytes = readInteger('chunkBytes', chunkBytesMin, chunkBytesMax);
   const compression = options.compression ?? defaultStoreOptions.compression;
   if (compression !== 'none' && compression !== 'deflate') {

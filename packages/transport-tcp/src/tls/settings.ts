@@ -2,7 +2,7 @@
 import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { ClientCertificateMatch, TlsIdentity, TlsMode, TlsOptions, TlsStatus } from './api.ts';
 import {
   checkChain,
@@ -76,8 +76,7 @@ export function parseTlsOptions(
   check(!hasAuthorizeHook || typeof authorize === 'function', 'authorize', 'expected a function');
   const isBoolean = typeof requiresClientCertificate === 'boolean';
   check(isBoolean, 'requiresClientCertificate', 'expected true or false');
-  const isDuration = Number.isInteger(expiryWarningMs) && expiryWarningMs >= 0;
-  check(isDuration, 'expiryWarningMs', 'expected an integer of at least 0');
+  checkInteger('tls.expiryWarningMs', expiryWarningMs, 0, Number.MAX_SAFE_INTEGER);
   const settings: TlsSettings = {
     ...parseCredentials(options, usedBy, nowMs),
     ...parseTrust(options, nowMs),
