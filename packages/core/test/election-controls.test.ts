@@ -214,7 +214,7 @@ describe('setElectionTimeout', () => {
     await expect(replica.setElectionTimeout(200)).rejects.toThrow(/lease.durationMs/);
     await expect(replica.setElectionTimeout(301)).rejects.toThrow(/quiesceAfterMs/);
     await expect(replica.setPriority(0.5)).rejects.toThrow(/integer from -1000 to 1000/);
-    await expect(replica.withholdVotes([0])).rejects.toThrow(/replica IDs/);
+    await expect(replica.withholdVotes([0])).rejects.toThrow(/from: expected/);
     await replica.close();
     await expect(replica.setCanLead(true)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
