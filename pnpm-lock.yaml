@@ -726,6 +726,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/storage':
+        specifier: workspace:*
+        version: link:../storage
 
   packages/transport-rdma:
     dependencies:

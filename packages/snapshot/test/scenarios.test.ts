@@ -32,7 +32,6 @@ test('a replica that restarts loads its snapshot and executes the slots after it
 function loseLogTail(disk: MemoryDisk, after: number): void {
   disk.records = disk.records.filter((record) => !('slot' in record) || record.slot <= after);
   for (const slot of disk.values.keys()) if (slot > after) disk.values.delete(slot);
-  disk.lastSlot = after;
 }
 
 test('a log that ends before the snapshot is truncated, so that it has no gap', async () => {

@@ -1,6 +1,6 @@
 /**
  * Building blocks for durable storage: in-memory log state, binary encoding and damage reports.
- * This private package is bundled into @rsl/log-file, @rsl/log-nvm and @rsl/snapshot.
+ * This private package is bundled into the log stores, @rsl/snapshot and @rsl/testing.
  *
  * The separate entry points `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a
  * worker thread can import them cheaply. The entry point `acceptor-state` performs no I/O.

@@ -25,6 +25,11 @@ export class MetadataRecords {
     return this.#decidedThrough?.slot ?? 0;
   }
 
+  /** The duration of the longest lease, or 0 if there is none. */
+  get leaseMs(): number {
+    return this.#lease?.leaseMs ?? 0;
+  }
+
   /**
    * Raises the promised ballot to at least `ballot`. Call this for votes too: a vote implies a
    * promise, which must outlive the vote's record.
@@ -62,7 +67,7 @@ export class MetadataRecords {
         if (record.slot >= this.decidedThrough) this.#decidedThrough = record;
         break;
       case 'lease':
-        if (record.leaseMs >= (this.#lease?.leaseMs ?? 0)) this.#lease = record;
+        if (record.leaseMs >= this.leaseMs) this.#lease = record;
         break;
       case 'skipped-slots':
         this.#skippedSlots = record;

@@ -1,15 +1,16 @@
 /** The simulated disk behind `memoryLog`, with hooks for injecting faults. */
 import type { Ballot, RslError, Slot } from '@rsl/core';
-import {
-  compareBallots,
-  higherBallot,
-  type LogInfo,
-  type LogRecord,
-  sameBallot,
-  type StoredValue,
-  type VoteBounds,
-  zeroBallot,
-} from '@rsl/core/protocol';
+import type { LogInfo, LogRecord, StoredValue, VoteBounds } from '@rsl/core/protocol';
+import { sameBallot } from '@rsl/core/protocol';
+import { AcceptorState, replacesValue } from '@rsl/storage/acceptor-state';
+
+/** Truncation deletes the superseded records of these kinds, which would otherwise pile up. */
+const compactedKinds = new Set<LogRecord['kind']>([
+  'decided-through',
+  'divergence',
+  'skipped-slots',
+  'store-versions',
+]);
 
 /** An append that is not durable yet. */
 export interface PendingAppend {
@@ -23,29 +24,22 @@ export interface PendingAppend {
  * a replica, reuse its disk; to lose unsynced writes, call `crash()` first.
  *
  * Appends are atomic and ordered, so a crash retains a prefix of them. This disk does not model
- * partial writes; the real log stores have their own tests for those.
+ * partial writes; the real log stores have their own tests for those. It derives the acceptor's
+ * state from its records with the same code as they do.
  */
 export class MemoryDisk {
   /** The log's random ID. Undefined until the disk is first opened. */
   store: string | undefined;
-  firstSlot: Slot = 1;
-  lastSlot: Slot = 0;
   /** Durable records, in append order. */
   records: LogRecord[] = [];
   readonly values = new Map<Slot, StoredValue>();
-  /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
-  readonly damaged = new Map<Slot, Ballot>();
-  readonly #damagedDecisions = new Set<Slot>();
-  /** Set if the newest records were lost. See `LogInfo.lostTail`. */
-  lostTail: VoteBounds | undefined;
-  /** The highest slot and ballot of any vote under the current store ID. Survives `loseTail`. */
-  #voteBounds = { through: 0, ballot: zeroBallot };
+  #acceptor = new AcceptorState();
+  /** The headers of the records whose values are corrupt. These records are not in `records`. */
+  #corrupt: Omit<StoredValue, 'value'>[] = [];
   /** The total size of `values`, which the store reports as its disk usage. */
   bytes = 0;
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
-  /** The duration of the longest lease recorded in the log. */
-  leaseMs = 0;
   /** Test hook: the free space that the store reports. */
   bytesFree: number = Number.MAX_SAFE_INTEGER;
   /** Test hook: the space for values. An append that exceeds it fails with RSL_STORAGE_FULL. */
@@ -75,6 +69,29 @@ export class MemoryDisk {
   /** Test hook: called just before the slots below `before` are deleted. */
   onTruncate: (before: Slot) => void = () => {};
 
+  get firstSlot(): Slot {
+    return this.#acceptor.firstSlot;
+  }
+
+  get lastSlot(): Slot {
+    return this.#acceptor.lastSlot;
+  }
+
+  /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
+  get damaged(): ReadonlyMap<Slot, Ballot> {
+    return this.#acceptor.damaged;
+  }
+
+  /** Set if the newest records were lost. See `LogInfo.lostTail`. */
+  get lostTail(): VoteBounds | undefined {
+    return this.#acceptor.lostTail;
+  }
+
+  /** The duration of the longest lease recorded in the log. */
+  get leaseMs(): number {
+    return this.#acceptor.metadata.leaseMs;
+  }
+
   /** Simulates a process crash. Of the pending appends, only the first `appendsKept` persist. */
   crash(appendsKept = 0): void {
     const pending = this.pending;
@@ -96,86 +113,53 @@ export class MemoryDisk {
     if (records.length > 0) this.position += 1;
     for (const record of records) {
       this.records.push(record);
-      if (record.kind === 'lease') this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
-      if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
-      else if (record.kind === 'decided') this.#put(record.slot, undefined, record.value);
-      if (record.kind === 'vote') {
-        const bounds = this.#voteBounds;
-        bounds.through = Math.max(bounds.through, record.slot);
-        bounds.ballot = higherBallot(bounds.ballot, record.vote.ballot);
-      }
+      this.#applyRecord(record);
+      if (isValueRecord(record)) this.#put(record);
       this.onPersisted(record);
     }
+  }
+
+  /** See `LogStore.recover`. */
+  recover(visit: (record: LogRecord) => void): void {
+    this.#rebuildAcceptor();
+    const replay = this.#acceptor.startReplay(visit);
+    for (const record of this.records)
+      if (!isValueRecord(record) || record.slot >= this.firstSlot) replay.visit(record);
+    replay.finish();
   }
 
   /** See `LogStore.truncate`. */
   truncate(before: Slot): void {
     this.onTruncate(before);
-    this.#retainPromise(before);
+    this.#acceptor.truncate(before);
     // Do not count up to `before`, which may be trillions of slots ahead in a restored group.
-    for (const slot of [...this.values.keys(), ...this.damaged.keys(), ...this.#damagedDecisions]) {
-      if (slot >= before) continue;
-      this.#deleteValue(slot);
-      this.damaged.delete(slot);
-      this.#damagedDecisions.delete(slot);
-    }
-    this.firstSlot = Math.max(this.firstSlot, before);
-    if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
-    const decidedThrough = this.#decidedThrough();
-    const latestVersions = this.records.findLast(({ kind }) => kind === 'store-versions');
-    const latestSkips = this.records.findLast(({ kind }) => kind === 'skipped-slots');
-    const latestDivergence = this.records.findLast(({ kind }) => kind === 'divergence');
-    this.records = this.records.filter((record) => {
-      if (record.kind === 'divergence') return record === latestDivergence;
-      if (record.kind === 'skipped-slots') return record === latestSkips;
-      if (record.kind === 'decided-through') return record.slot === decidedThrough;
-      if (record.kind === 'store-versions') return record === latestVersions;
-      return (record.kind !== 'vote' && record.kind !== 'decided') || record.slot >= this.firstSlot;
-    });
-  }
-
-  #decidedThrough(): Slot {
-    let decidedThrough = 0;
+    for (const slot of this.values.keys()) if (slot < before) this.#deleteValue(slot);
+    this.#corrupt = this.#corrupt.filter(({ slot }) => slot >= before);
+    // The replay adds a promise record if the vote with the highest ballot is deleted.
+    const metadata = this.#acceptor.metadata.records();
+    const retained: LogRecord[] = [];
+    const replay = this.#acceptor.startReplay((record) => retained.push(record));
     for (const record of this.records) {
-      if (record.kind === 'decided-through') decidedThrough = Math.max(decidedThrough, record.slot);
+      const isRetained = isValueRecord(record)
+        ? record.slot >= this.firstSlot
+        : !compactedKinds.has(record.kind) || metadata.includes(record);
+      if (isRetained) replay.visit(record);
     }
-    return decidedThrough;
-  }
-
-  /**
-   * Writes a promise record if truncation would delete the vote with the highest ballot. A vote
-   * implies a promise, which must not be lost.
-   */
-  #retainPromise(before: Slot): void {
-    let highestTruncated = zeroBallot;
-    let highestRetained = zeroBallot;
-    for (const record of this.records) {
-      if (record.kind === 'promise') highestRetained = higherBallot(highestRetained, record.ballot);
-      else if (record.kind === 'vote') {
-        if (record.slot < before)
-          highestTruncated = higherBallot(highestTruncated, record.vote.ballot);
-        else highestRetained = higherBallot(highestRetained, record.vote.ballot);
-      }
-    }
-    for (const [slot, damagedBallot] of this.damaged) {
-      if (slot < before) highestTruncated = higherBallot(highestTruncated, damagedBallot);
-    }
-    if (compareBallots(highestTruncated, highestRetained) > 0)
-      this.records.push({ kind: 'promise', ballot: highestTruncated });
+    replay.finish();
+    this.records = retained;
   }
 
   /** Switches to a new store ID, and deletes all promises and all votes in undecided slots. */
   changeStoreId(store: string): void {
-    const decidedThrough = this.#decidedThrough();
-    const isRetained = (record: LogRecord): boolean =>
-      record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= decidedThrough);
-    this.records = this.records.filter(isRetained);
-    for (const [slot, { ballot }] of this.values) {
-      if (ballot !== undefined && slot > decidedThrough) this.#deleteValue(slot);
-    }
-    for (const slot of this.damaged.keys()) if (slot > decidedThrough) this.damaged.delete(slot);
-    this.lostTail = undefined;
-    this.#voteBounds = { through: 0, ballot: zeroBallot };
+    this.#acceptor.applyStoreIdChange();
+    const isObsolete = ({ slot, ballot }: Omit<StoredValue, 'value'>): boolean =>
+      this.#acceptor.isObsoleteVote(slot, ballot, /* hasOldStoreId */ true);
+    this.records = this.records.filter((record) =>
+      isValueRecord(record) ? !isObsolete(storedValueOf(record)) : record.kind !== 'promise',
+    );
+    this.#corrupt = this.#corrupt.filter((header) => !isObsolete(header));
+    for (const stored of this.values.values())
+      if (isObsolete(stored)) this.#deleteValue(stored.slot);
     this.store = store;
     this.position += 1;
     this.copyStatus = 'original';
@@ -186,9 +170,13 @@ export class MemoryDisk {
     const stored = this.values.get(slot);
     if (stored === undefined) return false;
     const { ballot } = stored;
-    if (ballot === undefined) this.#damageDecision(slot);
-    else this.#damageVote(slot, ballot);
-    this.#deleteValue(slot);
+    const holdsValue = (record: LogRecord): boolean =>
+      ballot === undefined
+        ? record.kind === 'decided' && record.slot === slot
+        : record.kind === 'vote' && record.slot === slot && sameBallot(record.vote.ballot, ballot);
+    this.records = this.records.filter((record) => !holdsValue(record));
+    this.#corrupt.push({ slot, ballot });
+    this.#rebuildSlots(new Set([slot]));
     return true;
   }
 
@@ -198,94 +186,72 @@ export class MemoryDisk {
    * if a remaining `decided-through` record covers its slot. Call this while the log is closed.
    */
   loseTail(count: number): void {
+    const { voteBounds } = this.#acceptor;
     const tail = this.records.splice(Math.max(0, this.records.length - count));
-    const decidedThrough = this.#decidedThrough();
+    this.#rebuildAcceptor();
+    const { decidedThrough } = this.#acceptor.metadata;
     const slots = new Set<Slot>();
     for (const record of tail) {
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
-    for (const slot of slots) this.#deleteValue(slot);
-    // Rebuild those slots from any older records that survive.
-    for (const record of this.records) {
-      if (!isValueRecord(record) || !slots.has(record.slot)) continue;
-      if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
-      else this.#put(record.slot, undefined, record.value);
-    }
-    this.lastSlot = [...this.values.keys()].reduce((a, b) => Math.max(a, b), 0);
-    this.lostTail = { ...this.#voteBounds };
-    this.records.push({ kind: 'promise', ballot: this.lostTail.ballot });
+    this.records.push({ kind: 'promise', ballot: voteBounds.ballot });
+    this.#acceptor.applyLostTail(voteBounds);
+    this.#rebuildSlots(slots);
   }
 
   /** Returns a point-in-time copy, which a store cannot distinguish from the original. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk();
     copy.store = this.store;
-    copy.firstSlot = this.firstSlot;
-    copy.lastSlot = this.lastSlot;
     copy.records = [...this.records];
+    copy.#corrupt = [...this.#corrupt];
+    copy.#rebuildAcceptor(this.#acceptor);
     for (const [slot, value] of this.values) copy.values.set(slot, value);
-    for (const [slot, ballot] of this.damaged) copy.damaged.set(slot, ballot);
-    for (const slot of this.#damagedDecisions) copy.#damagedDecisions.add(slot);
-    copy.lostTail = this.lostTail;
-    copy.#voteBounds = { ...this.#voteBounds };
     copy.bytes = this.bytes;
     copy.position = this.position;
-    copy.leaseMs = this.leaseMs;
     copy.isUnreadable = this.isUnreadable;
     copy.onPersisted = this.onPersisted;
     copy.onTruncate = this.onTruncate;
     return copy;
   }
 
-  /** Stores a vote's value or, if `ballot` is undefined, a decided value. */
-  #put(slot: Slot, ballot: StoredValue['ballot'], value: StoredValue['value']): void {
-    if (slot < this.firstSlot) return;
-    const existing = this.values.get(slot);
-    // A decided value takes precedence over any vote.
-    if (ballot !== undefined && existing !== undefined && existing.ballot === undefined) return;
-    if (!this.#canReplaceDamaged(slot, ballot)) return;
-    this.damaged.delete(slot);
-    this.#damagedDecisions.delete(slot);
-    this.values.set(slot, { slot, ballot, value });
-    this.lastSlot = Math.max(this.lastSlot, slot);
-    this.bytes += value.bytes.length - (existing?.value.bytes.length ?? 0);
+  /** Derives the acceptor's state from the records, as a real log does when it is opened. */
+  #rebuildAcceptor({ firstSlot, lostTail } = this.#acceptor): void {
+    this.#acceptor = new AcceptorState();
+    this.#acceptor.truncate(firstSlot);
+    if (lostTail !== undefined) this.#acceptor.applyLostTail(lostTail);
+    // Apply the corrupt values first, so that any intact record can replace them.
+    for (const { slot, ballot } of this.#corrupt) this.#acceptor.applyLostValue(slot, ballot);
+    for (const record of this.records) this.#applyRecord(record);
+  }
+
+  /** After a fault, restores the values of `slots` from the records that survive. */
+  #rebuildSlots(slots: ReadonlySet<Slot>): void {
+    this.#rebuildAcceptor();
+    for (const slot of slots) this.#deleteValue(slot);
+    for (const record of this.records)
+      if (isValueRecord(record) && slots.has(record.slot)) this.#put(record);
+  }
+
+  #applyRecord(record: LogRecord): void {
+    if (isValueRecord(record)) this.#acceptor.applyValue(record.slot, ballotOf(record));
+    else this.#acceptor.metadata.apply(record);
+  }
+
+  #put(record: ValueRecord): void {
+    const stored = storedValueOf(record);
+    const { slot, ballot, value } = stored;
+    if (slot < this.firstSlot || this.#acceptor.lost.isDamaged(slot)) return;
+    const previous = this.values.get(slot);
+    if (!replacesValue(previous, ballot)) return;
+    this.values.set(slot, stored);
+    this.bytes += value.bytes.length - (previous?.value.bytes.length ?? 0);
   }
 
   #deleteValue(slot: Slot): void {
     this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
     this.values.delete(slot);
-  }
-
-  /**
-   * Returns whether a value may be stored in `slot`, which may be damaged. A decided value (no
-   * `ballot`) is always allowed. In a damaged slot, a vote may replace only a vote with the same or
-   * a lower ballot.
-   */
-  #canReplaceDamaged(slot: Slot, ballot: Ballot | undefined): boolean {
-    const damagedBallot = this.damaged.get(slot);
-    if (damagedBallot === undefined || ballot === undefined) return true;
-    return !this.#damagedDecisions.has(slot) && higherBallot(ballot, damagedBallot) === ballot;
-  }
-
-  #damageVote(slot: Slot, ballot: Ballot): void {
-    this.records = this.records.filter(
-      (r) => r.kind !== 'vote' || r.slot !== slot || !sameBallot(r.vote.ballot, ballot),
-    );
-    this.damaged.set(slot, ballot);
-  }
-
-  /** Drops a decided value, and marks the slot as damaged with the highest ballot of its votes. */
-  #damageDecision(slot: Slot): void {
-    this.records = this.records.filter((r) => r.kind !== 'decided' || r.slot !== slot);
-    let highestVoteBallot = this.damaged.get(slot) ?? zeroBallot;
-    for (const record of this.records) {
-      if (record.kind === 'vote' && record.slot === slot) {
-        highestVoteBallot = higherBallot(highestVoteBallot, record.vote.ballot);
-      }
-    }
-    this.damaged.set(slot, highestVoteBallot);
-    this.#damagedDecisions.add(slot);
   }
 }
 
@@ -300,3 +266,13 @@ export function valueBytesOf(records: readonly LogRecord[]): number {
 }
 
 const isValueRecord = (record: LogRecord) => record.kind === 'vote' || record.kind === 'decided';
+
+type ValueRecord = Extract<LogRecord, { kind: 'vote' | 'decided' }>;
+
+const ballotOf = (record: ValueRecord) => (record.kind === 'vote' ? record.vote.ballot : undefined);
+
+const storedValueOf = (record: ValueRecord): StoredValue => ({
+  slot: record.slot,
+  ballot: ballotOf(record),
+  value: record.kind === 'vote' ? record.vote.value : record.value,
+});

@@ -44,8 +44,6 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   };
 }
 
-const noDamage: LogInfo['damaged'] = new Map();
-
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
   readonly #scheduleWrite: (run: () => void) => void;
@@ -70,11 +68,7 @@ class MemoryLogStore implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    const { firstSlot } = this.#disk;
-    for (const record of this.#disk.records) {
-      const hasSlot = record.kind === 'vote' || record.kind === 'decided';
-      if (!hasSlot || record.slot >= firstSlot) visit(record);
-    }
+    this.#disk.recover(visit);
     return this.info();
   }
 
@@ -86,13 +80,13 @@ class MemoryLogStore implements LogStore {
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    const { firstSlot, values } = this.#disk;
+    const { firstSlot, values, damaged } = this.#disk;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const result: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
       const stored = values.get(slot);
-      if (this.#disk.damaged.has(slot) || (stored !== undefined && this.#disk.isUnreadable(slot))) {
+      if (damaged.has(slot) || (stored !== undefined && this.#disk.isUnreadable(slot))) {
         throw new CorruptionError('memory', slot, `the value of slot ${slot} cannot be read`);
       }
       if (stored === undefined) break;
@@ -134,7 +128,7 @@ class MemoryLogStore implements LogStore {
       bytesFree: Math.min(bytesFree, this.#unusedBytes),
       position,
       copyStatus,
-      damaged: damaged.size === 0 ? noDamage : new Map(damaged),
+      damaged,
       lostTail: this.#disk.lostTail,
       mode: 'memory',
     };

@@ -42,7 +42,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/snapshot',
     '@rsl/testing',
   ],
-  'packages/testing': ['@rsl/bytes', '@rsl/contracts', '@rsl/core'],
+  'packages/testing': ['@rsl/bytes', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/storage': ['@rsl/contracts', '@rsl/core'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],

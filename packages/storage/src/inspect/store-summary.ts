@@ -102,7 +102,7 @@ export class StoreSummary {
       bootstrap: findRecord('bootstrap')?.membership,
       start: start && { count: start.count, nonce: start.nonce },
       storeVersions: findRecord('store-versions')?.storeVersions ?? [],
-      leaseMs: findRecord('lease')?.leaseMs ?? 0,
+      leaseMs: metadata.leaseMs,
       skippedSlots: findRecord('skipped-slots')?.slots ?? [],
       position,
       copied: this.#wereFilesCopied,
