@@ -3,7 +3,7 @@ import { mkdirSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
-import { CorruptionError, StorageError } from '@rsl/core';
+import { CorruptionError, RslError } from '@rsl/core';
 import Database from 'libsql';
 
 /** Holds the lock until closed. `EXTRA` syncs the file, its journal and their directory. */
@@ -40,9 +40,9 @@ export class ItemTable {
     } catch (cause) {
       if ((cause as { code?: unknown }).code === 'SQLITE_BUSY') {
         const message = `${path} is in use by another process; stop it or use another directory`;
-        throw new StorageError('RSL_STORAGE_LOCKED', message, { cause });
+        throw new RslError('RSL_STORAGE_LOCKED', message, { cause });
       }
-      throw new StorageError('RSL_STORAGE_UNUSABLE', `cannot open ${path}`, { cause });
+      throw new RslError('RSL_STORAGE_UNUSABLE', `cannot open ${path}`, { cause });
     }
   }
 

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { LogTruncatedError, type RslError, StorageError } from '@rsl/core';
+import { LogTruncatedError, RslError } from '@rsl/core';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
 import type { Factory, LogInfo, LogRecord, LogStore, Slot, StoredValue } from '@rsl/core/protocol';
 import { ItemTable } from './item-table.ts';
@@ -41,7 +41,7 @@ class SqliteLogStore implements LogStore {
   constructor(table: ItemTable, owner: string) {
     const header = table.find('position = ?', 0)?.content as Header | undefined;
     if (header !== undefined && header.owner !== owner) {
-      throw new StorageError('RSL_WRONG_STORE', `${table.path} belongs to ${header.owner}`);
+      throw new RslError('RSL_WRONG_STORE', `${table.path} belongs to ${header.owner}`);
     }
     this.#table = table;
     this.#created = header === undefined;
@@ -133,7 +133,7 @@ class SqliteLogStore implements LogStore {
     } catch (cause) {
       // After a failed write the contents of the disk are unknown, so never write again.
       const message = `cannot write to ${this.#table.path}; fix the disk and restart`;
-      this.#failure = new StorageError('RSL_STORAGE_FAILED', message, { cause });
+      this.#failure = new RslError('RSL_STORAGE_FAILED', message, { cause });
     }
   }
 

@@ -5,8 +5,8 @@
 import {
   type Batch,
   type BatchResults,
-  IncompatibleError,
   type Role,
+  RslError,
   type SlotContext,
   type StateMachine,
 } from '@rsl/core';
@@ -206,7 +206,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * Throws IncompatibleError if the command is not a bundle, which means that another application
+   * Throws RSL_INCOMPATIBLE if the command is not a bundle, which means that another application
    * wrote the log. A client cannot cause this error, because malformed bundles are refused before
    * they enter the log.
    */
@@ -219,7 +219,8 @@ export class KeyValueMachine implements StateMachine {
         isKnown && end - start > 1 && (respVersion === 2 || respVersion === 3);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      throw new IncompatibleError(
+      throw new RslError(
+        'RSL_INCOMPATIBLE',
         `slot ${batch.slot} holds a command of another application, not of rsl-server; check ` +
           "--data and --members, or open the data with that application's own state machine",
       );
@@ -236,7 +237,8 @@ export class KeyValueMachine implements StateMachine {
   #checkCapacity(usedBytes: number): void {
     if (usedBytes <= this.#capacityBytes) return;
     const heapMiB = Math.ceil(heapBytesNeededFor(usedBytes) / 2 ** 20);
-    throw new IncompatibleError(
+    throw new RslError(
+      'RSL_INCOMPATIBLE',
       `this server has too little memory: the group's keys take ${usedBytes} bytes, but its heap ` +
         `can hold only ${this.#capacityBytes}; restart it with ` +
         `NODE_OPTIONS=--max-old-space-size=${heapMiB} or more, and raise any container limit`,

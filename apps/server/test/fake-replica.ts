@@ -3,19 +3,17 @@ import { EventEmitter } from 'node:events';
 import {
   type Alarm,
   type CallOptions,
-  ClosedError,
   defaultLimits,
-  type ResultListener,
-  type SessionId,
-  type SessionRelay,
   type ReadLevel,
   type Replica,
   type ReplicaEvents,
   type ReplicaMetrics,
   type ReplicaStatus,
-  type RslError,
+  type ResultListener,
+  RslError,
+  type SessionId,
+  type SessionRelay,
   type StateMachine,
-  VersionNotActiveError,
 } from '@rsl/core';
 
 type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ResultListener };
@@ -189,7 +187,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   }
 
   executed(): AsyncIterable<never> {
-    throw new ClosedError('the fake replica does not retain executed commands');
+    throw new RslError('RSL_CLOSED', 'the fake replica does not retain executed commands');
   }
 
   async bootstrap(): Promise<'bootstrapped' | 'already-bootstrapped'> {
@@ -280,7 +278,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   }
 
   async close(): Promise<void> {
-    const error = new ClosedError('the fake replica is closed');
+    const error = new RslError('RSL_CLOSED', 'the fake replica is closed');
     this.#failures.push(error);
   }
 
@@ -297,7 +295,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   #executeProposal({ commands, results }: Proposal): void {
     for (const [i, command] of commands.entries()) {
       const version = this.#machine.commandVersion?.(command, 0, command.length) ?? 1;
-      if (version > this.version) results.error(i, new VersionNotActiveError('too new'));
+      if (version > this.version)
+        results.error(i, new RslError('RSL_VERSION_NOT_ACTIVE', 'too new'));
       else results.result(i, this.executeNow(command));
     }
   }

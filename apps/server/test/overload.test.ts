@@ -1,7 +1,7 @@
 /** Surplus, stalled and flooding clients cost bounded memory, descriptors and time. */
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
-import { NotLeaderError, type Replica, silentLogger } from '@rsl/core';
+import { type Replica, RslError, silentLogger } from '@rsl/core';
 import { BufferBudget, WorkShare } from '@rsl/client/internal';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -156,7 +156,7 @@ test('reads only a few round trips ahead in a pipeline of alternating commands',
 
 test.each([
   ['RSL_OVERLOADED', undefined],
-  ['RSL_NOT_LEADER', new NotLeaderError('no leader')],
+  ['RSL_NOT_LEADER', new RslError('RSL_NOT_LEADER', 'no leader')],
 ])(
   'a write that expires in the pipeline fails with %s and is not proposed',
   async (code, error) => {

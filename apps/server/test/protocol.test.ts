@@ -1,10 +1,5 @@
 /** Connection behaviour over a real socket: pipelining, read levels, transactions and closing. */
-import {
-  CommandTooLargeError,
-  OutcomeUnknownError,
-  OverloadedError,
-  NotLeaderError,
-} from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RedisClient } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
@@ -254,7 +249,7 @@ test('the expiry of a watched key counts as a change', async () => {
 });
 
 test('EXEC fails after a failed WATCH, because changes cannot be detected', async () => {
-  server.replica.failNext(new NotLeaderError('no leader'));
+  server.replica.failNext(new RslError('RSL_NOT_LEADER', 'no leader'));
   expect(await client.pipeline(['WATCH', 'a'], ['MULTI'], ['SET', 'a', 1], ['EXEC'])).toEqual([
     respError('RSL_NOT_LEADER no leader'),
     'OK',
@@ -264,7 +259,7 @@ test('EXEC fails after a failed WATCH, because changes cannot be detected', asyn
 });
 
 test('a replica error becomes the reply to every affected command', async () => {
-  server.replica.failNext(new OutcomeUnknownError('leadership was lost'));
+  server.replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'leadership was lost'));
   expect(await client.pipeline(['SET', 'a', 1], ['SET', 'b', 1], ['GET', 'a'])).toEqual([
     respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
     respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
@@ -363,7 +358,7 @@ test('a closing server answers pending commands and refuses new connections', as
 });
 
 test('a command that is too large for the group fails alone', async () => {
-  const error = new CommandTooLargeError(100_000, 70_000, 'the size that every member can handle');
+  const error = new RslError('RSL_COMMAND_TOO_LARGE', 'a command of 100000 bytes is too large');
   server.replica.failNext(error);
   expect(await client.pipeline(['SET', 'a', 'x'.repeat(100_000)], ['INCR', 'a'])).toEqual([
     respError(`RSL_COMMAND_TOO_LARGE ${error.message}`),

@@ -1,6 +1,6 @@
 /** Pub/sub: its protocol, its counts across replicas, and when a subscriber is disconnected. */
 import { Readable } from 'node:stream';
-import { ClosedError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeServerBundle } from '../src/bundle/server-bundle.ts';
 import type { ClientLimits } from '../src/client-limits.ts';
@@ -149,7 +149,7 @@ test('a snapshot load disconnects subscribers, and new ones are served', async (
 
 test('a server that cannot reach the group disconnects its subscribers', async () => {
   const { server, subscriber, client } = await start({ subscriptionRenewalMs: 5, timeoutMs: 100 });
-  vi.spyOn(server.replica, 'propose').mockRejectedValue(new ClosedError('no quorum'));
+  vi.spyOn(server.replica, 'propose').mockRejectedValue(new RslError('RSL_CLOSED', 'no quorum'));
   expect(await subscriber.reply()).toBeUndefined();
   expect(await client.call('PING')).toBe('PONG');
 });
@@ -185,7 +185,7 @@ test('a large subscription survives a failed proposal, and a larger one is refus
   const names = Array.from({ length: 100 }, (_, i) => String(i).padEnd(1_000, '-'));
   expect(textOf(await subscriber.call('PSUBSCRIBE', ...names))).toMatch(/^ERR too many/);
   expect(textOf(await subscriber.call('SUBSCRIBE', names.join('')))).toMatch(/at most 8192 bytes/);
-  server.replica.failNext(new ClosedError('no quorum'));
+  server.replica.failNext(new RslError('RSL_CLOSED', 'no quorum'));
   await subscriber.call('SUBSCRIBE', ...names);
   expect(await client.call('PUBSUB', 'CHANNELS')).toHaveLength(101);
 });

@@ -1,5 +1,5 @@
 /** SAVE, BGSAVE and RSL.SNAPSHOT, with a fake snapshot layer. */
-import { silentLogger, StorageError } from '@rsl/core';
+import { RslError, silentLogger } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { afterEach, expect, test } from 'vitest';
@@ -136,7 +136,7 @@ test('RSL.SNAPSHOT FETCH returns the fetched snapshot, or says that there is non
 
 test('a failed save is reported in its reply and in INFO', async () => {
   const { fake, admin, client } = await startServer();
-  const error = new StorageError('RSL_STORAGE_FULL', 'disk full');
+  const error = new RslError('RSL_STORAGE_FULL', 'disk full');
   const saving = client.call('SAVE');
   await fake.saveRequested;
   admin.onProgress({ kind: 'save-failed', slot: 8, error });

@@ -1,5 +1,5 @@
 /** A replica failure that happens while the server is still starting. */
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { LogSink } from '@rsl/core/internal';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
@@ -19,7 +19,7 @@ vi.mock('@rsl/core', async (load) => {
 
 /** Emits `stopped` once, in the turn after `fail`, to the listeners registered by then. */
 class FailingReplica extends FakeReplica {
-  fail(error: StorageError): void {
+  fail(error: RslError): void {
     setImmediate(() => this.emit('stopped', { error }));
   }
 }
@@ -29,7 +29,7 @@ test('the process exits if the replica stops before clients are served', async (
   const writeStderr = vi.spyOn(LogSink.prototype, 'write').mockReturnValue();
   const replica = new FailingReplica(new KeyValueMachine(1_000));
   started.replica = replica;
-  replica.fail(new StorageError('RSL_STORAGE_FAILED', 'the disk is gone'));
+  replica.fail(new RslError('RSL_STORAGE_FAILED', 'the disk is gone'));
   const inspectActions = { inspectLog: async () => {}, inspectSnapshots: async () => {} };
   const otherActions = { join: async () => {}, status: async () => {}, ...inspectActions };
   const args = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { DeviceUnavailableError, RslError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 
 /** Describes one compiler invocation. */
 export interface CompileOptions {
@@ -20,7 +20,7 @@ const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 /**
  * Runs the C++ compiler given by `$CXX`, or g++ by default.
  *
- * @throws DeviceUnavailableError if the compiler or a system header is missing.
+ * @throws RSL_DEVICE_UNAVAILABLE if the compiler or a system header is missing.
  */
 export function compile({ sources, output, flags = [], headers = {} }: CompileOptions): void {
   const [compiler = 'g++', ...compilerArgs] = (process.env['CXX'] ?? 'g++').split(' ');
@@ -34,7 +34,9 @@ export function compile({ sources, output, flags = [], headers = {} }: CompileOp
   );
   if (error !== undefined) {
     const advice = 'install a C++ compiler (Debian: apt-get install g++), or set CXX';
-    throw new DeviceUnavailableError(`${compiler}: ${error.message}; ${advice}`, { cause: error });
+    throw new RslError('RSL_DEVICE_UNAVAILABLE', `${compiler}: ${error.message}; ${advice}`, {
+      cause: error,
+    });
   }
   if (status === 0) {
     process.stderr.write(stderr);
@@ -45,7 +47,8 @@ export function compile({ sources, output, flags = [], headers = {} }: CompileOp
   for (const [header, debianPackage] of Object.entries(headers)) {
     if (!stderr.includes(`${header}: No such file`)) continue;
     const advice = `install it (Debian: apt-get install ${debianPackage})`;
-    throw new DeviceUnavailableError(`the header ${header} is missing; ${advice}`);
+    throw new RslError('RSL_DEVICE_UNAVAILABLE', `the header ${header} is missing; ${advice}`);
   }
-  throw new RslError('RSL_INTERNAL', 'none', `${compiler} exited with code ${status}:\n${stderr}`);
+  const message = `${compiler} exited with code ${status}:\n${stderr}`;
+  throw new RslError('RSL_INTERNAL', message, { outcome: 'none' });
 }

@@ -6,27 +6,29 @@
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { DeviceUnavailableError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { type NativePackage, resolveNativePackage, buildTarget } from './native-package.ts';
 
 /**
  * Loads the addon of the package `name`, and casts its exports to `Exports` without a check.
  * `moduleUrl` is the `import.meta.url` of a module in that package. Any thread can call this.
  *
- * @throws DeviceUnavailableError, with build instructions, if the addon is missing or unloadable.
+ * @throws RSL_DEVICE_UNAVAILABLE, with build instructions, if the addon is missing or unloadable.
  */
 export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
   const nativePackage = resolveNativePackage(name, moduleUrl);
   if (!existsSync(nativePackage.file)) {
     const problem = `${name} has no native addon for ${buildTarget}`;
-    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(nativePackage)}`);
+    throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; ${formatAdvice(nativePackage)}`);
   }
   try {
     return createRequire(moduleUrl)(nativePackage.file) as Exports;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const problem = `${name}: failed to load the native addon (${reason})`;
-    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(nativePackage)}`, { cause });
+    throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; ${formatAdvice(nativePackage)}`, {
+      cause,
+    });
   }
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { DeviceUnavailableError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 
 /** The OS and CPU. The Node version is omitted: one Node-API binary runs on Node 20 and later. */
 export const buildTarget = `${process.platform}-${process.arch}`;
@@ -33,7 +33,8 @@ export function resolveNativePackage(name: string, moduleUrl: string): NativePac
   try {
     manifestPath = createRequire(moduleUrl).resolve(`${name}/package.json`);
   } catch (cause) {
-    throw new DeviceUnavailableError(
+    throw new RslError(
+      'RSL_DEVICE_UNAVAILABLE',
       `cannot resolve ${name} from ${moduleUrl} to find its native addon; ` +
         'mark the package as external in your bundler, and install it',
       { cause },

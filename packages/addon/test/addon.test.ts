@@ -2,7 +2,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { DeviceUnavailableError } from '@rsl/core';
 import { afterEach, expect, test, vi } from 'vitest';
 import { buildAddon, readNativePackage } from '../src/build.ts';
 import { loadAddon } from '../src/index.ts';
@@ -37,7 +36,7 @@ test('names the build command if the addon is missing, and loads it once built',
   const build = path.join(folder, 'build.js');
   fs.writeFileSync(build, '');
   const load = (): Sum => loadAddon<Sum>('@rsl/tiny', moduleUrl);
-  expect(load).toThrow(DeviceUnavailableError);
+  expect(load).toThrow(expect.objectContaining({ code: 'RSL_DEVICE_UNAVAILABLE' }));
   expect(load).toThrow(`build it with "node ${build}", which needs a C++ compiler`);
 
   buildAddon(readNativePackage(folder));
@@ -50,7 +49,7 @@ test("reports the loader's error for an addon built for another platform", () =>
   fs.mkdirSync(path.dirname(file));
   fs.writeFileSync(file, 'for another machine');
   const load = (): Sum => loadAddon<Sum>('@rsl/tiny', moduleUrl);
-  expect(load).toThrow(DeviceUnavailableError);
+  expect(load).toThrow(expect.objectContaining({ code: 'RSL_DEVICE_UNAVAILABLE' }));
   expect(load).toThrow(/failed to load the native addon \(.*(too short|invalid ELF header)/);
 });
 
@@ -70,7 +69,9 @@ test('names the package for a missing compiler or header; other failures are int
 
   const source = path.join(addon.folder, 'native', 'sum.cc');
   fs.writeFileSync(source, '#include <infiniband/none.h>\n');
-  expect(() => buildAddon(addon)).toThrow(DeviceUnavailableError);
+  expect(() => buildAddon(addon)).toThrow(
+    expect.objectContaining({ code: 'RSL_DEVICE_UNAVAILABLE' }),
+  );
   expect(() => buildAddon(addon)).toThrow('apt-get install libnone-dev');
 
   fs.writeFileSync(source, 'int wrong = "words";\n');

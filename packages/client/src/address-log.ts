@@ -2,14 +2,7 @@
  * Records the result of a client's last attempt to connect to each address, and builds errors that
  * list these results.
  */
-import {
-  ClientRefusedError,
-  ConnectError,
-  NotLeaderError,
-  OutcomeUnknownError,
-  type RslError,
-  UnreachableError,
-} from '@rsl/core';
+import { ConnectError, RslError } from '@rsl/core';
 
 export interface AddressAnswer {
   /**
@@ -77,13 +70,13 @@ export class AddressLog {
     if (mayExecute) return this.#outcomeUnknownError('the command timed out');
     if (hasReachedReplica) {
       const problem = `no leader of group ${this.#group} answered before the timeout`;
-      return new NotLeaderError(...this.#buildErrorArgs(problem, 'Try again'));
+      return new RslError('RSL_NOT_LEADER', ...this.#buildErrorArgs(problem, 'Try again'));
     }
     const problem = `no replica of group ${this.#group} was reached before the timeout`;
     const advice = [...this.#configured.values()].some(({ kind }) => kind === 'refusal')
       ? 'Some addresses refused this client; check the options `group`, `addresses` and `tls`'
       : 'Check the addresses, and that the replicas are running';
-    return new UnreachableError(...this.#buildErrorArgs(problem, advice));
+    return new RslError('RSL_UNREACHABLE', ...this.#buildErrorArgs(problem, advice));
   }
 
   /** The error for a call that fails because `isRefusedEverywhere` is true. */
@@ -96,7 +89,7 @@ export class AddressLog {
       : `no address serves group ${this.#group}`;
     const advice = hasTlsError ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
     if (mayExecute) return this.#outcomeUnknownError(problem);
-    return new ClientRefusedError(...this.#buildErrorArgs(problem, advice));
+    return new RslError('RSL_CLIENT_REFUSED', ...this.#buildErrorArgs(problem, advice));
   }
 
   /** The error for a call that fails because a replica has refused the login with `denial`. */
@@ -106,7 +99,7 @@ export class AddressLog {
 
   #outcomeUnknownError(problem: string): RslError {
     const advice = 'It was sent and may still execute; check its effect before sending it again';
-    return new OutcomeUnknownError(...this.#buildErrorArgs(problem, advice));
+    return new RslError('RSL_OUTCOME_UNKNOWN', ...this.#buildErrorArgs(problem, advice));
   }
 
   /**

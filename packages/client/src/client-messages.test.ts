@@ -1,7 +1,6 @@
 /** Tests the encoding and validation of client protocol messages. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '@rsl/core';
 import { readFrame } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
@@ -11,6 +10,8 @@ import {
   type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const u16 = fc.nat({ max: 65_535 });
 const u32 = fc.nat({ max: 2 ** 32 - 1 });
@@ -74,7 +75,7 @@ test('round-trips every client protocol message', () => {
   expect(seen.size).toBe(Object.keys(clientMessageKinds).length);
 });
 
-test('throws only FrameError for a corrupt frame', () => {
+test('throws only RSL_FRAME_INVALID for a corrupt frame', () => {
   fc.assert(
     fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (original, index, mask) => {
       const frame = Uint8Array.from(frameOf(original));
@@ -83,7 +84,7 @@ test('throws only FrameError for a corrupt frame', () => {
       try {
         readClientMessage(readFrame(frame));
       } catch (error) {
-        expect(error).toBeInstanceOf(FrameError);
+        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
   );
@@ -100,7 +101,7 @@ test('rejects an unknown or malformed request body', () => {
   ]) {
     const request = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
     const frame = frameOf({ ...request, body: invalid as unknown as RequestBody });
-    expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
+    expect(() => readClientMessage(readFrame(frame))).toThrow(invalidFrame);
   }
 });
 
@@ -111,6 +112,6 @@ test('rejects an error without a code, a message and a known outcome', () => {
     { code: 'A', message: 'b', outcome: 'c' },
   ]) {
     const frame = frameOf({ kind: 'denied', number: 1, error: invalid as WireError });
-    expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
+    expect(() => readClientMessage(readFrame(frame))).toThrow(invalidFrame);
   }
 });

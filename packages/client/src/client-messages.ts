@@ -12,9 +12,9 @@
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
 import { unreachable } from '@rsl/contracts';
-import { FrameError, type Outcome, type ReadLevel } from '@rsl/core';
+import type { Outcome, ReadLevel } from '@rsl/core';
 import { channels } from '@rsl/core/internal';
-import { type Frame, FrameWriter, noGroup } from '@rsl/core/protocol';
+import { type Frame, frameError, FrameWriter, noGroup } from '@rsl/core/protocol';
 import type { Credentials } from './access/credentials.ts';
 
 export const clientProtocolVersion = 1;
@@ -230,11 +230,11 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
   }
 }
 
-/** Throws FrameError unless the frame is a valid client protocol message. */
+/** Throws RSL_FRAME_INVALID unless the frame is a valid client protocol message. */
 export function readClientMessage(frame: Frame): ClientMessage {
   const kind = kindOfCode.get(frame.kind);
   if (frame.channel !== channels.clients || kind === undefined) {
-    throw new FrameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
+    throw frameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
   }
   const message = readFields(kind, frame);
   frame.fields.end();
@@ -302,7 +302,7 @@ export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unkn
   } catch {
     // Reported below.
   }
-  throw new FrameError('expected a JSON object');
+  throw frameError('expected a JSON object');
 }
 
 const outcomes: readonly string[] = ['not-executed', 'executed', 'unknown', 'none'];
@@ -312,10 +312,10 @@ const parseWireError = (value: Uint8Array): WireError => checkWireError(parseJso
 export function checkWireError(parsed: Readonly<Record<string, unknown>>): WireError {
   const { code, fields, outcome, message } = parsed;
   if (typeof code !== 'string' || typeof message !== 'string') {
-    throw new FrameError('malformed error frame: code and message must be strings');
+    throw frameError('malformed error frame: code and message must be strings');
   }
   if (typeof outcome !== 'string' || !outcomes.includes(outcome)) {
-    throw new FrameError('malformed error frame: unknown outcome');
+    throw frameError('malformed error frame: unknown outcome');
   }
   const error = { code, outcome: outcome as Outcome, message };
   return typeof fields === 'object' ? { ...error, fields: { ...fields } } : error;
@@ -332,14 +332,14 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
   if (what === 'status') return { what };
   if (what === 'watch' && typeof on === 'boolean') return { what, on };
-  throw new FrameError('unknown or malformed request');
+  throw frameError('unknown or malformed request');
 }
 
 function parseConsistency(consistency: unknown): ReadLevel {
   if (consistency === 'linearizable' || consistency === 'local') return consistency;
   const { atLeast } = (consistency ?? {}) as { readonly atLeast?: unknown };
   if (typeof atLeast === 'number') return { atLeast };
-  throw new FrameError('malformed consistency level');
+  throw frameError('malformed consistency level');
 }
 
 function writeGroupIdentity({ groupId, restoredFrom }: GroupIdentity, out: FrameWriter): void {

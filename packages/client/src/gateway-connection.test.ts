@@ -9,7 +9,6 @@ import {
   type ResultListener,
   RslError,
   type SessionCommandRange,
-  SessionExpiredError,
   silentLogger,
 } from '@rsl/core';
 import { checkSegment, encodeSegment, iterateCommands } from '@rsl/core/internal';
@@ -78,7 +77,7 @@ function createFixture(
         calls.push(`use ${session} ${acknowledged}`);
       },
       close: async () => {
-        throw new SessionExpiredError('ended');
+        throw new RslError('RSL_SESSION_EXPIRED', 'ended');
       },
       propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
         if (state.proposeError !== undefined) throw state.proposeError;
@@ -210,7 +209,7 @@ test('proposes commands in their session and packs the results into one frame', 
   expect(results(sent)).toEqual([]);
   await turn();
   expect(results(sent)).toEqual(['7: 1,2']);
-  first?.results.error(2, new SessionExpiredError('ended'));
+  first?.results.error(2, new RslError('RSL_SESSION_EXPIRED', 'ended'));
   expect(sent.at(-1)).toMatchObject({
     kind: 'failed',
     sequence: 9,
@@ -281,7 +280,7 @@ test('pauses a client that stops reading and loses no error or result', async ()
   handshake();
   receive(commands(1, 'x', 'y'));
   state.isWritable = false;
-  proposed[0]?.results.error(0, new RslError('RSL_CLOSED', 'not-executed', 'no'));
+  proposed[0]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
   proposed[0]?.results.result(1, bytes('2'));
   await turn();
   expect([sent.length, flow]).toEqual([1, ['pause']]);
@@ -366,7 +365,10 @@ type Fixture = ReturnType<typeof createFixture>;
 test.each<[string, (fixture: Fixture) => void]>([
   ['a status', ({ gateway }) => gateway.sendStatus(bytes('{}'))],
   ['a leader hint', ({ gateway }) => gateway.sendLeaderHint(hint)],
-  ['an error', ({ proposed }) => proposed[0]?.results.error(0, new SessionExpiredError('ended'))],
+  [
+    'an error',
+    ({ proposed }) => proposed[0]?.results.error(0, new RslError('RSL_SESSION_EXPIRED', 'ended')),
+  ],
   ['a result', ({ proposed }) => proposed[0]?.results.result(0, bytes('1'))],
 ])('closes a client whose frame limit is too small for %s', async (_, send) => {
   const fixture = createFixture();

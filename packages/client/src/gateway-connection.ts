@@ -4,15 +4,11 @@ import { unreachable } from '@rsl/contracts';
 import {
   type ClientConnection,
   type ClientConnectionEvents,
-  FrameError,
-  NotLeaderError,
-  PermissionDeniedError,
-  QueryFailedError,
+  isRslError,
   type ReadLevel,
   type Replica,
-  ResultGoneError,
   type Role,
-  SessionExpiredError,
+  RslError,
 } from '@rsl/core';
 import {
   asRslError,
@@ -25,7 +21,7 @@ import {
   sessionIdOf,
   type SessionKey,
 } from '@rsl/core/internal';
-import { readFrame } from '@rsl/core/protocol';
+import { frameError, readFrame } from '@rsl/core/protocol';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
 import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
 import {
@@ -142,7 +138,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
     const principal = this.#principal;
     if (principal === undefined)
-      throw new FrameError('the client must send hello first, and wait for the welcome');
+      throw frameError('the client must send hello first, and wait for the welcome');
     this.#onMessage(message, principal);
   }
 
@@ -154,7 +150,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     if (message.kind === 'commands') return this.#onCommands(message, principal);
     if (message.kind === 'request') return void this.#onRequest(message, principal);
-    throw new FrameError(`unexpected ${message.kind} message from a client`);
+    throw frameError(`unexpected ${message.kind} message from a client`);
   }
 
   received(): void {
@@ -285,11 +281,17 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { access, connection, replica } = this.#context;
     const found = replica.relay.lookUp(session);
     if (found === 'unknown')
-      throw new NotLeaderError('this replica has not yet executed the opening of the session');
+      throw new RslError(
+        'RSL_NOT_LEADER',
+        'this replica has not yet executed the opening of the session',
+      );
     if (found === 'ended' || found.owner === owner) return;
     access.logRefusal('foreign-session', connection.remote, { user: name, session });
     // Report the session as expired, so that the client opens a new one.
-    throw new SessionExpiredError('the session belongs to another user; open a new one');
+    throw new RslError(
+      'RSL_SESSION_EXPIRED',
+      'the session belongs to another user; open a new one',
+    );
   }
 
   /**
@@ -319,7 +321,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #logIfDenied(error: unknown): void {
-    if (!(error instanceof PermissionDeniedError)) return;
+    if (!isRslError(error, 'RSL_PERMISSION_DENIED')) return;
     const { access, connection } = this.#context;
     const fields = { user: this.#principal?.name, error: error.message };
     access.logRefusal('permission-denied', connection.remote, fields);
@@ -331,10 +333,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
-      throw new FrameError('expected one non-empty segment of session commands');
+      throw frameError('expected one non-empty segment of session commands');
     }
     if (header.placement === 'last')
-      throw new FrameError("a client cannot send a command that ends the leader's term");
+      throw frameError("a client cannot send a command that ends the leader's term");
     const id = sessionIdOf(session);
     const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
     if (
@@ -447,7 +449,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     { role }: Principal,
   ): Promise<void> {
     const { query, replica } = this.#context;
-    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
+    if (query === undefined)
+      throw new RslError('RSL_QUERY_FAILED', 'this replica does not support queries');
     const barrierOptions = { ...options, signal: this.#abort.signal };
     await replica.barrier(consistency, barrierOptions);
     // Run the queries only once earlier messages have been sent. A small request can have a large
@@ -537,7 +540,7 @@ export class GatewayConnection implements ClientConnectionEvents {
         return true;
       }
       const reason = `the response is too large: ${error.message}`;
-      const tooLarge = new QueryFailedError(reason, { cause: error });
+      const tooLarge = new RslError('RSL_QUERY_FAILED', reason, { cause: error });
       const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
       if (bytes !== undefined) return this.#send({ ...message, bytes });
       return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
@@ -580,7 +583,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
-    const error = new ResultGoneError(
+    const error = new RslError(
+      'RSL_RESULT_GONE',
       'the command executed, but its result does not fit in a frame',
     );
     this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });

@@ -1,7 +1,7 @@
 /** Tests how a client batches queries, and ends each of them separately. */
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { NotLeaderError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { checkSegment, iterateCommands } from '@rsl/core/internal';
 import { bytes, text } from '../test/request-dispatcher-fixture.ts';
 import type { ClientRequest } from './client-messages.ts';
@@ -102,7 +102,7 @@ test('each query of a request has its own timeout and signal', () => {
   const [request] = sendQueued() as [ClientRequest];
   expect(request.timeoutMs).toBe(5_000);
   add('d', { signal: controller.signal });
-  queries.expire(10, () => new NotLeaderError('late'));
+  queries.expire(10, () => new RslError('RSL_NOT_LEADER', 'late'));
   controller.abort();
   respond(request, '1', '2', '3');
   expect(outcomes).toEqual(['a: RSL_NOT_LEADER', 'b: RSL_ABORTED', 'd: RSL_ABORTED', 'c: 3']);

@@ -5,7 +5,8 @@
  * the query must see.
  */
 import { ensures } from '@rsl/contracts';
-import { AbortedError, OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { abortedError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/core/internal';
 import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
 import type { ClientLimits } from './client-options.ts';
@@ -86,7 +87,7 @@ export class PendingQueries {
 
   readonly #onAbort = ({ target }: Event): void => {
     const signal = target as AbortSignal;
-    const error = new AbortedError(signal.reason);
+    const error = abortedError(signal.reason);
     for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
   };
 
@@ -117,7 +118,7 @@ export class PendingQueries {
 
   /**
    * Settles the answered queries and requeues the unanswered ones. Ignores a response that matches
-   * no sent batch. Throws FrameError if the response is malformed.
+   * no sent batch. Throws RSL_FRAME_INVALID if the response is malformed.
    */
   onResponse({ bytes, number, slot }: ClientResponse): void {
     const batch = this.#sent.get(number);
@@ -275,7 +276,6 @@ const overloadedError = (limit: string, max: number): RslError =>
 const tooLargeError = (cause: Error): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
-    'not-executed',
     `the query is too large for this connection: ${cause.message}`,
     { cause },
   );

@@ -1,5 +1,6 @@
 /** Resends a client's session, status and watch requests until they are answered or time out. */
-import { AbortedError, OverloadedError, RslError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
+import { abortedError } from '@rsl/core/protocol';
 import type {
   ClientResponse,
   ClientRequest,
@@ -52,13 +53,13 @@ export class PendingRequests {
 
   add(body: RequestBody, deadlineMs: number, signal?: AbortSignal): Promise<ClientResponse> {
     return new Promise((resolve, reject) => {
-      if (signal?.aborted) throw new AbortedError(signal.reason);
+      if (signal?.aborted) throw abortedError(signal.reason);
       if (this.#pending.size >= this.#pendingMax) {
         const message = `too many pending requests (pendingRequestsMax = ${this.#pendingMax})`;
         throw new OverloadedError('pendingRequestsMax', `${message}; retry with backoff`);
       }
       const number = this.nextNumber();
-      const onAbort = (): void => this.#fail(number, new AbortedError(signal?.reason));
+      const onAbort = (): void => this.#fail(number, abortedError(signal?.reason));
       signal?.addEventListener('abort', onAbort, { once: true });
       const cleanUp = (): void => signal?.removeEventListener('abort', onAbort);
       const request = { kind: 'request', number, body, bytes: emptyBytes } as const;
@@ -77,7 +78,7 @@ export class PendingRequests {
       } catch (cause) {
         if (!(cause instanceof RangeError)) throw cause;
         const message = `the request is too large for this connection: ${cause.message}`;
-        const error = new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', message, { cause });
+        const error = new RslError('RSL_COMMAND_TOO_LARGE', message, { cause });
         this.#fail(request.number, error);
       }
     }

@@ -1,13 +1,13 @@
 /** Implements `Client.query` and `Client.queryMany` by creating a `PendingQuery` for each query. */
 import { isUint8Array } from 'node:util/types';
 import {
-  AbortedError,
   type CommandCodec,
   InvalidOptionError,
   type Logger,
   type ResultListener,
   type RslError,
 } from '@rsl/core';
+import { abortedError } from '@rsl/core/protocol';
 import {
   checkInteger,
   checkOptionNames,
@@ -157,7 +157,7 @@ function checkQueryOptions(options: QueryOptions | undefined): Consistency {
   if (options === undefined) return 'linearizable';
   checkOptionNames(options, queryOptionNames);
   const { consistency = 'linearizable', signal } = options;
-  if (signal?.aborted) throw new AbortedError(signal.reason);
+  if (signal?.aborted) throw abortedError(signal.reason);
   if (consistency === 'linearizable' || consistency === 'local') return consistency;
   if (typeof consistency !== 'object') {
     const advice = suggestName(String(consistency), ['linearizable', 'local', '{ atLeast }']);

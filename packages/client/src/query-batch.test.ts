@@ -1,6 +1,6 @@
 /** Tests how a batch of queries is answered, and how the failures of queries are reported. */
 import { expect, test } from 'vitest';
-import { OverloadedError, QueryFailedError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import { encodeQueries, executeQueryBatch, readResponse, shortenResponse } from './query-batch.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -55,7 +55,7 @@ test('ends a response once it is full, but never omits the first result', () => 
 });
 
 test('shortens a response by halves, and then fails its only query', () => {
-  const tooLarge = new QueryFailedError('too large');
+  const tooLarge = new RslError('RSL_QUERY_FAILED', 'too large');
   const large = 'x'.repeat(500);
   const two = shortenResponse(run([large, 'bug', 'a', 'b'], echo), tooLarge) as Uint8Array;
   expect(outcomesOf(two)).toEqual([large, 'RSL_QUERY_FAILED']);

@@ -4,7 +4,8 @@
  * query has an empty result, and its error is in a second segment that follows the results.
  */
 import { inspect } from 'node:util';
-import { FrameError, QueryFailedError, RslError } from '@rsl/core';
+import { RslError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
   checkSegment,
   checkSegments,
@@ -32,14 +33,14 @@ export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
 
 /**
  * Runs the queries in a segment and returns the encoded response. Results are copied, so
- * `runQuery` may reuse its buffer. Throws FrameError if the segment is malformed or empty.
+ * `runQuery` may reuse its buffer. Throws RSL_FRAME_INVALID if the segment is malformed or empty.
  */
 export function executeQueryBatch(
   queries: Uint8Array,
   runQuery: (bytes: Uint8Array) => Uint8Array,
 ): Uint8Array {
   const header = checkSegment(queries);
-  if (header.count === 0) throw new FrameError('empty query batch');
+  if (header.count === 0) throw frameError('empty query batch');
   const response = new ResponseBuilder();
   const offsets = commandOffsetsOf(queries, header);
   const view = plainViewOf(queries);
@@ -54,7 +55,7 @@ export function executeQueryBatch(
 }
 
 const queryFailedError = (thrown: unknown): RslError =>
-  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), {
+  new RslError('RSL_QUERY_FAILED', thrown instanceof Error ? String(thrown) : inspect(thrown), {
     cause: thrown,
   });
 
@@ -84,17 +85,19 @@ export interface QueryResponse {
   readonly failures: ReadonlyMap<number, RslError>;
 }
 
-/** Parses a response with at most `countMax` results. Throws FrameError if it is malformed. */
+/**
+ * Parses a response with at most `countMax` results. Throws RSL_FRAME_INVALID if it is malformed.
+ */
 export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse {
   const [header, failuresHeader] = checkSegments(bytes);
   if (header === undefined || header.count === 0 || header.count > countMax) {
-    throw new FrameError(`expected 1 to ${countMax} query results`);
+    throw frameError(`expected 1 to ${countMax} query results`);
   }
   const failures = new Map<number, RslError>();
   if (failuresHeader !== undefined) {
     for (const encoded of iterateCommands(bytes.subarray(header.bytes), failuresHeader)) {
       const failure = parseJsonObject(encoded);
-      if (typeof failure.at !== 'number') throw new FrameError('a query failure has no index');
+      if (typeof failure.at !== 'number') throw frameError('a query failure has no index');
       failures.set(failure.at, fromWireError(checkWireError(failure)));
     }
   }

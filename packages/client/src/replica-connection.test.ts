@@ -1,12 +1,7 @@
 /** Tests the handshake, reconnect backoff and leader following of ReplicaConnection. */
 import { expect, test } from 'vitest';
-import {
-  type ClientConnection,
-  type ClientConnectionEvents,
-  type Clock,
-  FrameError,
-} from '@rsl/core';
-import { readFrame } from '@rsl/core/protocol';
+import type { ClientConnection, ClientConnectionEvents, Clock } from '@rsl/core';
+import { frameError, readFrame } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import {
   encodeClientMessage,
@@ -251,7 +246,7 @@ test('reports a refusal once every address has refused, and checks again on requ
     receive({ kind: 'refused', reason: 'another group' });
     expect(events).toEqual(expected);
     wait(50);
-    last().on.closed(new FrameError('another protocol'));
+    last().on.closed(frameError('another protocol'));
     expect(events).toEqual([...expected, 'refused']);
   }
 });

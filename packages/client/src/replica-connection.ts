@@ -4,12 +4,12 @@ import {
   type ClientConnector,
   type Clock,
   ConnectError,
-  FrameError,
+  isRslError,
   type Logger,
   type Random,
   type RslError,
 } from '@rsl/core';
-import { readFrame } from '@rsl/core/protocol';
+import { frameError, readFrame } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,
@@ -59,7 +59,7 @@ const backoffExponentMax = 16;
 const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
     ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
-    : error instanceof FrameError;
+    : isRslError(error, 'RSL_FRAME_INVALID');
 
 export class ReplicaConnection {
   readonly #options: ReplicaConnectionOptions;
@@ -281,7 +281,7 @@ export class ReplicaConnection {
       if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
     }
     if (message.kind !== 'welcome') {
-      if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
+      if (!this.#isUp) throw frameError(`received ${message.kind} before a welcome`);
       return this.#options.on.message(message);
     }
     this.#isUp = true;

@@ -10,19 +10,16 @@
 import { requires } from '@rsl/contracts';
 import {
   type Clock,
-  ClosedError,
   type CommandList,
-  FrameError,
   type Logger,
-  OutcomeUnknownError,
   type Random,
   type ResultListener,
   RslError,
   type SessionId,
   sessionLimits,
   type Slot,
-  SlotNotReachedError,
 } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
   checkSegment,
   commandOffsetsOf,
@@ -234,7 +231,7 @@ export class RequestDispatcher implements ProposalSink {
     // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
       typeof consistency === 'number' && this.#connection.hasReachedReplica
-        ? new SlotNotReachedError(consistency)
+        ? slotNotReachedError(consistency)
         : errorFor(/* mayExecute */ false),
     );
   }
@@ -287,7 +284,7 @@ export class RequestDispatcher implements ProposalSink {
       case 'status':
         return this.#options.onStatus(message.bytes);
       default:
-        throw new FrameError(`unexpected ${message.kind} message from a replica`);
+        throw frameError(`unexpected ${message.kind} message from a replica`);
     }
   }
 
@@ -303,7 +300,7 @@ export class RequestDispatcher implements ProposalSink {
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
-    if (session === undefined) throw new FrameError('received results without a session');
+    if (session === undefined) throw frameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
     // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
@@ -336,7 +333,7 @@ export class RequestDispatcher implements ProposalSink {
 
   #checkWasSent(sequence: number): void {
     if (!this.#proposals.isUnsent(sequence)) return;
-    throw new FrameError(`received a response for command ${sequence}, which was not sent`);
+    throw frameError(`received a response for command ${sequence}, which was not sent`);
   }
 
   #isCurrentSession({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
@@ -513,13 +510,17 @@ function memoizeErrors(createError: ErrorFactory): ErrorFactory {
 
 const closedError: ErrorFactory = (mayExecute) =>
   mayExecute
-    ? new OutcomeUnknownError('the client was closed; the command may still execute')
-    : new ClosedError('the client was closed');
+    ? new RslError('RSL_OUTCOME_UNKNOWN', 'the client was closed; the command may still execute')
+    : new RslError('RSL_CLOSED', 'the client was closed');
+
+function slotNotReachedError(slot: number): RslError {
+  const advice = 'increase the timeout or read from another replica';
+  return new RslError('RSL_SLOT_NOT_REACHED', `timed out waiting for slot ${slot}; ${advice}`);
+}
 
 const tooLargeError = (cause: Error): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
-    'not-executed',
     `the command is too large for this connection: ${cause.message}`,
     { cause },
   );

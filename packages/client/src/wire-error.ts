@@ -29,13 +29,11 @@ export function fromWireError({ code, outcome, message, fields }: WireError): er
     ? (code as errors.RslErrorCode)
     : 'RSL_INTERNAL';
   const classes: Readonly<Record<string, unknown>> = errors;
-  const className = errorCodes[knownCode].class;
-  // `errors` has every class except ContractViolation, which belongs to another package.
-  const name = className in classes ? className : 'RslError';
+  const name = errorCodes[knownCode].class ?? 'RslError';
   // Create an instance of the subclass, but run only the RslError constructor. A subclass's
   // constructor would compose a new message instead of keeping the received one.
   const errorClass = classes[name] as typeof RslError;
-  const error = Reflect.construct(RslError, [knownCode, outcome, message], errorClass);
+  const error = Reflect.construct(RslError, [knownCode, message, { outcome }], errorClass);
   const classFields = Object.entries(fields ?? {})
     .map(([key, value]) => [fromWireKey(code, key), value] as const)
     .filter(([key]) => !(key in error));

@@ -1,5 +1,5 @@
 /** Tests that the errors of a client say what it tried and what answered. */
-import { ClientRefusedError, NotLeaderError, type RslError, UnreachableError } from '@rsl/core';
+import type { RslError } from '@rsl/core';
 import { type Client, type ClientOptions, connectClient } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
@@ -34,7 +34,7 @@ const errorsOf = (client: Client, timeoutMs = 1_000): Promise<RslError[]> =>
 
 test('lists every address and its error if no replica was reached', async () => {
   for (const error of await errorsOf(createGroup().connect())) {
-    expect(error).toBeInstanceOf(UnreachableError);
+    expect(error).toHaveProperty('code', 'RSL_UNREACHABLE');
     for (const id of [1, 2, 3])
       expect(error.message).toContain(`  client:${id}: connection refused`);
     expect((error.cause as AggregateError).errors).toHaveLength(3);
@@ -48,7 +48,7 @@ test('fails calls without waiting if every address serves another group', async 
   for (let attempt = 0; attempt < 3; attempt += 1) {
     const startMs = clock.nowMs();
     for (const error of await errorsOf(client, 10_000)) {
-      expect(error).toBeInstanceOf(ClientRefusedError);
+      expect(error).toHaveProperty('code', 'RSL_CLIENT_REFUSED');
       expect(error.message).toContain('client:2: a replica of group "tested", not "another"');
     }
     expect(clock.nowMs() - startMs).toBeLessThan(500);
@@ -61,7 +61,7 @@ test('keeps trying if only some addresses serve another group', async () => {
   const { cluster, connect } = createGroup();
   await cluster.start(1);
   for (const error of await errorsOf(connect({ group: 'another' }))) {
-    expect(error).toBeInstanceOf(UnreachableError);
+    expect(error).toHaveProperty('code', 'RSL_UNREACHABLE');
     expect(error.message).toMatch(/client:1: a replica of group.*\n.*client:2: connection refused/);
   }
 });
@@ -70,7 +70,7 @@ test('says that the replica is not bootstrapped', async () => {
   const { cluster, connect } = createGroup();
   await cluster.start(1);
   for (const error of await errorsOf(connect(), 3_000)) {
-    expect(error).toBeInstanceOf(NotLeaderError);
+    expect(error).toHaveProperty('code', 'RSL_NOT_LEADER');
     expect(error.message).toContain('client:1: reached replica 1, which is not bootstrapped');
   }
 });
@@ -82,7 +82,7 @@ test('says that the replica knows no leader', async () => {
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
   await until('the leader to step down', () => leader.status().leader === undefined);
   for (const error of await errorsOf(connect())) {
-    expect(error).toBeInstanceOf(NotLeaderError);
+    expect(error).toHaveProperty('code', 'RSL_NOT_LEADER');
     expect(error.message).toContain(`reached replica ${leader.id}, which knows no leader`);
   }
 });

@@ -122,7 +122,7 @@ test('a client without the classes fails only the calls that contain an instance
 test('rejects a class that only the client lists, before the log', async () => {
   const { commands } = (await startBank()).connect({ Unlisted });
   const error = await errorOf(commands.put({ id: 'a', account: new Unlisted() as never }));
-  expect([error.name, error.outcome]).toEqual(['CommandUnreadableError', 'not-executed']);
+  expect([error.code, error.outcome]).toEqual(['RSL_COMMAND_UNREADABLE', 'not-executed']);
   expect(await commands.add(1)).toBe(10);
 });
 
@@ -174,7 +174,7 @@ test('a remote caller gets the same errors as a local one', async () => {
     if (code === 'RSL_VERSION_NOT_ACTIVE') expect(error.message).toContain('did you mean');
   }
   expect(await errorOf(remote.commands.crash())).toMatchObject({
-    name: 'CommandExceptionError',
+    code: 'RSL_COMMAND_EXCEPTION',
     message: expect.stringContaining('a bug') as string,
   });
 });

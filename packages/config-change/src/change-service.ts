@@ -3,13 +3,7 @@
  * application's thread and exchanges messages with the engine, which runs Paxos and may be on a
  * worker thread.
  */
-import {
-  ChangeUnfinishedError,
-  ClosedError,
-  IllegalChangeError,
-  InvalidOptionError,
-  RetiredError,
-} from '@rsl/core';
+import { IllegalChangeError, InvalidOptionError, RetiredError, RslError } from '@rsl/core';
 import type {
   ApplicationLayerContext,
   ApplicationLayer,
@@ -75,8 +69,8 @@ export class ChangeService implements ApplicationLayer {
     this.#retireOptions = retireOptions;
   }
 
-  static notRunningError(): ClosedError {
-    return new ClosedError('the replica that uses this configChange() is not running');
+  static notRunningError(): RslError {
+    return new RslError('RSL_CLOSED', 'the replica that uses this configChange() is not running');
   }
 
   get isRunning(): boolean {
@@ -178,7 +172,10 @@ export class ChangeService implements ApplicationLayer {
     this.#stopLingerTimer?.();
     this.#takeDeferred();
     this.#replica = undefined;
-    const error = new ChangeUnfinishedError('the replica was closed before the change completed');
+    const error = new RslError(
+      'RSL_CHANGE_UNFINISHED',
+      'the replica was closed before the change completed',
+    );
     for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();
   }
@@ -224,17 +221,19 @@ function dependsOnRemovedMembers(
   return hasRemoved && 2 * caughtUp.length <= voters.length;
 }
 
-const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): ChangeUnfinishedError =>
-  new ChangeUnfinishedError(
+const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
+  new RslError(
+    'RSL_CHANGE_UNFINISHED',
     `the change took effect, but members ${waitingFor.join(', ')} are still catching up, so the ` +
       'removed members may hold the only copies of some commands; keep them running until they ' +
       'stop by themselves',
   );
 
-function unfinishedError(lagging: readonly LaggingMember[]): ChangeUnfinishedError {
+function unfinishedError(lagging: readonly LaggingMember[]): RslError {
   const describe = ({ behindSlots, id }: LaggingMember): string =>
     behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
-  return new ChangeUnfinishedError(
+  return new RslError(
+    'RSL_CHANGE_UNFINISHED',
     lagging.length === 0
       ? 'no leader completed the change in time; check that a majority is up'
       : `members of the next configuration are not ready: ${lagging.map(describe).join('; ')}`,

@@ -17,7 +17,29 @@ export type {
   SlotMessage,
   StopMessage,
 } from './api/diagnostics.ts';
-export * from './errors/errors.ts';
+export {
+  ApplicationError,
+  ConnectError,
+  type ConnectFailureReason,
+  CorruptionError,
+  DivergedError,
+  type DivergenceFinding,
+  errorCodes,
+  IllegalChangeError,
+  InvalidOptionError,
+  isRslError,
+  LogTruncatedError,
+  type Outcome,
+  OverloadedError,
+  RetiredError,
+  RslError,
+  type RslErrorCode,
+  SnapshotCorruptError,
+  StateMachineFailedError,
+  StreamBehindError,
+  TransferError,
+  type TransferErrorReason,
+} from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
   defaultLimits,

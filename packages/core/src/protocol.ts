@@ -10,6 +10,14 @@ export { membershipFromJson, membershipToJson } from './codec/membership-json.ts
 export type { Capabilities } from './codec/status-codec.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
 export {
+  abortedError,
+  commandExceptionError,
+  commandUnreadableError,
+  frameError,
+  listenError,
+  snapshotGoneError,
+} from './errors/errors.ts';
+export {
   type Ballot,
   zeroBallot,
   compareBallots,

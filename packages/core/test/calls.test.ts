@@ -1,5 +1,5 @@
 /** Tests how calls on a replica fail: timeouts, aborts, limits, crashes and invalid options. */
-import { type Logger, type Replica, silentLogger, startReplica, StorageError } from '@rsl/core';
+import { type Logger, type Replica, RslError, silentLogger, startReplica } from '@rsl/core';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -140,7 +140,7 @@ test('a failed write stops the replica, and the others continue (S4)', async () 
   const leader = await cluster.leader();
   const disk = cluster.disks.get(leader.id);
   if (disk !== undefined) {
-    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
+    disk.failure = new RslError('RSL_STORAGE_FAILED', 'injected failure');
   }
   const stopped = new Promise((resolve) => leader.on('stopped', resolve));
   void leader.propose(bytesOf('a')).catch(() => {});

@@ -14,7 +14,9 @@ Generated from \`packages/core/src/errors/codes.ts\` by \`tools/repo/write-error
 Do not edit it.
 
 Every error from these packages has a \`code\`, an \`outcome\` and a descriptive message.
-Codes never change once released, so match on codes rather than on classes or messages.
+Codes never change once released, so match on codes rather than on classes or messages, as in
+\`isRslError(error, 'RSL_NOT_LEADER')\`. A code has a subclass of \`RslError\` only if its errors
+have further fields.
 
 The one exception is \`ApplicationError\`, which a state machine throws to reject a call. The caller
 gets it with the application's own \`code\`, \`message\` and \`data\`. A command that fails with it
@@ -25,7 +27,7 @@ has executed, and changes made before the throw are not rolled back.
 /** A tool writes the result to the file, and a test checks that the file is up to date. */
 export function renderErrorsDocument(): string {
   const codes = Object.entries(errorCodes).toSorted(([a], [b]) => (a < b ? -1 : 1));
-  const sections = codes.map(([code, { class: name, outcome, meaning, action }]) =>
+  const sections = codes.map(([code, { class: name = 'RslError', outcome, meaning, action }]) =>
     [
       `## ${code}`,
       `\`${name}\`, outcome \`${outcome}\`.`,

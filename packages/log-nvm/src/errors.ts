@@ -1,5 +1,5 @@
 /** The errors of a log on persistent memory. A *commit* makes pending appends durable. */
-import { CorruptionError, DeviceUnavailableError, type RslError, StorageError } from '@rsl/core';
+import { CorruptionError, RslError } from '@rsl/core';
 import type { NativeStatus } from './native-log.ts';
 
 /** This error is fatal: the log stops instead of retrying the commit. */
@@ -10,24 +10,24 @@ export function commitFailedError(path: string, status: NativeStatus): RslError 
   };
   const problem = problems[status] ?? `a commit was rejected (${status})`;
   const advice = 'the log has stopped; repair the device, then restart';
-  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
+  return new RslError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
 /** This error is not fatal: no part of the append was stored, and later appends may succeed. */
 export function logFullError(path: string, bytes: number): RslError {
   const advice = 'truncate the log, or enlarge it with growNvmLog';
-  return new StorageError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
+  return new RslError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
 }
 
 export function metadataAreaFullError(path: string, bytesMax: number): RslError {
   const problem = `the membership and other per-member metadata exceed ${bytesMax} bytes`;
-  return new StorageError('RSL_STORAGE_FULL', `${path}: ${problem}; use fewer members`);
+  return new RslError('RSL_STORAGE_FULL', `${path}: ${problem}; use fewer members`);
 }
 
 export function appendLimitError(path: string, bytesMax: number): RslError {
   const problem = `more than ${bytesMax} bytes are waiting to be written`;
   const advice = 'restart, and keep fewer appends in flight';
-  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
+  return new RslError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
 export function openFailedError(path: string, status: NativeStatus): RslError {
@@ -41,12 +41,13 @@ export function openFailedError(path: string, status: NativeStatus): RslError {
 }
 
 export const noPersistentMemoryError = (path: string, reason: string): RslError =>
-  new DeviceUnavailableError(
+  new RslError(
+    'RSL_DEVICE_UNAVAILABLE',
     `${path}: the file is not on persistent memory (${reason}); ` +
       'mount ext4 or xfs with -o dax on a pmem device, or unset requirePmem',
   );
 
-/** Wraps a system error from opening the log in a StorageError. Other errors pass through. */
+/** Wraps a system error from opening the log in an RslError. Other errors pass through. */
 export function toStorageError(path: string, cause: unknown): unknown {
   const { errno } = cause as NodeJS.ErrnoException;
   if (errno === undefined) return cause;
@@ -54,14 +55,14 @@ export function toStorageError(path: string, cause: unknown): unknown {
   const errorNumber = Math.abs(errno);
   if (errorNumber === errnoNoSpace || errorNumber === errnoQuotaExceeded) {
     const text = `${path}: not enough disk space for the log; free up space, or lower \`bytes\``;
-    return new StorageError('RSL_STORAGE_FULL', text, { cause });
+    return new RslError('RSL_STORAGE_FULL', text, { cause });
   }
   const isLocked = errorNumber === errnoWouldBlock;
   const advice = isLocked
     ? 'the log is already open; stop the process that uses it, or use another file'
     : "check the device, and the file's path, owner and mode";
   const code = isLocked ? 'RSL_STORAGE_LOCKED' : 'RSL_STORAGE_UNUSABLE';
-  return new StorageError(code, `${path}: ${advice} (${(cause as Error).message})`, { cause });
+  return new RslError(code, `${path}: ${advice} (${(cause as Error).message})`, { cause });
 }
 
 /** Linux errno values. `flock` fails with EWOULDBLOCK if the lock is held. */

@@ -1,6 +1,6 @@
 /** Lets the offline tools (inspect, replay and recover) read the NVM log of a stopped replica. */
 import fs from 'node:fs';
-import { ClosedError, InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 import type { DecidedLog, ReplicaId } from '@rsl/core/protocol';
 import type { DecidedLogOptions, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import type { Successor, SurvivorLog, SurvivorLogOptions } from '@rsl/storage/inspect';
@@ -39,7 +39,8 @@ export async function lockNvmLog(path: string): Promise<LockedNvmLog> {
   const native = openExistingLog(path);
   let isReleased = false;
   const lockedLog = () => {
-    if (isReleased) throw new ClosedError(`the lock of ${path} was released; lock the log again`);
+    if (isReleased)
+      throw new RslError('RSL_CLOSED', `the lock of ${path} was released; lock the log again`);
     return native;
   };
   const inspect = async (options: InspectLogOptions = {}) =>

@@ -57,7 +57,7 @@ interface Addon {
   readonly NativeLog: new (path: string, assumePersistent: boolean) => NativeLog;
 }
 
-/** @throws DeviceUnavailableError if the addon is missing, or a system error with `errno`. */
+/** @throws RSL_DEVICE_UNAVAILABLE if the addon is missing, or a system error with `errno`. */
 export function openNativeLog(path: string, assumePersistent: boolean): NativeLog {
   const { NativeLog: Log } = loadAddon<Addon>('@rsl/log-nvm', import.meta.url);
   return new Log(path, assumePersistent);

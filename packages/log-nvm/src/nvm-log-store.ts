@@ -1,5 +1,5 @@
 /** The LogStore for non-volatile memory, which keeps its records in a ring buffer. */
-import { ClosedError, CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
+import { CorruptionError, LogTruncatedError, RslError } from '@rsl/core';
 import type {
   LogInfo,
   LogRecord,
@@ -179,4 +179,4 @@ function describeMode(native: NativeLog, isPmemAssumed: boolean): string {
   return isPmemAssumed ? `nvm, pmem assumed, ${flush}` : `nvm, pmem, ${flush}`;
 }
 
-const closedError = () => new ClosedError('the log is closed; open it again');
+const closedError = () => new RslError('RSL_CLOSED', 'the log is closed; open it again');

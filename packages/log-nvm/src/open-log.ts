@@ -1,6 +1,6 @@
 /** Opens or creates a log in non-volatile memory (NVM). An unreadable log is never replaced. */
 import fs from 'node:fs';
-import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
+import { CorruptionError, InvalidOptionError, RslError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import { abandonedStoreError } from '@rsl/storage/inspect';
@@ -162,7 +162,7 @@ export function checkIdentity(
   // `successor` is set if disaster recovery has replaced this log's group with a new group.
   if (identity.successor !== undefined) throw abandonedStoreError(path, identity.successor);
   const mismatchError = (field: string, actual: unknown, expected: unknown) =>
-    new StorageError(
+    new RslError(
       'RSL_WRONG_STORE',
       `${path} belongs to ${field} ${JSON.stringify(actual)}, not ${JSON.stringify(expected)}; ` +
         'give each replica its own file',

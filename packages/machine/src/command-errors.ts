@@ -2,12 +2,8 @@
  * Turns the failure of a command into its result, and records the failure so that replicas can
  * compare it. The simulator's state machine uses the same functions.
  */
-import {
-  type BatchResults,
-  CommandExceptionError,
-  CommandUnreadableError,
-  type Slot,
-} from '@rsl/core';
+import type { BatchResults, Slot } from '@rsl/core';
+import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
@@ -20,7 +16,7 @@ export function pushDecodeError(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
-  const error = new CommandUnreadableError(exception);
+  const error = commandUnreadableError(exception);
   results.recordError(error.code, error);
   results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
 }
@@ -53,7 +49,7 @@ export function pushException(
   // Leave out the exception's message, which varies with the Node version and the bundler. Both the
   // result and the recorded error must be the same on all replicas: sessions cache results in the
   // replicated state, and replicas compare their errors.
-  const error = new CommandExceptionError(slot, exception);
+  const error = commandExceptionError(slot, exception);
   const name = errorNameOf(exception);
   if (name === undefined) results.recordError(error.code, error);
   else results.recordError(name, exception);

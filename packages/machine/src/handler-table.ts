@@ -1,5 +1,5 @@
 /** Finds the handler of a command or query, either by name or directly from the encoded call. */
-import { InvalidOptionError, VersionNotActiveError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
 import { firstTokenAt } from './values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
@@ -94,7 +94,8 @@ export class HandlerTable {
   get(name: string): Handler {
     const handler = this.find(name);
     if (handler !== undefined) return handler;
-    throw new VersionNotActiveError(
+    throw new RslError(
+      'RSL_VERSION_NOT_ACTIVE',
       `this replica has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +
         `(${suggestName(name, this.names)}). If it is new, retry once every voter is upgraded`,
     );

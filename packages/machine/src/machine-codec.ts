@@ -8,13 +8,11 @@
 import {
   ApplicationError,
   type CommandCodec,
-  CommandExceptionError,
-  CommandUnreadableError,
-  InvalidArgumentError,
   InvalidOptionError,
-  ResultGoneError,
-  UnsupportedValueError,
+  isRslError,
+  RslError,
 } from '@rsl/core';
+import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import { propertyPath } from './values/contents.ts';
 import { firstTokenAt, packTokens, packTokensIntoScratch, unpackTokens } from './values/tokens.ts';
@@ -97,7 +95,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     try {
       command = this.decodeCommand(bytes);
     } catch (cause) {
-      throw new CommandUnreadableError(cause);
+      throw commandUnreadableError(cause);
     }
     const handler = this.#commands?.get(command.name);
     if (handler !== undefined) checkArgument(handler, command.args);
@@ -162,7 +160,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       const name = kind === resultKinds.value ? 'result' : 'error';
       return packTokensIntoScratch(tokensOf(kind, value, name, this.#classes));
     } catch (error) {
-      const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
+      const reason = isRslError(error, 'RSL_UNSUPPORTED_VALUE')
+        ? error.message
+        : 'reading it failed';
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
         return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
       return this.encodeResult(resultKinds.unsupportedResult, reason);
@@ -202,8 +202,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       value = withoutErrorData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
     if (kind === resultKinds.value) return value;
-    if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
-    if (kind === resultKinds.unreadable) throw new CommandUnreadableError();
+    if (kind === resultKinds.exception) throw commandExceptionError(value as number);
+    if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind !== resultKinds.applicationError) throw createError(String(value));
     const { code, message, data } = value as ErrorFields;
     throw new ApplicationError(code, message, data);
@@ -211,10 +211,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 }
 
 const lostResultError = (reason: string, options?: ErrorOptions): Error =>
-  new ResultGoneError(`the command executed, but its result is unusable: ${reason}`, options);
+  new RslError(
+    'RSL_RESULT_GONE',
+    `the command executed, but its result is unusable: ${reason}`,
+    options,
+  );
 
 const unsupportedResultError = (reason: string, options?: ErrorOptions): Error =>
-  new UnsupportedValueError(reason, options);
+  new RslError('RSL_UNSUPPORTED_VALUE', reason, options);
 
 /** The codec for `connectClient`. `classes` must list the classes in arguments and results. */
 export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknown> =>
@@ -265,7 +269,9 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
   try {
     result = schema?.['~standard'].validate(args) ?? { value: args };
   } catch (cause) {
-    throw new InvalidArgumentError(`the schema of ${name} threw ${String(cause)}`, { cause });
+    throw new RslError('RSL_INVALID_ARGUMENT', `the schema of ${name} threw ${String(cause)}`, {
+      cause,
+    });
   }
   if (discardIfPromise(result)) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
@@ -282,5 +288,5 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
     );
     return `args${steps.join('')}: ${message.slice(0, 200)}`;
   });
-  throw new InvalidArgumentError(`invalid argument for ${name}: ${issues.join('; ')}`);
+  throw new RslError('RSL_INVALID_ARGUMENT', `invalid argument for ${name}: ${issues.join('; ')}`);
 }

@@ -7,15 +7,14 @@ import {
   type Batch,
   type BatchResults,
   InvalidOptionError,
-  QueryFailedError,
   type Replica,
   type Role,
+  RslError,
   type SessionId,
   type Slot,
   type SlotContext,
   type StateMachine,
   type StoredPosition,
-  VersionNotActiveError,
 } from '@rsl/core';
 import { type BundleTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
@@ -362,9 +361,13 @@ export class RunningMachine implements StateMachine {
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
-      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
+      throw new RslError(
+        'RSL_QUERY_FAILED',
+        'the replica has stopped in the middle of a slot; use another',
+      );
     if (version > this.#stateVersion) {
-      throw new VersionNotActiveError(
+      throw new RslError(
+        'RSL_VERSION_NOT_ACTIVE',
         `the query ${name} needs application version ${version}, but the group runs version ` +
           `${this.#stateVersion}; retry once every voter has been upgraded`,
       );
@@ -375,7 +378,9 @@ export class RunningMachine implements StateMachine {
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause });
+        throw new RslError('RSL_QUERY_FAILED', `the query ${name} threw ${textOf(cause)}`, {
+          cause,
+        });
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }

@@ -2,9 +2,9 @@
 import {
   ApplicationError,
   type Factory,
+  RslError,
   startReplica,
   type StateMachine,
-  StorageError,
 } from '@rsl/core';
 import { defineMachine, machineCodec, type MachineWarning } from '@rsl/machine';
 import type { LogStore } from '@rsl/core/protocol';
@@ -131,7 +131,7 @@ test('a byte-level machine serves one replica, but survives a start that fails e
       log,
       transport: memoryTransport(network, address),
     });
-  const locked = new StorageError('RSL_STORAGE_LOCKED', 'in use');
+  const locked = new RslError('RSL_STORAGE_LOCKED', 'in use');
   await expect(start('a', { open: () => Promise.reject(locked) })).rejects.toBe(locked);
   const first = start('b');
   await expect(start('c')).rejects.toEqual(invalid('uses or has used it'));

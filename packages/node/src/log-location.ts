@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
-import { type Factory, type OpenContext, StorageError } from '@rsl/core';
+import { type Factory, type OpenContext, RslError } from '@rsl/core';
 import { createOpenContext } from '@rsl/core/internal';
 import type { LogStore } from '@rsl/core/protocol';
 
@@ -39,7 +39,7 @@ export async function checkLogLocation(
   if (previous === undefined || previous === locationOf(dataDir, log)) return;
   if (!(await isEmpty(log, createOpenContext(replica)))) return;
   const defaultLog = resolve(dataDir, defaultLocation);
-  throw new StorageError(
+  throw new RslError(
     'RSL_WRONG_STORE',
     `this node's log is in ${previous === defaultLocation ? defaultLog : previous}, and ` +
       `${log.location ?? 'the given store'} is empty; start with the existing log, or move it ` +
@@ -77,6 +77,6 @@ export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void
     renameSync(`${file}.new`, file);
   } catch (cause) {
     const message = `cannot write ${file} (${String(cause)}); check its directory and the disk`;
-    throw new StorageError('RSL_STORAGE_UNUSABLE', message, { cause });
+    throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
   }
 }

@@ -1,6 +1,5 @@
 /** Tests the encoding of handshakes between processes. */
 import { readFileSync } from 'node:fs';
-import { FrameError } from '@rsl/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -95,7 +94,9 @@ test('rejects a handshake with any single bit flipped', () => {
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const changed = Buffer.from(bytes);
     changed.writeUInt8(changed.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
-    expect(() => decodeHandshake(changed), `bit ${bit}`).toThrow(FrameError);
+    expect(() => decodeHandshake(changed), `bit ${bit}`).toThrow(
+      expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
+    );
   }
 });
 

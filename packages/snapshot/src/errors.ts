@@ -1,16 +1,16 @@
 /** Converts file system errors and unknown thrown values to the library's error types. */
-import { RslError, StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 
-/** Wraps a failed system call in a `StorageError`. Returns any other error unchanged. */
+/** Wraps a failed system call in an RslError. Returns any other error unchanged. */
 export function toStorageError(file: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
   // RSL_ codes come from this library and ERR_ codes from Node itself, not from a system call.
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
   if (code === 'ENOSPC' || code === 'EDQUOT') {
     const problem = `${file}: the disk is full; existing snapshots are intact`;
-    return new StorageError('RSL_STORAGE_FULL', problem, { cause });
+    return new RslError('RSL_STORAGE_FULL', problem, { cause });
   }
-  return new StorageError('RSL_STORAGE_FAILED', `${file}: ${message}`, { cause });
+  return new RslError('RSL_STORAGE_FAILED', `${file}: ${message}`, { cause });
 }
 
 export async function withStorageErrors<T>(file: string, run: () => Promise<T>): Promise<T> {

@@ -1,5 +1,5 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
-import { ClosedError, InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 import { checkNoDuplicateCore, checkOptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
   coreModuleUrl,
@@ -173,7 +173,7 @@ class SnapshotsImpl implements Snapshots {
 
   get #runningService(): SnapshotService {
     if (this.#service?.isRunning === true) return this.#service;
-    throw new ClosedError('no running replica uses this snapshots() layer');
+    throw new RslError('RSL_CLOSED', 'no running replica uses this snapshots() layer');
   }
 
   async #open(context: OpenContext): Promise<ApplicationLayer> {

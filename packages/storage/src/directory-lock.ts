@@ -18,7 +18,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 
 /** A socket address holds 108 bytes on Linux and 104 on macOS, including the final NUL. */
 const addressBytesMax = 103;
@@ -66,7 +66,7 @@ async function claimNumber(directory: string, fd: number, tempName: string): Pro
     if (highestLockNumber(directory) === ownNumber) return ownNumber;
     removeSocket(path.join(directory, `lock.${ownNumber}`));
   }
-  throw new StorageError(
+  throw new RslError(
     'RSL_STORAGE_LOCKED',
     `${directory}: lost the race for the lock ${attemptsMax} times; stop the other processes`,
   );
@@ -93,7 +93,7 @@ function tryLink(from: string, to: string): boolean {
 async function rejectIfHeld(directory: string, address: string): Promise<void> {
   const { description, cause } = await probeHolder(address);
   if (description === undefined) return;
-  throw new StorageError(
+  throw new RslError(
     'RSL_STORAGE_LOCKED',
     `${directory} is used by ${description}; stop that process, or use another directory`,
     { cause },
@@ -148,7 +148,7 @@ function listen(directory: string, address: string): Promise<net.Server> {
       const advice = isFull
         ? 'free some space or inodes (see df -i)'
         : 'use a writable local file system';
-      reject(new StorageError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause }));
+      reject(new RslError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause }));
     });
     server.listen(address, () => {
       server.on('error', () => {});

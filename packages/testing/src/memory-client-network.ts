@@ -1,13 +1,14 @@
 /** The in-memory client transport. */
-import { defaultLimits, InvalidOptionError, ListenError } from '@rsl/core';
-import type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientConnector,
-  ClientListener,
-  ClientTransportLimits,
-  Clock,
-  Factory,
+import { defaultLimits, InvalidOptionError } from '@rsl/core';
+import {
+  type ClientConnection,
+  type ClientConnectionEvents,
+  type ClientConnector,
+  type ClientListener,
+  type ClientTransportLimits,
+  type Clock,
+  type Factory,
+  listenError,
 } from '@rsl/core/protocol';
 import {
   type ClientDirection,
@@ -46,7 +47,7 @@ export class MemoryClientNetwork {
     return {
       open: async ({ clock, limits }) => {
         if (this.#listeners.has(address)) {
-          throw new ListenError(address, new Error('another listener has this address'));
+          throw listenError(address, new Error('another listener has this address'));
         }
         const listener = new MemoryClientListener(this, address, { clock, limits });
         this.#listeners.set(address, listener);

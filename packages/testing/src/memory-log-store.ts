@@ -1,11 +1,5 @@
 /** The in-memory LogStore. */
-import {
-  CorruptionError,
-  LogTruncatedError,
-  type RslError,
-  type Slot,
-  StorageError,
-} from '@rsl/core';
+import { CorruptionError, LogTruncatedError, RslError, type Slot } from '@rsl/core';
 import { crc32 } from '@rsl/core/internal';
 import {
   coreModuleUrl,
@@ -38,7 +32,7 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   return {
     coreModuleUrl,
     open: async (context) => {
-      if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'the disk is already open');
+      if (disk.isOpen) throw new RslError('RSL_STORAGE_LOCKED', 'the disk is already open');
       return new MemoryLogStore(disk, context, options);
     },
   };
@@ -206,7 +200,7 @@ class MemoryLogStore implements LogStore {
 
   /** Fails the append that did not fit and all appends queued after it. */
   #failAsFull(appends: PendingAppend[]): void {
-    const error = new StorageError('RSL_STORAGE_FULL', 'the disk is full; free some space');
+    const error = new RslError('RSL_STORAGE_FULL', 'the disk is full; free some space');
     for (const { done } of appends.splice(0)) done(error);
   }
 }

@@ -1,6 +1,6 @@
 /** Tests of crashes and corruption on the in-memory snapshot disk. */
 import { expect, test } from 'vitest';
-import { defaultLimits, StorageError } from '@rsl/core';
+import { defaultLimits, RslError } from '@rsl/core';
 import {
   type OpenContext,
   silentLogger,
@@ -64,7 +64,7 @@ test('a snapshot whose commit failed may appear after reopening', async () => {
   const disk = new MemorySnapshotDisk();
   const store = await openOn(disk);
   const writer = await writeUncommitted(store, 1);
-  disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
+  disk.failure = new RslError('RSL_STORAGE_FAILED', 'injected failure');
   disk.commitsDespiteFailure = true;
   await expect(writer.commit()).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await writer.abort();

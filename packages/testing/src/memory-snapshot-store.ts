@@ -1,16 +1,11 @@
 /** The in-memory SnapshotStore. */
 import { hash } from 'node:crypto';
-import {
-  InvalidOptionError,
-  type Slot,
-  SnapshotCorruptError,
-  SnapshotGoneError,
-  StorageError,
-} from '@rsl/core';
+import { InvalidOptionError, RslError, type Slot, SnapshotCorruptError } from '@rsl/core';
 import {
   coreModuleUrl,
   type Factory,
   type SnapshotDescriptor,
+  snapshotGoneError,
   type SnapshotKey,
   type SnapshotMeta,
   type SnapshotReader,
@@ -76,7 +71,7 @@ class MemorySnapshotStore implements SnapshotStore {
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
     this.#assertOpen();
     const snapshot = this.#disk.snapshots.get(meta.slot);
-    if (snapshot?.meta.digest !== meta.digest) throw new SnapshotGoneError(meta);
+    if (snapshot?.meta.digest !== meta.digest) throw snapshotGoneError(meta);
     await this.#ioDelay();
     checkReadable(this.#disk);
     return openReader(this.#disk, snapshot, this.#ioDelay);
@@ -239,7 +234,7 @@ class MemoryWriter implements SnapshotWriter {
     const unusedCapacity = disk.capacityBytes - disk.bytes - uncommittedBytes;
     if (bytes > Math.min(disk.bytesFree, unusedCapacity)) {
       disk.on.faultHit('full', this.#operation);
-      throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');
+      throw new RslError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }
     disk.bytesFree -= bytes;
   }

@@ -15,7 +15,7 @@ import {
   snapshotStoreCases,
   transportCases,
 } from '@rsl/testing';
-import { defaultLimits, type Limits, silentLogger, StorageError } from '@rsl/core';
+import { defaultLimits, type Limits, RslError, silentLogger } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
 import { systemClock } from '@rsl/core/internal';
@@ -52,7 +52,7 @@ describe('memoryLog', () => {
       await run(async () => ({
         log: await memoryLog({ disk }).open(context(1)),
         fail: () => {
-          disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
+          disk.failure = new RslError('RSL_STORAGE_FAILED', 'injected failure');
         },
       }));
     });

@@ -4,7 +4,7 @@
  * security mode, the sides then verify the shared key and start encrypting ("sealing") messages.
  * The connecting side is called 'dialed', and the accepting side 'answered'.
  */
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
   verifyProof,
   type RdmaHello,
@@ -57,7 +57,9 @@ export class Authenticator {
     };
   }
 
-  /** Verifies the reply to our connect request and sends our key proof. May throw FrameError. */
+  /**
+   * Verifies the reply to our connect request and sends our key proof. May throw RSL_FRAME_INVALID.
+   */
   completeOutbound(socket: RdmaSocket, network: NativeNetwork, local: RdmaHello): void {
     const { lane } = socket;
     if (lane === undefined) return;
@@ -82,7 +84,7 @@ export class Authenticator {
   #checkSecurityMode(remote: RdmaHello): RdmaHello {
     const { security } = this.#settings;
     if (remote.security === security) return remote;
-    throw new FrameError(
+    throw frameError(
       `handshake: the peer's security mode is '${remote.security}' but ours is '${security}'; ` +
         'use the same sharedKey and seal options on all members',
     );

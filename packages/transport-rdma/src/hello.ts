@@ -8,7 +8,7 @@
  * message.
  */
 import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 
 export interface RdmaHello {
   /** The number of receive buffers that the sender has. */
@@ -37,19 +37,21 @@ export function createHello(credits: number, slotBytes: number, security: Securi
   return { credits, slotBytes, security, bytes };
 }
 
-/** Decodes a hello, or throws FrameError. Ignores trailing bytes, as RDMA pads private data. */
+/**
+ * Decodes a hello, or throws RSL_FRAME_INVALID. Ignores trailing bytes, as RDMA pads private data.
+ */
 export function decodeHello(data: Buffer): RdmaHello {
   if (data.length < helloBytes || data.compare(magic, 0, 4, 0, 4) !== 0) {
-    throw new FrameError('handshake: the peer is not an RSL transport');
+    throw frameError('handshake: the peer is not an RSL transport');
   }
   if (data[4] !== version) {
-    throw new FrameError(`handshake: unsupported version ${data[4]}, expected ${version}`);
+    throw frameError(`handshake: unsupported version ${data[4]}, expected ${version}`);
   }
   const security = securityModes[data[5] ?? 0];
   const credits = data.readUInt16LE(6);
   const slotBytes = data.readUInt32LE(8);
   if (security === undefined || credits === 0 || slotBytes < slotBytesMin) {
-    throw new FrameError('handshake: invalid security mode, credits or slotBytes');
+    throw frameError('handshake: invalid security mode, credits or slotBytes');
   }
   return { credits, slotBytes, security, bytes: Uint8Array.from(data.subarray(0, helloBytes)) };
 }
@@ -68,10 +70,10 @@ export function computeProof(
   return mac.digest();
 }
 
-/** Throws FrameError unless the peer's proof equals `expected`. */
+/** Throws RSL_FRAME_INVALID unless the peer's proof equals `expected`. */
 export function verifyProof(proof: Uint8Array, expected: Buffer): void {
   if (proof.length !== proofBytes || !timingSafeEqual(proof, expected)) {
-    throw new FrameError('handshake: the peer has a different sharedKey');
+    throw frameError('handshake: the peer has a different sharedKey');
   }
 }
 

@@ -1,5 +1,6 @@
 /** Opens one RDMA device, and routes the events of each lane (RDMA connection) to its socket. */
-import { DeviceUnavailableError, ListenError } from '@rsl/core';
+import { RslError } from '@rsl/core';
+import { listenError } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
   type RdmaAddon,
@@ -142,7 +143,7 @@ function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, erro
   const address = formatAddress(options);
   const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';
   const probe = isInUse ? undefined : probeWithAddon(addon, options);
-  if (probe === undefined || probe.ok) return new ListenError(address, error);
+  if (probe === undefined || probe.ok) return listenError(address, error);
   const message = `RDMA is unavailable on ${address}: ${probe.message}`;
-  return new DeviceUnavailableError(message, { cause: error });
+  return new RslError('RSL_DEVICE_UNAVAILABLE', message, { cause: error });
 }

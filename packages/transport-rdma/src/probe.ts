@@ -1,6 +1,6 @@
 /** Checks whether this machine meets the prerequisites of the RDMA transport. */
 import { loadAddon } from '@rsl/addon';
-import { DeviceUnavailableError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 import type { RdmaAddon, DevicePort, NativeNetworkOptions } from './native.ts';
 import { parseNetworkOptions, type RdmaOptions } from './options.ts';
 
@@ -71,7 +71,7 @@ export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
   try {
     addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
   } catch (error) {
-    if (!(error instanceof DeviceUnavailableError)) throw error;
+    if (!isRslError(error, 'RSL_DEVICE_UNAVAILABLE')) throw error;
     const code = process.platform === 'linux' ? 'no-addon' : 'unsupported-platform';
     return { ok: false, code, message: error.message };
   }

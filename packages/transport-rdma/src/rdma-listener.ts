@@ -2,7 +2,7 @@
  * Listens on the RDMA device that owns an address, and accepts *lanes* (RDMA queue pairs). If the
  * device is removed, the listener releases it and retries with backoff until it can listen again.
  */
-import { FrameError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 import {
   Backoff,
   formatAddress,
@@ -133,7 +133,7 @@ export class RdmaListener implements PeerListener {
     try {
       this.#deps.authenticator.acceptInbound(socket, network, lane);
     } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
+      if (!isRslError(error, 'RSL_FRAME_INVALID')) throw error;
       connection.reportViolation(error);
     }
   }

@@ -3,7 +3,7 @@
  * at the peer. A paused socket does not release its receive buffers, which applies backpressure.
  */
 import { EventEmitter } from 'node:events';
-import { FrameError } from '@rsl/core';
+import { isRslError, type RslError } from '@rsl/core';
 import type { SocketLike } from '@rsl/peering';
 import type { NativeNetwork } from './native.ts';
 import type { Unsealer, Sealer } from './seal.ts';
@@ -18,7 +18,7 @@ export interface SocketReader {
   /** Handles received bytes, which are valid only during the call. */
   receive(bytes: Uint8Array): void;
   /** Called when the peer violates the protocol. The reader must close the socket. */
-  reportViolation(error: FrameError): void;
+  reportViolation(error: RslError): void;
 }
 
 /** The ciphers of an encrypted connection. `sealer` encrypts and `unsealer` decrypts. */
@@ -34,11 +34,13 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   /** The native addon's ID for the lane, set when dialing starts or a connect request arrives. */
   lane: number | undefined;
   reader: SocketReader | undefined;
-  /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
+  /**
+   * Called when our connect request is accepted. Throws RSL_FRAME_INVALID if the reply is invalid.
+   */
   acceptHandler: () => void = () => {};
   /**
    * If set, the next message goes to this handler instead of `reader`. The handler throws
-   * FrameError unless the message proves that the peer has the shared key.
+   * RSL_FRAME_INVALID unless the message proves that the peer has the shared key.
    */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   encryption: Encryption | undefined;
@@ -188,7 +190,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     try {
       action();
     } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
+      if (!isRslError(error, 'RSL_FRAME_INVALID')) throw error;
       this.reader?.reportViolation(error);
     }
   }

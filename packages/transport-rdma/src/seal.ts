@@ -1,6 +1,6 @@
 /** Seals (encrypts and authenticates) each message on a connection with AES-256-GCM. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 
 const algorithm = 'aes-256-gcm';
 const nonceBytes = 12;
@@ -41,10 +41,12 @@ export class Unsealer {
     this.#key = key;
   }
 
-  /** Decrypts the next message. Throws FrameError if it is too short or fails authentication. */
+  /**
+   * Decrypts the next message. Throws RSL_FRAME_INVALID if it is too short or fails authentication.
+   */
   unseal(sealed: Uint8Array): Uint8Array {
     const end = sealed.length - authTagBytes;
-    if (end <= 0) throw new FrameError(`sealed message is too short (${sealed.length} bytes)`);
+    if (end <= 0) throw frameError(`sealed message is too short (${sealed.length} bytes)`);
     const decipher = createDecipheriv(algorithm, this.#key, this.#nonce.next());
     decipher.setAuthTag(sealed.subarray(end));
     try {
@@ -52,7 +54,7 @@ export class Unsealer {
       return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
     } catch (cause) {
       const reason = 'sealed message failed authentication: modified, replayed or reordered';
-      throw new FrameError(reason, { cause });
+      throw frameError(reason, { cause });
     }
   }
 }

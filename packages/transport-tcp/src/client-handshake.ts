@@ -7,7 +7,7 @@
  * the CR LF makes that server answer instead of waiting.
  */
 import { crc32 } from 'node:zlib';
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import { ForeignProtocolError, type DialFailure, type HelloReader } from '@rsl/peering';
 import { clientHelloBytes, type Refusal } from './protocol-detector.ts';
 import { describeTlsRefusal, tlsRefusalReasons } from './tls/refusals.ts';
@@ -67,23 +67,23 @@ export function createClientRefusal(reason: ClientRefusalReason): Refusal {
 
 function decodeClientHello(bytes: Buffer): ClientHello {
   if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32LE(crcOffset)) {
-    throw new FrameError('handshake: invalid checksum');
+    throw frameError('handshake: invalid checksum');
   }
   if (bytes[4] !== version || bytes.readUInt16LE(5) !== lineBreak) {
-    throw new FrameError(`handshake: unsupported version ${bytes[4]}, expected ${version}`);
+    throw frameError(`handshake: unsupported version ${bytes[4]}, expected ${version}`);
   }
   const code = bytes.readUInt8(7);
   if (code !== 0) {
     const refusal = refusalReasons[code - 1];
-    if (refusal === undefined) throw new FrameError(`handshake: unknown refusal code ${code}`);
+    if (refusal === undefined) throw frameError(`handshake: unknown refusal code ${code}`);
     return { frameBytesMax: 0, refusal };
   }
   const frameBytesMax = bytes.readUInt32LE(8);
-  if (frameBytesMax === 0) throw new FrameError('handshake: frameBytesMax is 0');
+  if (frameBytesMax === 0) throw frameError('handshake: frameBytesMax is 0');
   return { frameBytesMax };
 }
 
-/** Buffers one hello. Throws FrameError as soon as a byte differs from the magic string. */
+/** Buffers one hello. Throws RSL_FRAME_INVALID as soon as a byte differs from the magic string. */
 export class ClientHelloReader implements HelloReader<ClientHello> {
   readonly #bytes = Buffer.alloc(clientHelloBytes);
   #length = 0;

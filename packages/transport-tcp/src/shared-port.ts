@@ -4,7 +4,7 @@
  * the bytes between the threads. The transport never waits for the client listener's thread.
  */
 import { randomUUID } from 'node:crypto';
-import { ListenError } from '@rsl/core';
+import { listenError } from '@rsl/core/protocol';
 import { groupNameBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
 import { type ClientRefusalReason, createClientRefusal } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
@@ -102,10 +102,10 @@ export class SharedPort {
     const { address } = this;
     if (address === '') {
       const problem = "the endpoint's transport is not open; start the replica before serveClients";
-      throw new ListenError(configuredAddress, new Error(problem));
+      throw listenError(configuredAddress, new Error(problem));
     }
     if (this.localListener !== undefined) {
-      throw new ListenError(address, new Error('the endpoint already has an open client listener'));
+      throw listenError(address, new Error('the endpoint already has an open client listener'));
     }
     const listenerId = this.nextId();
     const relay = new StreamRelay(this.relayName(listenerId), (stream, remote, client) => {

@@ -1,6 +1,6 @@
 /** Dials and accepts TCP sockets, both between replicas and between clients and replicas. */
 import { createServer, type Server, type Socket } from 'node:net';
-import { ListenError } from '@rsl/core';
+import { listenError } from '@rsl/core/protocol';
 import {
   Connection,
   type ConnectionContext,
@@ -196,7 +196,7 @@ export class SocketListener {
   listen({ host, port }: HostPort): Promise<HostPort> {
     return new Promise((resolve, reject) => {
       const onError = (error: Error): void =>
-        reject(new ListenError(formatAddress({ host, port }), error));
+        reject(listenError(formatAddress({ host, port }), error));
       this.#server.once('error', onError);
       this.#server.listen({ host, port }, () => {
         this.#server.off('error', onError);

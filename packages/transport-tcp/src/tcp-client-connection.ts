@@ -5,8 +5,9 @@ import {
   type ClientIdentity,
   type ClientTransportLimits,
   ConnectError,
-  FrameError,
+  isRslError,
 } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
   type Connection,
   type ConnectionOwner,
@@ -79,7 +80,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
    * Called for a frame above 4 KiB. Accepts the frame, or throws if the client must log in first.
    */
   #checkLargeFrame(): true {
-    if (this.#isAwaitingLogin) throw new FrameError('a client sent a large frame before its login');
+    if (this.#isAwaitingLogin) throw frameError('a client sent a large frame before its login');
     return true;
   }
 
@@ -176,7 +177,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
       this.#events?.frame(frame);
     } catch (error) {
       // Rethrow, so that the underlying connection counts and logs a protocol violation.
-      if (error instanceof FrameError) throw error;
+      if (isRslError(error, 'RSL_FRAME_INVALID')) throw error;
       const cause = error instanceof Error ? error : new Error(String(error));
       const { remote } = this;
       const fields = { remote, error: String(cause.stack ?? cause.message) };

@@ -6,7 +6,8 @@ import type {
   ClientTransportLimits,
   OpenContext,
 } from '@rsl/core';
-import { FrameError, InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
   chooseConnectionToEvict,
   type Connection,
@@ -180,7 +181,7 @@ export class TcpClientListener
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
-    if (hello.refusal !== undefined) throw new FrameError('expected a hello, got a refusal');
+    if (hello.refusal !== undefined) throw frameError('expected a hello, got a refusal');
     const client = new TcpClientConnection(
       connection.remote,
       this,

@@ -1,7 +1,8 @@
 /** Encoding and decoding of the hello that opens a client connection. */
-import { FrameError } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { ClientHelloReader, encodeClientHello } from '../src/client-handshake.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const hello = encodeClientHello({ frameBytesMax: 1 << 20 });
 
@@ -9,7 +10,7 @@ test('rejects a hello with any byte corrupted', () => {
   for (let offset = 0; offset < hello.length; offset++) {
     const corrupted = Buffer.from(hello);
     corrupted[offset] = (corrupted[offset] ?? 0) ^ 0x10;
-    expect(() => new ClientHelloReader().push(corrupted), `byte ${offset}`).toThrow(FrameError);
+    expect(() => new ClientHelloReader().push(corrupted), `byte ${offset}`).toThrow(invalidFrame);
   }
 });
 
@@ -19,7 +20,7 @@ test('rejects another version, a missing line break, and a frame limit of 0', ()
   );
   const padded = Buffer.from(hello);
   padded[6] = 1;
-  expect(() => new ClientHelloReader().push(withCrc(padded))).toThrow(FrameError);
+  expect(() => new ClientHelloReader().push(withCrc(padded))).toThrow(invalidFrame);
   const zeroLimit = encodeClientHello({ frameBytesMax: 0 });
   expect(() => new ClientHelloReader().push(zeroLimit)).toThrow(/frameBytesMax is 0/);
 });
@@ -54,5 +55,5 @@ test('reads a hello that is split at any point, and returns the bytes after it',
     expect(result?.handshake).toEqual({ frameBytesMax: 1 << 20 });
     expect(result?.rest.length).toBe(split < 16 ? 4 : split - 16);
   }
-  expect(() => new ClientHelloReader().push(Buffer.from('X'))).toThrow(FrameError);
+  expect(() => new ClientHelloReader().push(Buffer.from('X'))).toThrow(invalidFrame);
 });

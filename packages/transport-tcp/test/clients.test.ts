@@ -1,5 +1,4 @@
 /** Framing, limits and backpressure on client connections. */
-import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
 import { skipUnlessAddressAvailable } from './loopback.ts';
@@ -50,7 +49,7 @@ test('delivers frames that arrive in the same segment as the hello', async () =>
   expect(server.connections[0]?.events).toEqual(['one', 'two']);
 });
 
-test('an invalid envelope length or type closes the connection with FrameError', async () => {
+test('an invalid envelope length or type disconnects with RSL_FRAME_INVALID', async () => {
   const server = await openTestListener({ frameBytesMax: 1_000 });
   const envelope = Buffer.alloc(envelopeBytes);
   for (const [reason, type, length] of [
@@ -65,7 +64,7 @@ test('an invalid envelope length or type closes the connection with FrameError',
     await until(() => rawClient.closed, 'the socket is closed');
     const serverEnd = server.connections.at(-1);
     expect(serverEnd?.events).toEqual(['x'.repeat(1_000), 'closed']);
-    expect(serverEnd?.error).toBeInstanceOf(FrameError);
+    expect(serverEnd?.error).toHaveProperty('code', 'RSL_FRAME_INVALID');
     expect(server.counter(`invalid.${reason}`)).toBe(before + 1);
   }
 });

@@ -1,6 +1,5 @@
 /** The wire format of the control messages that open and close a channel. */
 import { readFileSync } from 'node:fs';
-import { FrameError } from '@rsl/core';
 import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import {
@@ -68,7 +67,7 @@ test('control messages match the golden bytes', () => {
   expect(decodeRefusalCode(messages[2]?.[2] ?? golden)).toBe(3);
 });
 
-test('joins round-trip, and arbitrary bytes decode to a valid join or throw FrameError', () => {
+test('joins round-trip, and any bytes decode to a valid join or throw RSL_FRAME_INVALID', () => {
   const group = fc
     .string({ minLength: 1, maxLength: 40, unit: 'grapheme' })
     .filter((name) => Buffer.byteLength(name) <= groupNameBytesMax);
@@ -87,7 +86,7 @@ test('joins round-trip, and arbitrary bytes decode to a valid join or throw Fram
         const { targetId, ...join } = decodeJoin(bytes);
         expect(decodeJoin(encodeJoin(join, targetId))).toEqual({ ...join, targetId });
       } catch (error) {
-        expect(error).toBeInstanceOf(FrameError);
+        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
   );

@@ -1,5 +1,5 @@
 /** How the transport handles peers that violate the protocol, stall or flood it. */
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { encodeHandshake, envelopeBytes, refusalReasons, writeEnvelope } from '@rsl/peering';
 import { ManualClock } from './client-helpers.ts';
@@ -114,11 +114,11 @@ test('a frame before both lanes are up is a protocol violation', async () => {
   expect(peer1.peerEvents).toEqual([]);
 });
 
-test('a FrameError from the frame handler closes only that channel', async () => {
+test('RSL_FRAME_INVALID from the frame handler closes only that channel', async () => {
   const peer1 = await openTestPeer(1);
   const other = openOnSameTransport(peer1, 1, 'other');
   peer1.onFrame = () => {
-    throw new FrameError('malformed frame');
+    throw frameError('malformed frame');
   };
   const { votes } = await joinAsRawPeer(peer1);
   votes.sendJoin({ group: 'other', number: 3 });

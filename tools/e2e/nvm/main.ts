@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { compile } from '@rsl/addon/build';
-import { DeviceUnavailableError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 import { build } from 'tsup';
 import {
   parseIntegerOption,
@@ -84,7 +84,7 @@ function tryCompileProbe(output: string): string | undefined {
     compile({ sources, output, flags: ['-lpmem2'], headers });
     return undefined;
   } catch (error) {
-    if (error instanceof DeviceUnavailableError) return error.message;
+    if (isRslError(error, 'RSL_DEVICE_UNAVAILABLE')) return error.message;
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type NativePackage, addonFlags, buildAddon, readNativePackage } from '@rsl/addon/build';
-import { DeviceUnavailableError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 
 /** In CI, an addon that cannot be built is a failure and not a reason to skip. */
 const isRequired = process.env['RSL_REQUIRE_ALL'] === '1';
@@ -32,7 +32,7 @@ export function ensureAddonBuilt(folder: string): string | undefined {
     writeFileSync(digestFile, digest);
     return undefined;
   } catch (error) {
-    if (isRequired || !(error instanceof DeviceUnavailableError)) throw error;
+    if (isRequired || !isRslError(error, 'RSL_DEVICE_UNAVAILABLE')) throw error;
     return `cannot build the native addon of ${addon.name}: ${error.message}`;
   }
 }

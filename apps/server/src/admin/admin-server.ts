@@ -8,7 +8,8 @@ import * as http from 'node:http';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { AdminUser } from '@rsl/admin';
-import { ListenError, type Logger } from '@rsl/core';
+import type { Logger } from '@rsl/core';
+import { listenError } from '@rsl/core/protocol';
 import {
   type AcceptedConnection,
   descriptorBudget,
@@ -116,7 +117,7 @@ export class AdminServer {
   async listen({ host, port }: HostPort): Promise<string> {
     const listener = this.#listener.listen(port, host);
     await once(listener, 'listening').catch((error: Error) => {
-      throw new ListenError(formatAddress({ host, port }), error);
+      throw listenError(formatAddress({ host, port }), error);
     });
     listener.on('error', (error) => this.#refusals.add('accept-failed', { error: error.message }));
     return formatAddress({ host, port: (listener.address() as AddressInfo).port });

@@ -7,8 +7,7 @@
  * that keeps losing this race therefore proposes a *claim* on the key. Newer waiters on all servers
  * then wait briefly, so that the claimant can take the next item.
  */
-import type { Replica } from '@rsl/core';
-import { isRslError } from '../is-rsl-error.ts';
+import { type Replica, isRslError } from '@rsl/core';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { KeyObserver } from '../state/keyspace.ts';
 import type { BlockingRequest } from '../state-commands/command.ts';
@@ -182,7 +181,7 @@ export class Waiters implements KeyObserver {
       const timeoutMs = this.#timeoutMs;
       if (this.#all.size > 0) await this.#replica.barrier('linearizable', { timeoutMs });
     } catch (error) {
-      const isOnlyOverloaded = isRslError(error) && error.code === 'RSL_OVERLOADED';
+      const isOnlyOverloaded = isRslError(error, 'RSL_OVERLOADED');
       const waiting = [...this.#all].filter((waiter) => waiter.isWaiting);
       if (!isOnlyOverloaded) for (const waiter of waiting) waiter.fail(error);
     }

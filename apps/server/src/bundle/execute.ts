@@ -4,7 +4,7 @@
  * in *steps*. *Cheap* commands, of at most `cheapStepsMax` steps, have an extra budget.
  * A script or transaction that exceeds a limit after it has started is undone.
  */
-import { type BatchResults, IncompatibleError } from '@rsl/core';
+import { type BatchResults, isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -142,7 +142,7 @@ export class BundleExecutor {
     } catch (error) {
       // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
       // could make this replica diverge.
-      if (error instanceof IncompatibleError) throw error;
+      if (isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
       if (error instanceof LimitError && error.refusal !== undefined)
         this.#onRefusal(error.refusal);

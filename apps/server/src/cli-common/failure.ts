@@ -1,7 +1,6 @@
 /** Turns an error into an exit code and a one-line message for stderr. */
-import { errorCodes, type RslErrorCode } from '@rsl/core';
+import { errorCodes, type RslErrorCode, isRslError } from '@rsl/core';
 import { CommanderError } from 'commander';
-import { isRslError } from '../is-rsl-error.ts';
 
 /**
  * Returns the exit code: 0 after `--help`, 2 for invalid options, 3 if a membership change timed

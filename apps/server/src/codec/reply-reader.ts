@@ -1,5 +1,6 @@
 /** Decodes a RESP2 reply into JavaScript values. */
-import { ApplicationError, FrameError, RslError } from '@rsl/core';
+import { ApplicationError, RslError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 
 /** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
@@ -24,7 +25,7 @@ export type Reply =
 export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   if (result.length === 0) {
     const message = 'the command was executed, but its reply exceeded 64 MiB';
-    throw new RslError('RSL_RESULT_GONE', 'executed', message);
+    throw new RslError('RSL_RESULT_GONE', message);
   }
   const reader = new ReplyReader(result, bulkFormat);
   const reply = reader.next();
@@ -104,4 +105,4 @@ function parseError(line: string): ApplicationError {
   return new ApplicationError(code, line.slice(code.length + 1));
 }
 
-const malformed = (): FrameError => new FrameError('the result is not a valid RESP2 reply');
+const malformed = (): RslError => frameError('the result is not a valid RESP2 reply');

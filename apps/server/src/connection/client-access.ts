@@ -1,7 +1,7 @@
 /** Tracks who the client of one connection is, and decides which commands it may run. */
 import type { User } from '@rsl/client';
+import { isRslError } from '@rsl/core';
 import type { Args } from '../args.ts';
-import { isRslError } from '../is-rsl-error.ts';
 import { isLevelAtLeast, type Principal } from '../security/access-level.ts';
 import {
   type Credentials,
@@ -66,7 +66,7 @@ export class ClientAccess {
     const user = await users
       ?.authenticate(username, password, { remote, signal })
       .catch((error: unknown) => {
-        if (isRslError(error) && error.code === 'RSL_AUTH_FAILED') return undefined;
+        if (isRslError(error, 'RSL_AUTH_FAILED')) return undefined;
         throw error;
       });
     if (user !== undefined) return user;

@@ -1,6 +1,6 @@
 /** Formats the error replies that a connection sends. */
+import { isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
-import { isRslError } from '../is-rsl-error.ts';
 import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;

@@ -9,6 +9,7 @@ import {
   type Replica,
   type ResultListener,
   type RslError,
+  isRslError,
 } from '@rsl/core';
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
@@ -16,7 +17,6 @@ import type { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
-import { isRslError } from '../is-rsl-error.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
@@ -537,7 +537,7 @@ export class Pipeline implements ResultListener {
   #createExpiryError(): RslError {
     // If the previous run timed out for lack of a leader, report that cause rather than overload.
     const earlier = this.#timeoutError;
-    if (isRslError(earlier) && earlier.code === 'RSL_NOT_LEADER') return earlier;
+    if (isRslError(earlier, 'RSL_NOT_LEADER')) return earlier;
     const problem = `the command waited ${this.#limits.timeoutMs} ms for earlier commands`;
     return new OverloadedError('timeoutMs', `${problem} and was not executed; retry with backoff`);
   }

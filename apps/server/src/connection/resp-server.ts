@@ -1,6 +1,7 @@
 /** The TCP server for Redis clients. */
 import { createServer, type Server, type Socket } from 'node:net';
-import { ListenError, type Logger, type Replica } from '@rsl/core';
+import type { Logger, Replica } from '@rsl/core';
+import { listenError } from '@rsl/core/protocol';
 import { BufferBudget, WorkShare } from '@rsl/client/internal';
 import type { Users } from '@rsl/client';
 import {
@@ -69,7 +70,7 @@ export class RespServer {
     const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => {
-        reject(new ListenError(formatAddress(options.listen), error));
+        reject(listenError(formatAddress(options.listen), error));
       });
       server.listen(options.listen.port, options.listen.host, backlog, resolve);
     });

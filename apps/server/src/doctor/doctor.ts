@@ -1,5 +1,5 @@
 /** `rsl-server doctor`: checks whether this machine and its settings are fit to run a member. */
-import { defaultTimings, silentLogger } from '@rsl/core';
+import { defaultTimings, silentLogger, isRslError } from '@rsl/core';
 import { checkLease } from '@rsl/core/internal';
 import { findIgnoredFlags } from '../cli/ignored-flags.ts';
 import { hasLog } from '../cli/log-store.ts';
@@ -10,7 +10,6 @@ import { formatTable, toPrintable } from '../cli-common/format.ts';
 import { logPathOf, withLogReader } from '../cli-common/offline-log.ts';
 import { printLine } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
-import { isRslError } from '../is-rsl-error.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { toFlagError } from '../security/tls-files.ts';
 import { checkFreeSpace, checkFsync } from './disk-checks.ts';
@@ -109,6 +108,6 @@ async function checkLogOwner(settings: StartSettings): Promise<void> {
     await withLogReader(logPathOf(settings), async (log) => log.checkLogOwner(owner));
   } catch (error) {
     // Skip the check if the log is locked, as a persistent-memory log is while its server runs.
-    if (!isRslError(error) || error.code !== 'RSL_STORAGE_LOCKED') throw error;
+    if (!isRslError(error, 'RSL_STORAGE_LOCKED')) throw error;
   }
 }

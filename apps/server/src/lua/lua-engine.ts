@@ -4,7 +4,7 @@
  * *fuel*, which counts WebAssembly instructions.
  */
 import { createHash } from 'node:crypto';
-import { IncompatibleError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { loadEngineBinary } from './engine-binary.ts';
 import {
   checkRange,
@@ -135,7 +135,7 @@ export class LuaEngine {
    * memory just after compilation, from which later runs start. Those runs take fewer steps, so all
    * replicas must clear `compiled` at the same points.
    *
-   * Throws IncompatibleError after a failure that may be specific to this replica. That error must
+   * Throws RSL_INCOMPATIBLE after a failure that may be specific to this replica. That error must
    * stop the replica, which could otherwise diverge.
    */
   run(
@@ -316,8 +316,9 @@ function refuseImport(): never {
   throw new ScriptAbort('fault');
 }
 
-function localFailure(error: unknown): IncompatibleError {
-  return new IncompatibleError(
+function localFailure(error: unknown): RslError {
+  return new RslError(
+    'RSL_INCOMPATIBLE',
     `this server cannot run a Lua script: ${String(error)}; check that it has free memory, and ` +
       'restart it without --jitless, a reduced --stack-size or a limit on virtual memory',
   );

@@ -1,7 +1,7 @@
 /** Implements the `init` and `members` subcommands, which call a server at its `client` address. */
 import type { GroupOverview } from '@rsl/admin';
 import type { LaggingMember } from '@rsl/config-change';
-import { ChangeUnfinishedError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import {
   type AdminClient,
   waitForServer,
@@ -71,10 +71,10 @@ export const membersActions: MembersActions = {
 };
 
 /** Wraps a connection error in an error that says that the change may still be applied. */
-function toUnfinishedError(error: unknown): ChangeUnfinishedError {
+function toUnfinishedError(error: unknown): RslError {
   const reason = error instanceof Error ? error.message : String(error);
   const message = `${reason}; the change may still be applied, so check \`members list\``;
-  return new ChangeUnfinishedError(message, { cause: error });
+  return new RslError('RSL_CHANGE_UNFINISHED', message, { cause: error });
 }
 
 /** Shows the progress of the member that is furthest behind. */

@@ -1,5 +1,5 @@
 /** RSL.MEMBERS, the server side of `rsl-server init` and `rsl-server members`. */
-import { BootstrapError, IllegalChangeError } from '@rsl/core';
+import { IllegalChangeError, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import type { MembersAdmin, MembersReport } from '../members/members-admin.ts';
@@ -97,7 +97,7 @@ async function init(
   if (status.configuration > 1 || actual.join() === listed.join())
     return { outcome: 'already-bootstrapped', members: actual };
   const problem = `the group exists with members ${actual.join(', ')}, not ${listed.join(', ')}`;
-  throw new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', `${problem}; nothing was changed`);
+  throw new RslError('RSL_ALREADY_BOOTSTRAPPED', `${problem}; nothing was changed`);
 }
 
 const idsOf = (members: readonly { readonly id: number }[]): number[] =>

@@ -1,6 +1,6 @@
 /** Implements the server's snapshot commands: saving, pausing, and reading for `snapshot copy`. */
-import { type Logger, OverloadedError, SnapshotGoneError } from '@rsl/core';
-import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
+import { type Logger, OverloadedError } from '@rsl/core';
+import { snapshotGoneError, type SnapshotMeta, type SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotProgress, SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { SnapshotTracker, type SnapshotStatus } from './snapshot-tracker.ts';
 
@@ -97,7 +97,7 @@ export class SnapshotAdmin {
 
   #open(digest: string): OpenSnapshot {
     const meta = this.list.find((snapshot) => snapshot.digest === digest);
-    if (meta === undefined) throw new SnapshotGoneError({ digest });
+    if (meta === undefined) throw snapshotGoneError({ digest });
     if (this.#openByDigest.size >= readersMax) this.#closeOneFinishedReader();
     if (this.#openByDigest.size >= readersMax) {
       throw new OverloadedError('readersMax', `${readersMax} snapshots are already being copied`);

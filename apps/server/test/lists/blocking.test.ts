@@ -1,7 +1,7 @@
 /** Blocking commands on one server, with a replica whose progress the tests control. */
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { ClosedError, OutcomeUnknownError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeClaim } from '../../src/blocking/claims.ts';
 import type { ClientLimits } from '../../src/client-limits.ts';
@@ -101,7 +101,7 @@ test('a snapshot wakes waiters, and so do the pushes after it', async () => {
 test('an unknown outcome is reported, and the next waiter gets the item', async () => {
   const { block, execute, replica } = await start();
   const [first, second] = [await block('BLPOP q 0'), await block('BLPOP q 0')];
-  replica.failNext(new OutcomeUnknownError('the leader changed'));
+  replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'the leader changed'));
   execute('RPUSH q 1');
   expect(JSON.stringify(await first.reply())).toContain('RSL_OUTCOME_UNKNOWN');
   expect(await second.reply()).toEqual(['q', '1']);
@@ -164,7 +164,7 @@ test.each(['a drain', 'too much input'])('%s ends the wait and the connection', 
 test('waiters get an error once the replica cannot confirm that it is current', async () => {
   const { block, replica } = await start();
   const client = await block('BLPOP q 0');
-  replica.failNext(new ClosedError('stopped'));
+  replica.failNext(new RslError('RSL_CLOSED', 'stopped'));
   vi.advanceTimersByTime(5_000);
   expect(JSON.stringify(await client.reply())).toContain('RSL_CLOSED');
 });

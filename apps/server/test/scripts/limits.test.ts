@@ -1,5 +1,4 @@
 /** Checks that scripts are bounded, deterministic and part of the replicated state. */
-import { IncompatibleError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LuaReplyWriter } from '../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../src/lua/lua-engine.ts';
@@ -202,5 +201,7 @@ test('a local failure of the engine stops the replica instead of becoming a repl
     throw new RangeError('out of memory');
   });
   onTestFinished(() => spy.mockRestore());
-  expect(() => new Database().run('EVAL', 'return 1', 0)).toThrow(IncompatibleError);
+  expect(() => new Database().run('EVAL', 'return 1', 0)).toThrow(
+    expect.objectContaining({ code: 'RSL_INCOMPATIBLE' }),
+  );
 });

@@ -1,13 +1,6 @@
 /** Authenticates the client of a connection, determines its role, and logs refusals. */
 import { createHash } from 'node:crypto';
-import {
-  AuthenticationError,
-  type ClientConnection,
-  type Clock,
-  type Logger,
-  PermissionDeniedError,
-  type Role,
-} from '@rsl/core';
+import { type ClientConnection, type Clock, type Logger, type Role, RslError } from '@rsl/core';
 import type { Credentials } from './credentials.ts';
 import type { Users } from './users.ts';
 
@@ -89,8 +82,9 @@ export class AccessControl {
     const certificate = 'a client certificate that names a role';
     const requirement = this.#users === undefined ? certificate : `\`auth\` or ${certificate}`;
     if (identity === undefined)
-      throw new AuthenticationError(`the replica requires ${requirement}`);
-    throw new PermissionDeniedError(
+      throw new RslError('RSL_AUTH_FAILED', `the replica requires ${requirement}`);
+    throw new RslError(
+      'RSL_PERMISSION_DENIED',
       `the client's certificate has no role in this group; the replica requires ${requirement}`,
     );
   }

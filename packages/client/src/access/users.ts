@@ -1,7 +1,8 @@
 /** Verifies passwords against a users file, which can be replaced at run time. */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { AbortedError, AuthenticationError, OverloadedError, type Role } from '@rsl/core';
+import { OverloadedError, type Role, RslError } from '@rsl/core';
+import { abortedError } from '@rsl/core/protocol';
 import { CheckQueue, type QueuedCheck } from './check-queue.ts';
 import {
   defaultScryptCost,
@@ -126,7 +127,7 @@ class UserTable implements Users {
     password: string | Uint8Array,
     { remote = '', signal }: AuthenticateOptions = {},
   ): Promise<User> {
-    if (signal?.aborted) throw new AbortedError(signal.reason);
+    if (signal?.aborted) throw abortedError(signal.reason);
     const bytes = Buffer.from(password);
     if (!isValidUsername(username) || !isValidPassword(bytes)) throw wrongPasswordError();
     const digest = this.#digestOf(username, bytes);
@@ -156,7 +157,7 @@ class UserTable implements Users {
         else resolve(outcome);
       };
       const onAbort = (): void => {
-        settle(new AbortedError(signal?.reason));
+        settle(abortedError(signal?.reason));
         if (check.waiters.size === 0 && this.#queue.remove(check))
           this.#checks.delete(check.digest.toString('hex'));
       };
@@ -227,5 +228,5 @@ const isUnchanged = ({ hash, user }: Entry, record: UserRecord): boolean =>
   Buffer.compare(hash.salt, record.hash.salt) === 0 &&
   Buffer.compare(hash.key, record.hash.key) === 0;
 
-const wrongPasswordError = (): AuthenticationError =>
-  new AuthenticationError('wrong user name or password');
+const wrongPasswordError = (): RslError =>
+  new RslError('RSL_AUTH_FAILED', 'wrong user name or password');

@@ -1,9 +1,9 @@
 /** Encodes and decodes `ConfigMessage` frames. Incoming frames are untrusted. */
-import { FrameError } from '@rsl/core';
 import {
   decodeMembership,
   encodeMembership,
   type Frame,
+  frameError,
   type FrameWriter,
   type LayerCodec,
 } from '@rsl/core/protocol';
@@ -102,7 +102,7 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
     case 'change': {
       const requestId = fields.u64();
       const isForced = fields.u8();
-      if (isForced > 1) throw new FrameError(`invalid isForced flag ${isForced}`);
+      if (isForced > 1) throw frameError(`invalid isForced flag ${isForced}`);
       const target = decodeMembership(values.nextBytes(fields));
       return { kind, requestId, target, isForced: isForced === 1 };
     }
@@ -138,6 +138,6 @@ function readLagging({ fields }: Frame): LaggingMember[] {
 
 function readText({ fields, values }: Frame): string {
   const bytes = values.nextBytes(fields);
-  if (bytes.length > textBytesMax) throw new FrameError(`string too long (${bytes.length} bytes)`);
+  if (bytes.length > textBytesMax) throw frameError(`string too long (${bytes.length} bytes)`);
   return Buffer.from(bytes).toString();
 }

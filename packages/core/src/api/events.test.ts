@@ -1,13 +1,13 @@
 /** Tests the order of a replica's events, and what happens to failures that nobody handles. */
 import { errorMonitor, once } from 'node:events';
 import { expect, test, vi } from 'vitest';
-import { RetiredError, StorageError } from '../errors/errors.ts';
+import { RetiredError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { systemClock } from '../ports/system-clock.ts';
 
 const up = { id: 2, up: true };
-const error = new StorageError('RSL_STORAGE_FAILED', 'the disk is gone');
+const error = new RslError('RSL_STORAGE_FAILED', 'the disk is gone');
 
 /** `history` records listener calls and uncaught exceptions, in order. */
 function createFixture(beforeAttach: (queue: ReplicaEventQueue) => void = () => {}) {

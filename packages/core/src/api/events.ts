@@ -4,7 +4,7 @@
  */
 import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm, ReplicaEvents } from './api.ts';
-import { ClosedError, type RslError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { callListener } from '../ports/guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -149,7 +149,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     const { error } = stop;
     // Close even after a failure, to release the directory lock and the listening port.
     const closing = this.close();
-    this.#ended.abort(error ?? new ClosedError('the replica was closed'));
+    this.#ended.abort(error ?? new RslError('RSL_CLOSED', 'the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
       // The error ends the process only if there is no `error` listener and no `stopped` listener.
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));

@@ -5,12 +5,7 @@
  * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
-import {
-  ClosedError,
-  OverloadedError,
-  type RslError,
-  StreamBehindError,
-} from '../errors/errors.ts';
+import { OverloadedError, RslError, StreamBehindError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -40,7 +35,7 @@ export class ExecutedSlots {
   #bytes = 0;
   #first: Slot = 1;
   #next: Slot = 1;
-  #closedError: ClosedError | undefined;
+  #closedError: RslError | undefined;
 
   constructor(limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>) {
     this.#limits = limits;
@@ -129,9 +124,13 @@ export class ExecutedSlots {
 
   close(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    this.#closedError = new ClosedError(`the replica ${reason}; resume on another replica`, {
-      cause,
-    });
+    this.#closedError = new RslError(
+      'RSL_CLOSED',
+      `the replica ${reason}; resume on another replica`,
+      {
+        cause,
+      },
+    );
     this.reset(this.#next - 1);
     this.#wake();
   }

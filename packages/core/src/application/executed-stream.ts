@@ -2,7 +2,7 @@
 import { requires } from '@rsl/contracts';
 import type { ExecutedSlot } from '../api/api.ts';
 import { BatchReader } from '../codec/batch.ts';
-import { AbortedError } from '../errors/errors.ts';
+import { abortedError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import { retainedBytesOf, type ExecutedSlots, type RetainedSlot } from './executed-slots.ts';
@@ -27,7 +27,7 @@ export async function* streamExecutedSlots<C>(
   let nextSlot = from;
   let bytesSincePause = 0;
   for (;;) {
-    if (signal?.aborted) throw new AbortedError(signal.reason);
+    if (signal?.aborted) throw abortedError(signal.reason);
     const retained = slots.at(nextSlot);
     if (retained === undefined) {
       await slots.waitForChange(signal);

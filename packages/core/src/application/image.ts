@@ -25,7 +25,7 @@ import {
   versionProblemOf,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { FrameError, IncompatibleError } from '../errors/errors.ts';
+import { frameError, RslError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
@@ -72,7 +72,9 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   return out.peek(); // No copy is needed, since the writer is not used again.
 }
 
-/** Splits an image into header and body. `readHeader` throws FrameError if the header is bad. */
+/**
+ * Splits an image into header and body. `readHeader` throws RSL_FRAME_INVALID if the header is bad.
+ */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
   /** Bytes read from `#chunks` but not yet returned. */
@@ -86,19 +88,19 @@ export class ImageReader {
   async readHeader(): Promise<ImageHeader> {
     const prefix = new ByteReader(await this.#take(prefixBytes));
     const length = prefix.u32();
-    if (length > headerBytesMax) throw new FrameError(`image header too large: ${length} bytes`);
+    if (length > headerBytesMax) throw frameError(`image header too large: ${length} bytes`);
     const checksum = prefix.u32();
     const header = await this.#take(length);
     if (crc32(header) !== checksum) {
-      throw new FrameError('image header checksum mismatch');
+      throw frameError('image header checksum mismatch');
     }
     const fields = new ByteReader(header);
-    if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
+    if (fields.u8() !== format) throw frameError(`the image is not in format ${format}`);
     const settings = readGroupSettings(fields);
     // Check the protocol version now: a later version may lay out the other fields differently. The
     // application version does not affect the header, so accept any.
     const problem = versionProblemOf(settings, applicationVersionMax);
-    if (problem !== undefined) throw new IncompatibleError(problem);
+    if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
@@ -126,7 +128,7 @@ export class ImageReader {
   async #take(count: number): Promise<Uint8Array> {
     while (this.#bufferedBytes < count) {
       const { done, value } = await this.#chunks.next();
-      if (done === true) throw new FrameError('the image ends inside its header');
+      if (done === true) throw frameError('the image ends inside its header');
       if (value.length === 0) continue;
       this.#buffered.push(value);
       this.#bufferedBytes += value.length;
@@ -166,7 +168,8 @@ export interface ImageChanges {
 /**
  * Converts a snapshot image so that a new group can be bootstrapped from it. The header's
  * `highestBatchBallot` is reset, because a new group's ballots start from zero. The
- * same input always gives the same output. Throws FrameError if the input is not a valid image.
+ * same input always gives the same output. Throws RSL_FRAME_INVALID if the input is not a valid
+ * image.
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,

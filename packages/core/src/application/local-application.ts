@@ -10,11 +10,10 @@ import { applicationVersionMax } from '../codec/group-settings.ts';
 import type { Placement } from '../codec/segment.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
-  ClosedError,
-  CommandUnreadableError,
+  commandUnreadableError,
   DivergedError,
   OverloadedError,
-  type RslError,
+  RslError,
 } from '../errors/errors.ts';
 import { logFullError } from '../errors/log-full.ts';
 import type { EmitEvent } from '../api/events.ts';
@@ -425,9 +424,9 @@ function recordedDivergenceError({
   return new DivergedError({ slot, subject, verdict: 'unknown', others: [] }, remedy);
 }
 
-function closedError(failure: RslError | undefined): ClosedError {
+function closedError(failure: RslError | undefined): RslError {
   const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
-  return new ClosedError(`the replica ${reason}`, { cause: failure });
+  return new RslError('RSL_CLOSED', `the replica ${reason}`, { cause: failure });
 }
 
 /**
@@ -442,7 +441,7 @@ function createVersionReader(machine: StateMachine): ProposalQueueOptions['versi
       const version = Math.ceil(commandVersion(bytes, start, end) ?? Infinity);
       return version <= applicationVersionMax ? Math.max(0, version) : applicationVersionMax + 1;
     } catch (cause) {
-      throw new CommandUnreadableError(cause);
+      throw commandUnreadableError(cause);
     }
   };
 }

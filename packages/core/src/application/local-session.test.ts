@@ -1,13 +1,7 @@
 /** Tests sequence numbering, acknowledgement, keep-alives and closing in `LocalSession`. */
 import { expect, test } from 'vitest';
 import type { ResultListener, SessionRelay } from '../api/api.ts';
-import {
-  ClosedError,
-  OutcomeUnknownError,
-  OverloadedError,
-  type RslError,
-  SessionExpiredError,
-} from '../errors/errors.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
@@ -154,7 +148,7 @@ test('acknowledges a command that failed', async () => {
   const fixture = new Fixture();
   const first = fixture.session.propose(1);
   await nextTurn();
-  fixture.sent[0]?.sink.error(0, new OutcomeUnknownError('timed out'));
+  fixture.sent[0]?.sink.error(0, new RslError('RSL_OUTCOME_UNKNOWN', 'timed out'));
   await expect(first).rejects.toThrowError(errorWithCode('RSL_OUTCOME_UNKNOWN'));
   expect(fixture.acknowledged).toBe(1);
   expect(fixture.session.ended.aborted).toBe(false);
@@ -242,8 +236,8 @@ test('sends no keep-alive while commands are being proposed', async () => {
 test('stays open and retries if a keep-alive fails for a reason other than expiry', async () => {
   const fixture = new Fixture();
   fixture.controlOutcomes.push(
-    new OutcomeUnknownError('no leader'),
-    new OutcomeUnknownError('no leader'),
+    new RslError('RSL_OUTCOME_UNKNOWN', 'no leader'),
+    new RslError('RSL_OUTCOME_UNKNOWN', 'no leader'),
   );
   fixture.advance(3 * ttlMs);
   await nextTurn();
@@ -253,7 +247,7 @@ test('stays open and retries if a keep-alive fails for a reason other than expir
 
 test('ends when a keep-alive reports that the session has expired', async () => {
   const fixture = new Fixture();
-  fixture.controlOutcomes.push(new SessionExpiredError('ended'));
+  fixture.controlOutcomes.push(new RslError('RSL_SESSION_EXPIRED', 'ended'));
   fixture.advance(ttlMs);
   await nextTurn();
   expect(fixture.session.ended.aborted).toBe(true);
@@ -275,7 +269,7 @@ test.each(['propose', 'proposeMany'] as const)(
       fixture.session.proposeMany([bytes(1)], { result: () => {}, error });
     else fixture.session.propose(1).catch((e: RslError) => error(0, e));
     await nextTurn();
-    fixture.sent[0]?.sink.error(0, new SessionExpiredError('ended'));
+    fixture.sent[0]?.sink.error(0, new RslError('RSL_SESSION_EXPIRED', 'ended'));
     await nextTurn();
     expect(received).toEqual(['RSL_SESSION_EXPIRED']);
     expect(fixture.session.ended.aborted).toBe(true);
@@ -299,8 +293,8 @@ test('concurrent close calls share one close command', async () => {
 test('allows a close with an unknown outcome to be retried', async () => {
   const fixture = new Fixture();
   fixture.controlOutcomes.push(
-    new OutcomeUnknownError('the deadline passed'),
-    new SessionExpiredError('ended'),
+    new RslError('RSL_OUTCOME_UNKNOWN', 'the deadline passed'),
+    new RslError('RSL_SESSION_EXPIRED', 'ended'),
   );
   await expect(fixture.session.close()).rejects.toThrowError(errorWithCode('RSL_OUTCOME_UNKNOWN'));
   expect(fixture.session.ended.aborted).toBe(false);
@@ -311,7 +305,7 @@ test('allows a close with an unknown outcome to be retried', async () => {
 
 test('ends with the given reason when the replica stops', async () => {
   const fixture = new Fixture();
-  fixture.session.end(new ClosedError('the replica has ended'));
+  fixture.session.end(new RslError('RSL_CLOSED', 'the replica has ended'));
   expect(fixture.session.ended.reason).toMatchObject({ code: 'RSL_CLOSED' });
   await fixture.session.close();
   expect(fixture.controls).toEqual([]);

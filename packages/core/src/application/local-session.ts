@@ -10,7 +10,7 @@ import type {
   SessionRelay,
   Session,
 } from '../api/api.ts';
-import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
@@ -128,14 +128,14 @@ export class LocalSession<C, R> implements Session<C, R> {
         throw error;
       }
     }
-    this.end(new SessionExpiredError('the session was closed'));
+    this.end(new RslError('RSL_SESSION_EXPIRED', 'the session was closed'));
   }
 
   /** Reserves `count` sequence numbers and returns the first. A number is never reused. */
   #reserve(count: number): number {
     if (this.ended.aborted) {
       const cause: unknown = this.ended.reason;
-      throw new SessionExpiredError('the session has ended; open a new one', { cause });
+      throw new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one', { cause });
     }
     const first = this.#nextSequence;
     if (first + count - 1 - this.#session.acknowledged > sessionWindowMax) {

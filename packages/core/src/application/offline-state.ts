@@ -1,5 +1,5 @@
 /** Replays decided slots outside a replica, for offline tools. */
-import { StorageError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -19,7 +19,7 @@ export async function openEmpty(machine: StateMachine): Promise<OpenedPosition |
   if (position === undefined || position.slot === 0) return position;
   const problem = `the state machine has a stored state of slot ${position.slot}`;
   const advice = 'give this tool a state machine whose storage is empty, such as a temporary file';
-  throw new StorageError('RSL_WRONG_STATE', `${problem}; ${advice}`);
+  throw new RslError('RSL_WRONG_STATE', `${problem}; ${advice}`);
 }
 
 /**

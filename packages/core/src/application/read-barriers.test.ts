@@ -1,6 +1,6 @@
 /** Tests waiting, deadlines and limits in `ReadBarriers`. */
 import { expect, test } from 'vitest';
-import { ClosedError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { ReadBarriers } from './read-barriers.ts';
 
@@ -42,7 +42,8 @@ test('fails a read at its deadline and reports the slot that was not reached', a
   expect(await peek(read)).toBe('pending');
   barriers.expire(1_000);
   expect(await peek(read)).toBe('RSL_SLOT_NOT_REACHED');
-  await expect(read).rejects.toMatchObject({ slot: 5, outcome: 'none' });
+  await expect(read).rejects.toThrow('waiting for slot 5;');
+  await expect(read).rejects.toHaveProperty('outcome', 'none');
   const leaderless = barriers.waitForRead(1_000, undefined);
   barriers.expire(1_000);
   expect(await peek(leaderless)).toBe('RSL_NOT_LEADER');
@@ -82,7 +83,7 @@ test('does not resolve an aborted read when its slot executes', async () => {
 test('rejects all waiters on close', async () => {
   const barriers = createBarriers();
   const read = barriers.waitForSlot(5, 1_000, undefined);
-  barriers.rejectAll(new ClosedError('the replica was closed'));
+  barriers.rejectAll(new RslError('RSL_CLOSED', 'the replica was closed'));
   await expect(read).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   expect(barriers.waiterCount).toBe(0);
 });

@@ -3,13 +3,7 @@
  * Linearizable reads that arrive in one pass of the event loop share one read request, identified
  * by a `ReadId`. An `{ atLeast: slot }` read needs no request: it waits for that slot to execute.
  */
-import {
-  AbortedError,
-  NotLeaderError,
-  OverloadedError,
-  type RslError,
-  SlotNotReachedError,
-} from '../errors/errors.ts';
+import { abortedError, OverloadedError, RslError, slotNotReachedError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -149,7 +143,7 @@ export class ReadBarriers {
       this.#onOverloaded?.(error);
       return Promise.reject(error);
     }
-    if (signal?.aborted) return Promise.reject(new AbortedError(signal.reason));
+    if (signal?.aborted) return Promise.reject(abortedError(signal.reason));
     return new Promise((resolve, reject) => {
       const cleanUp = (): void => {};
       const waiter: Waiter = { deadlineMs, awaitedSlot, resolve, reject, settled: false, cleanUp };
@@ -157,7 +151,7 @@ export class ReadBarriers {
       this.#waiterCount += 1;
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
       if (signal === undefined) return;
-      const onAbort = (): void => this.#fail(waiter, new AbortedError(signal.reason));
+      const onAbort = (): void => this.#fail(waiter, abortedError(signal.reason));
       signal.addEventListener('abort', onAbort, { once: true });
       waiter.cleanUp = () => signal.removeEventListener('abort', onAbort);
     });
@@ -197,8 +191,11 @@ export class ReadBarriers {
 }
 
 function deadlineError({ awaitedSlot }: Waiter, explain: ExplainNoLeader): RslError {
-  if (awaitedSlot !== undefined) return new SlotNotReachedError(awaitedSlot);
+  if (awaitedSlot !== undefined) return slotNotReachedError(awaitedSlot);
   const message = 'no leader with a quorum responded before the deadline; try again';
   const explanation = explain();
-  return new NotLeaderError(explanation === undefined ? message : `${message}. ${explanation}`);
+  return new RslError(
+    'RSL_NOT_LEADER',
+    explanation === undefined ? message : `${message}. ${explanation}`,
+  );
 }

@@ -252,7 +252,10 @@ test('throws RSL_LOAD_FAILED if the state machine fails to load', async () => {
   };
   const { state } = new StandaloneMachine({ ...plainMachine(), load });
   const error = await errorOf(state.load(3, inPieces(image)));
-  expect(error).toMatchObject({ code: 'RSL_LOAD_FAILED', slot: 3 });
+  expect(error).toMatchObject({
+    code: 'RSL_LOAD_FAILED',
+    message: expect.stringContaining('slot 3:'),
+  });
   expect(state.executedThrough).toBe(0);
 });
 

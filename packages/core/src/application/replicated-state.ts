@@ -7,7 +7,7 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import { FrameError, LoadFailedError } from '../errors/errors.ts';
+import { frameError, loadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
 import type { SessionLookup } from '../api/api.ts';
 import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
@@ -116,16 +116,16 @@ export class LocalReplicatedState implements ReplicatedState {
   #checkHeader(slot: Slot, header: ImageHeader): void {
     const { slot: actual, highestBatchBallot, sessions, settings } = header;
     const runner = this.#runner;
-    if (actual !== slot) throw new FrameError(`expected an image of slot ${slot}, got ${actual}`);
+    if (actual !== slot) throw frameError(`expected an image of slot ${slot}, got ${actual}`);
     if (slot <= runner.executedThrough && this.storedState === undefined) {
-      throw new FrameError(`cannot load an image of slot ${slot}, which has already executed`);
+      throw frameError(`cannot load an image of slot ${slot}, which has already executed`);
     }
     // Neither the ballot nor leader time (the clock for session timeouts) may go backward.
     if (
       sessions.leaderTimeMs < runner.sessions.leaderTimeMs ||
       compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0
     ) {
-      throw new FrameError(
+      throw frameError(
         `the image of slot ${slot} has an older leader time or ballot than the current state`,
       );
     }
@@ -136,7 +136,7 @@ export class LocalReplicatedState implements ReplicatedState {
     try {
       await this.#machine.load(image.readBody(), settings.applicationVersion);
     } catch (error) {
-      throw new LoadFailedError(slot, error);
+      throw loadFailedError(slot, error);
     }
     this.#runner.stored.onReplaced();
   }

@@ -9,14 +9,7 @@
 import type { BatchReader } from '../codec/batch.ts';
 import { crc32 } from '../codec/checksum.ts';
 import { mixHash } from '../codec/checksum-history.ts';
-import {
-  OutcomeUnknownError,
-  OverloadedError,
-  ResultGoneError,
-  RslError,
-  SessionExpiredError,
-  VersionNotActiveError,
-} from '../errors/errors.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { BatchResults } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
@@ -224,7 +217,8 @@ function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolea
 }
 
 const maybeSkippedError = (): RslError =>
-  new OutcomeUnknownError(
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
     'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
@@ -232,18 +226,22 @@ function rejectionError(reason: RejectionReason, groupVersion: number): RslError
   const { sessionsMax, sessionWindowMax } = sessionLimits;
   switch (reason) {
     case 'expired':
-      return new SessionExpiredError('the session has ended; open a new one');
+      return new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one');
     case 'version':
-      return new VersionNotActiveError(
+      return new RslError(
+        'RSL_VERSION_NOT_ACTIVE',
         `the command is not part of application version ${groupVersion}, which the group runs; ` +
           'retry once every voter has been upgraded',
       );
     case 'clocks-disagree': {
       const message = 'no quorum of members agrees on the time; correct their clocks, then retry';
-      return new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', message);
+      return new RslError('RSL_CLOCKS_DISAGREE', message);
     }
     case 'gone':
-      return new ResultGoneError('the command executed earlier, but its result was discarded');
+      return new RslError(
+        'RSL_RESULT_GONE',
+        'the command executed earlier, but its result was discarded',
+      );
     case 'too-many-sessions': {
       const message = `too many open sessions (sessionsMax = ${sessionsMax}); try again later`;
       return new OverloadedError('sessionsMax', message);

@@ -9,9 +9,9 @@ import type {
 } from '../api/api.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
-  CommandUnreadableError,
+  commandUnreadableError,
   InvalidOptionError,
-  PermissionDeniedError,
+  isRslError,
   RslError,
 } from '../errors/errors.ts';
 import { checkInteger } from '../options/options.ts';
@@ -115,7 +115,7 @@ export class LocalSessionRelay implements SessionRelay {
       checkRole(role, this.#machine.commandRole?.(command) ?? 'read-write', 'this command');
       return undefined;
     } catch (error) {
-      return error instanceof PermissionDeniedError ? error : new CommandUnreadableError(error);
+      return isRslError(error, 'RSL_PERMISSION_DENIED') ? error : commandUnreadableError(error);
     }
   }
 
@@ -206,7 +206,7 @@ function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
     return command;
   } catch (cause) {
     const isDeliberateRejection = codec.admitCommand !== undefined && cause instanceof RslError;
-    return isDeliberateRejection ? cause : new CommandUnreadableError(cause);
+    return isDeliberateRejection ? cause : commandUnreadableError(cause);
   }
 }
 

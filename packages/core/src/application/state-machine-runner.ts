@@ -8,12 +8,7 @@ import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
 import { ChecksumHistory, type Checksums } from '../codec/checksum-history.ts';
 import { type GroupSettings, versionProblemOf } from '../codec/group-settings.ts';
-import {
-  IncompatibleError,
-  RslError,
-  SlotSkippedError,
-  StateMachineFailedError,
-} from '../errors/errors.ts';
+import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -108,7 +103,7 @@ export class StateMachineRunner {
   /** Throws RSL_INCOMPATIBLE if this replica is too old for a group with these settings. */
   checkSettings(settings: GroupSettings): void {
     const problem = versionProblemOf(settings, this.#machine.version ?? 1);
-    if (problem !== undefined) throw new IncompatibleError(problem);
+    if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
   }
 
   /** Sets the listener for exceptions that the state machine has turned into command errors. */
@@ -199,7 +194,7 @@ export class StateMachineRunner {
    * This rule makes resending safe: once a newer leader's batch has executed, the commands still
    * pending with the old leader can never execute.
    *
-   * Throws StateMachineFailedError if the state machine throws, IncompatibleError if the slot moves
+   * Throws StateMachineFailedError if the state machine throws, RSL_INCOMPATIBLE if the slot moves
    * the group to a version that is too new, and RSL_WRONG_STATE if the slot contradicts the state
    * machine's stored state. All of these errors are fatal.
    */
@@ -239,7 +234,7 @@ export class StateMachineRunner {
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3: the highest ballot of any executed batch never decreases',
     );
-    if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
+    if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
 

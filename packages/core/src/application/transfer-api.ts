@@ -2,7 +2,7 @@
 import { unreachable } from '@rsl/contracts';
 import type { CallOptions } from '../api/api.ts';
 import type { Engine, TransferCall } from '../boundary.ts';
-import { AbortedError, TransferError, type TransferErrorReason } from '../errors/errors.ts';
+import { abortedError, TransferError, type TransferErrorReason } from '../errors/errors.ts';
 import { checkCallOptions, checkInteger } from '../options/options.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { timeoutOf } from '../proposals/proposal-api.ts';
@@ -28,7 +28,7 @@ export class TransferApi {
     const { signal } = options;
     const timeoutMs = timeoutOf(options.timeoutMs);
     this.#application.throwIfClosed();
-    if (signal?.aborted) throw new AbortedError(signal.reason);
+    if (signal?.aborted) throw abortedError(signal.reason);
     const id = (this.#lastCallId += 1);
     // Cancelling fails only if the engine has stopped, which also ends the transfer.
     const cancel = (): void => void this.#engine.call('cancelTransfer', id).catch(() => {});
@@ -36,7 +36,7 @@ export class TransferApi {
     try {
       const outcome = await this.#engine.call('transfer', { id, goal, to, timeoutMs });
       if ('leader' in outcome) return outcome.leader;
-      if (signal?.aborted) throw new AbortedError(signal.reason);
+      if (signal?.aborted) throw abortedError(signal.reason);
       const target = to === undefined ? 'another member' : `member ${to}`;
       const problem = this.#explain(outcome.failure, to === undefined);
       throw new TransferError(outcome.failure, `cannot make ${target} the leader: ${problem}`);

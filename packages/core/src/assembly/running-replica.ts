@@ -20,12 +20,7 @@ import type {
 } from '../api/api.ts';
 import { metadataBytesMax } from '../codec/status-codec.ts';
 import { type DiagnosticSource, readChannel, trace } from '../api/diagnostics.ts';
-import {
-  AbortedError,
-  ClosedError,
-  InvalidOptionError,
-  OutcomeUnknownError,
-} from '../errors/errors.ts';
+import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
 import { ProposalApi, type SessionTag } from '../proposals/proposal-api.ts';
 import { controlMarker } from '../proposals/proposal-ring.ts';
@@ -164,7 +159,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const session = new LocalSession(id, ttlMs, this.#proposalApi, this.relay, this.#clock);
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));
-    if (this.#closing !== undefined) session.end(new ClosedError('the replica was closed'));
+    if (this.#closing !== undefined)
+      session.end(new RslError('RSL_CLOSED', 'the replica was closed'));
     return session;
   }
 
@@ -220,7 +216,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     application.throwIfClosed();
     const { signal } = options;
-    if (signal?.aborted) throw new AbortedError(signal.reason);
+    if (signal?.aborted) throw abortedError(signal.reason);
     const outcome = engine.call('bootstrap', members, deadlineMs - this.#clock.nowMs());
     if (signal === undefined) return outcome;
     return new Promise((resolve, reject) => {
@@ -228,7 +224,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       // members may already have agreed to create the group.
       const message = 'bootstrap was aborted, but may still create the group';
       const onAbort = (): void =>
-        reject(new OutcomeUnknownError(message, { cause: signal.reason }));
+        reject(new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: signal.reason }));
       signal.addEventListener('abort', onAbort, { once: true });
       void outcome
         .then(resolve, reject)
@@ -370,7 +366,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     }
     engine.stop();
     const reason = 'the replica that opened this session has stopped';
-    const error = new ClosedError(reason, { cause: application.failure });
+    const error = new RslError('RSL_CLOSED', reason, { cause: application.failure });
     for (const session of this.#sessions) session.end(error);
     await close();
   }

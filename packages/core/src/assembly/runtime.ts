@@ -1,7 +1,7 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
 import { checkNoDuplicateCore, coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { CloseOptions, Replica, ReplicaOptions } from '../api/api.ts';
-import { ClosedError, InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, RslError } from '../errors/errors.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import type { PrimaryLimits } from '../limits.ts';
@@ -107,7 +107,7 @@ export class Runtime<T extends Transport = Transport> {
     start: (options: ReplicaOptions<C, R>) => Promise<Replica<C, R>>,
   ): Promise<Replica<C, R>> {
     const { group } = replicaOptions;
-    if (this.#closing !== undefined) throw new ClosedError('the runtime was closed');
+    if (this.#closing !== undefined) throw new RslError('RSL_CLOSED', 'the runtime was closed');
     if (this.#groups.has(group)) {
       throw new InvalidOptionError('group', `this runtime already has a replica of '${group}'`);
     }

@@ -14,7 +14,7 @@
  *            leader could not propose. Client sessions age by this amount.
  *   32  …    command segments
  */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { put16, put32, put64, ByteReader, u32At } from './bytes.ts';
@@ -69,12 +69,11 @@ export class BatchReader {
   #starts = new Uint32Array(1_024);
   #ends = new Uint32Array(1_024);
 
-  /** Parses a batch. Throws FrameError if it is invalid, which indicates a bug. */
+  /** Parses a batch. Throws RSL_FRAME_INVALID if it is invalid, which indicates a bug. */
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchKindByte || reader.u8() !== format)
-      throw new FrameError('not a batch');
+    if (reader.u8() !== batchKindByte || reader.u8() !== format) throw frameError('not a batch');
     const segmentCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();
@@ -82,7 +81,7 @@ export class BatchReader {
     this.isTimeDisputed = reader.u16() === 1;
     this.leaderTimeMs = reader.u32();
     // Each command needs at least 4 bytes, for its end offset.
-    if (4 * count > reader.remaining) throw new FrameError('batch command count is too high');
+    if (4 * count > reader.remaining) throw frameError('batch command count is too high');
     this.bytes = bytes;
     this.count = count;
     this.#ensureCapacity(count);
@@ -91,14 +90,13 @@ export class BatchReader {
     let i = 0;
     for (let s = 0; s < segmentCount; s += 1) {
       const header = checkSegment(bytes, offset);
-      if (i + header.count > count) throw new FrameError('batch command count is too low');
+      if (i + header.count > count) throw frameError('batch command count is too low');
       this.#indexCommands(offset, header, i);
       this.segments.push(header);
       i += header.count;
       offset += header.bytes;
     }
-    if (i !== count || offset !== bytes.length)
-      throw new FrameError('batch does not match its header');
+    if (i !== count || offset !== bytes.length) throw frameError('batch does not match its header');
   }
 
   /** The offset in `bytes` at which command `i` starts. */

@@ -1,7 +1,6 @@
 /** Tests ByteWriter, ByteReader and copyBytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import { copyBytes, ByteReader, ByteWriter } from './bytes.ts';
 
 type Field = 'u8' | 'u16' | 'u32' | 'u64' | 'big64';
@@ -99,10 +98,12 @@ test('round-trips safe integers as 64 bits and rejects larger ones', () => {
     }),
   );
   const large = Uint8Array.of(0, 0, 0, 0, 0, 0, 0x20, 0);
-  expect(() => new ByteReader(large).u64()).toThrow(FrameError);
+  expect(() => new ByteReader(large).u64()).toThrow(
+    expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
+  );
 });
 
-test('throws FrameError when any field runs past the end', () => {
+test('throws RSL_FRAME_INVALID when any field runs past the end', () => {
   const reads = ['u8', 'u16', 'u32', 'u64', 'big64', 'slot', 'ballot'] as const;
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), fc.constantFrom(...reads), (bytes, field) => {
@@ -110,7 +111,7 @@ test('throws FrameError when any field runs past the end', () => {
       try {
         for (;;) reader[field]();
       } catch (error) {
-        expect(error).toBeInstanceOf(FrameError);
+        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
   );

@@ -1,5 +1,5 @@
 /** Low-level helpers for copying bytes and for reading and writing little-endian fields. */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
@@ -150,7 +150,9 @@ const u16At = (bytes: Uint8Array, offset: number): number =>
 export const u32At = (bytes: Uint8Array, offset: number): number =>
   (u16At(bytes, offset) | (u16At(bytes, offset + 2) << 16)) >>> 0;
 
-/** Reads little-endian fields from untrusted bytes. Reading past the end throws FrameError. */
+/**
+ * Reads little-endian fields from untrusted bytes. Reading past the end throws RSL_FRAME_INVALID.
+ */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #offset: number;
@@ -189,7 +191,7 @@ export class ByteReader {
   u64(): number {
     const offset = this.skip(8);
     const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * twoPow32;
-    if (!Number.isSafeInteger(value)) throw new FrameError('integer exceeds 53 bits');
+    if (!Number.isSafeInteger(value)) throw frameError('integer exceeds 53 bits');
     return value;
   }
 
@@ -202,7 +204,7 @@ export class ByteReader {
 
   slot(): Slot {
     const slot = this.u64();
-    if (!isSlot(slot)) throw new FrameError('invalid slot number');
+    if (!isSlot(slot)) throw frameError('invalid slot number');
     return slot;
   }
 
@@ -223,15 +225,15 @@ export class ByteReader {
     return this.#bytes.subarray(offset, offset + count);
   }
 
-  /** Throws FrameError if unread bytes remain. */
+  /** Throws RSL_FRAME_INVALID if unread bytes remain. */
   end(): void {
-    if (this.#offset !== this.#end) throw new FrameError(`${this.remaining} trailing bytes`);
+    if (this.#offset !== this.#end) throw frameError(`${this.remaining} trailing bytes`);
   }
 
   /** Skips `count` bytes and returns the offset at which they start. */
   skip(count: number): number {
     const offset = this.#offset;
-    if (count > this.#end - offset) throw new FrameError('unexpected end of data');
+    if (count > this.#end - offset) throw frameError('unexpected end of data');
     this.#offset = offset + count;
     return offset;
   }

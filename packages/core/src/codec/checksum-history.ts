@@ -150,7 +150,9 @@ export class ChecksumHistory {
     out.raw(this.#entries);
   }
 
-  /** Decodes a history, or throws FrameError. The result does not support `add` or `latest`. */
+  /**
+   * Decodes a history, or throws RSL_FRAME_INVALID. The result does not support `add` or `latest`.
+   */
   static read(reader: ByteReader): ChecksumHistory {
     const history = new ChecksumHistory();
     history.isComplete = reader.u8() === 1;

@@ -1,6 +1,6 @@
 /** Checksums for values, and the hash used for group IDs. */
 import { createHash } from 'node:crypto';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import { batchKindByte, noOpKindByte, stopKindByte, type Value } from '../paxos/value.ts';
 import { crc32 } from './crc32.ts';
 
@@ -9,13 +9,13 @@ export { crc32 };
 /** Pairs `bytes` with their checksum to form a Paxos value. Never modify the bytes afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
-/** Validates the kind (first byte) and checksum of an untrusted value. Throws FrameError. */
+/** Validates the kind (first byte) and checksum of an untrusted value. Throws RSL_FRAME_INVALID. */
 export function verifyValue(bytes: Uint8Array, checksum: number): Value {
   const kind = bytes[0];
   if (kind !== batchKindByte && kind !== stopKindByte && kind !== noOpKindByte) {
-    throw new FrameError(`unknown value kind ${kind}`);
+    throw frameError(`unknown value kind ${kind}`);
   }
-  if (crc32(bytes) !== checksum) throw new FrameError('value checksum mismatch');
+  if (crc32(bytes) !== checksum) throw frameError('value checksum mismatch');
   return { bytes, checksum };
 }
 

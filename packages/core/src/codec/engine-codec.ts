@@ -1,6 +1,6 @@
 /** Encodes the non-Paxos messages: forwarding, idling, probes, bootstrap and rollback checks. */
 import { unreachable } from '@rsl/contracts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
@@ -290,7 +290,9 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
   }
 }
 
-/** Returns undefined if the frame is not an engine message. Throws FrameError if malformed. */
+/**
+ * Returns undefined if the frame is not an engine message. Throws RSL_FRAME_INVALID if malformed.
+ */
 export function readEngineMessage(frame: Frame): EngineMessage | undefined {
   const kind = kindOfCode.get(wireCodeKey(frame.channel, frame.kind));
   if (kind === undefined) return undefined;
@@ -340,12 +342,12 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       const group = Buffer.from(fields.raw(groupIdBytes)).toString('hex');
       const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
       if (reason.length > reasonLengthMax)
-        throw new FrameError(`refusal reason exceeds ${reasonLengthMax} characters`);
+        throw frameError(`refusal reason exceeds ${reasonLengthMax} characters`);
       return { kind, group, reason };
     }
     case 'not-admitted': {
       const reason = refusalReasons[fields.u8()];
-      if (reason === undefined) throw new FrameError('unknown reason for a refusal');
+      if (reason === undefined) throw frameError('unknown reason for a refusal');
       return { kind, reason };
     }
     case 'store-version': {
@@ -363,7 +365,7 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
 
 function readRoute(fields: ByteReader): ProbeRoute {
   const route = probeRoutes[fields.u8()];
-  if (route === undefined) throw new FrameError('unknown route of a link probe');
+  if (route === undefined) throw frameError('unknown route of a link probe');
   return route;
 }
 

@@ -16,7 +16,7 @@
  *       32      …  message fields; see message-codec.ts
  *        …      …  value bytes; the length and checksum of each value are message fields
  */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
 import { copyBytes, put32, ByteReader, ByteWriter } from './bytes.ts';
@@ -117,11 +117,14 @@ export class FrameWriter {
   }
 }
 
-/** Validates the head of a frame. Throws FrameError if it is truncated, corrupt or unsupported. */
+/**
+ * Validates the head of a frame. Throws RSL_FRAME_INVALID if it is truncated, corrupt or
+ * unsupported.
+ */
 export function readFrame(bytes: Uint8Array): Frame {
-  if (bytes.length < frameHeaderBytes) throw new FrameError('frame is shorter than its header');
-  if (bytes[0] !== magic) throw new FrameError('not a frame: wrong magic byte');
-  if (bytes[1] !== frameVersion) throw new FrameError(`unsupported frame version ${bytes[1]}`);
+  if (bytes.length < frameHeaderBytes) throw frameError('frame is shorter than its header');
+  if (bytes[0] !== magic) throw frameError('not a frame: wrong magic byte');
+  if (bytes[1] !== frameVersion) throw frameError(`unsupported frame version ${bytes[1]}`);
   const header = new ByteReader(bytes, 2, frameHeaderBytes);
   const channel = header.u8();
   const kind = header.u8();
@@ -131,9 +134,9 @@ export function readFrame(bytes: Uint8Array): Frame {
   const fingerprint = header.u32();
   const headBytes = header.u32();
   if (headBytes < frameHeaderBytes || headBytes > bytes.length)
-    throw new FrameError(`invalid frame head length ${headBytes}`);
-  if (header.u32() !== bytes.length) throw new FrameError('frame length mismatch');
-  if (headChecksumOf(bytes, headBytes) !== checksum) throw new FrameError('frame head is corrupt');
+    throw frameError(`invalid frame head length ${headBytes}`);
+  if (header.u32() !== bytes.length) throw frameError('frame length mismatch');
+  if (headChecksumOf(bytes, headBytes) !== checksum) throw frameError('frame head is corrupt');
   const fields = new ByteReader(bytes, frameHeaderBytes, headBytes);
   const values = new ValueReader(bytes, headBytes);
   return { channel, kind, group, configuration, fingerprint, fields, values };
@@ -162,19 +165,19 @@ class ValueReader {
   /** Like `nextBytes`, but returns a view of the frame's buffer instead of a copy. */
   nextView(fields: ByteReader): Uint8Array {
     const bytes = this.#take(fields.u32());
-    if (crc32(bytes) !== fields.u32()) throw new FrameError('payload checksum mismatch');
+    if (crc32(bytes) !== fields.u32()) throw frameError('payload checksum mismatch');
     return bytes;
   }
 
   #take(length: number): Uint8Array {
-    if (length > this.#bytes.length - this.#offset) throw new FrameError('value is truncated');
+    if (length > this.#bytes.length - this.#offset) throw frameError('value is truncated');
     const bytes = this.#bytes.subarray(this.#offset, this.#offset + length);
     this.#offset += length;
     return bytes;
   }
 
   end(): void {
-    if (this.#offset !== this.#bytes.length) throw new FrameError('trailing bytes in frame');
+    if (this.#offset !== this.#bytes.length) throw frameError('trailing bytes in frame');
   }
 }
 

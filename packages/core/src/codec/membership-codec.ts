@@ -4,7 +4,7 @@
  */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { InitialState, Member, Membership, ReplicaId } from '../paxos/membership.ts';
 import { stopKindByte, type Value } from '../paxos/value.ts';
 import { crc32, digest64, sealValue } from './checksum.ts';
@@ -36,11 +36,11 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
 const replicaIdMax = 65_535;
 const addressesPerMemberMax = 16;
 
-/** Decodes a membership. Throws FrameError if it is malformed. */
+/** Decodes a membership. Throws RSL_FRAME_INVALID if it is malformed. */
 export function decodeMembership(bytes: Uint8Array): Membership {
   const row = unpack(bytes);
   if (!Array.isArray(row) || row.length < 5 || row.length > 7) {
-    throw new FrameError('malformed membership');
+    throw frameError('malformed membership');
   }
   const [group, number, firstSlot, members, previous, state = [], cookie] = row as unknown[];
   const hasState = toList(state, /* max */ 3).length > 0;
@@ -59,7 +59,7 @@ function toUniqueMembers(rows: unknown): readonly Member[] {
   const members = toList(rows, replicaIdMax).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
-    throw new FrameError('member list is empty or has duplicate IDs');
+    throw frameError('member list is empty or has duplicate IDs');
   }
   return members;
 }
@@ -80,9 +80,9 @@ export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
   return sealValue(Uint8Array.from([stopKindByte, ...row]));
 }
 
-/** Decodes a stop. Throws FrameError if the value is not a valid stop. */
+/** Decodes a stop. Throws RSL_FRAME_INVALID if the value is not a valid stop. */
 export function decodeStopValue({ bytes }: Pick<Value, 'bytes'>): Stop {
-  if (bytes[0] !== stopKindByte) throw new FrameError('value is not a stop');
+  if (bytes[0] !== stopKindByte) throw frameError('value is not a stop');
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {
     members: toUniqueMembers(members),
@@ -105,14 +105,14 @@ function toCookie(packed: unknown): string {
   const value = packed instanceof Uint8Array ? Buffer.from(packed).toString('utf16le') : packed;
   if (typeof value === 'string' && Buffer.byteLength(value) <= membershipCookieBytesMax)
     return value;
-  throw new FrameError(`expected a cookie of at most ${membershipCookieBytesMax} bytes`);
+  throw frameError(`expected a cookie of at most ${membershipCookieBytesMax} bytes`);
 }
 
 function unpack(bytes: Uint8Array): unknown {
   try {
     return unpackr.unpack(bytes);
   } catch (error) {
-    throw new FrameError(`malformed membership: ${String(error)}`, { cause: error });
+    throw frameError(`malformed membership: ${String(error)}`, { cause: error });
   }
 }
 
@@ -141,7 +141,7 @@ export const isInitialMembership = (name: string, membership: Membership): boole
 
 function toInitialState(row: unknown): InitialState {
   const [slot, digest, from] = toList(row, 3);
-  if (!isDigest(digest)) throw new FrameError('expected a SHA-256 digest');
+  if (!isDigest(digest)) throw frameError('expected a SHA-256 digest');
   const source = from === undefined ? {} : { from: toId(from) };
   return { slot: toInteger(slot, 1, Number.MAX_SAFE_INTEGER - 1), digest, ...source };
 }
@@ -151,9 +151,9 @@ export const isDigest = (value: unknown): value is string =>
   typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
 
 function toMember(row: unknown): Member {
-  if (!Array.isArray(row) || row.length !== 4) throw new FrameError('malformed member');
+  if (!Array.isArray(row) || row.length !== 4) throw frameError('malformed member');
   const [id, store, role, pairs] = row as unknown[];
-  if (role !== 'voter' && role !== 'observer') throw new FrameError('unknown member role');
+  if (role !== 'voter' && role !== 'observer') throw frameError('unknown member role');
   const entries = toList(pairs, addressesPerMemberMax).map((pair): [string, string] => {
     const [name, address] = Array.isArray(pair) ? (pair as unknown[]) : [];
     return [toText(name), toText(address)];
@@ -164,21 +164,21 @@ function toMember(row: unknown): Member {
 
 function toList(value: unknown, max: number): unknown[] {
   if (Array.isArray(value) && value.length <= max) return value;
-  throw new FrameError(`expected a list of at most ${max} items`);
+  throw frameError(`expected a list of at most ${max} items`);
 }
 
 function toInteger(value: unknown, min: number, max: number): number {
   const isValid = typeof value === 'number' && Number.isSafeInteger(value);
   if (isValid && value >= min && value <= max) return value;
-  throw new FrameError(`expected an integer from ${min} to ${max}`);
+  throw frameError(`expected an integer from ${min} to ${max}`);
 }
 
 function toId(value: unknown): string {
   if (typeof value === 'string' && /^[0-9a-f]{16}$/.test(value)) return value;
-  throw new FrameError('expected an ID of 16 hexadecimal digits');
+  throw frameError('expected an ID of 16 hexadecimal digits');
 }
 
 function toText(value: unknown): string {
   if (typeof value === 'string' && value.length <= 1_024) return value;
-  throw new FrameError('expected a string of at most 1,024 characters');
+  throw frameError('expected a string of at most 1,024 characters');
 }

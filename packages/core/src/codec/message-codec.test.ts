@@ -1,7 +1,6 @@
 /** Property tests for frames, Paxos and engine messages, memberships and batches. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message, SlotReport } from '../paxos/messages.ts';
 import { ballot, message } from '../../test/properties/arbitrary-messages.ts';
@@ -110,13 +109,13 @@ function readAny(frame: Uint8Array): Message | EngineMessage | undefined {
   return readMessage(parsed) ?? readEngineMessage(parsed);
 }
 
-/** Asserts that untrusted bytes cause no exception other than FrameError. */
+/** Asserts that untrusted bytes cause no exception other than RSL_FRAME_INVALID. */
 function tryReading(frame: Uint8Array): 'read' | 'refused' {
   try {
     readAny(frame);
     return 'read';
   } catch (error) {
-    expect(error).toBeInstanceOf(FrameError);
+    expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
     return 'refused';
   }
 }
@@ -198,7 +197,7 @@ test('rejects a frame with one corrupt byte', () => {
   );
 });
 
-test('rejects random bytes with a FrameError', () => {
+test('rejects random bytes with RSL_FRAME_INVALID', () => {
   fc.assert(
     fc.property(bytes(300), (random) => {
       expect(tryReading(random)).toBe('refused');
@@ -206,7 +205,7 @@ test('rejects random bytes with a FrameError', () => {
   );
 });
 
-test('throws only FrameError for random fields after a valid header', () => {
+test('throws only RSL_FRAME_INVALID for random fields after a valid header', () => {
   // The checksum catches accidental corruption, but not a peer that computes it over bad fields.
   const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds), [9, 99]];
   const code = fc.constantFrom(...codes.map(([channel = 0, type = 0]) => ({ channel, type })));
@@ -222,7 +221,7 @@ test('throws only FrameError for random fields after a valid header', () => {
   );
 });
 
-test('throws only FrameError when decoding a corrupt membership', () => {
+test('throws only RSL_FRAME_INVALID when decoding a corrupt membership', () => {
   const encoded = membership.map((value) => Uint8Array.from(encodeMembership(value)));
   const corrupt = fc.tuple(encoded, fc.nat(), fc.nat({ max: 255 })).map(([valid, index, byte]) => {
     valid[index % valid.length] = byte;
@@ -233,7 +232,7 @@ test('throws only FrameError when decoding a corrupt membership', () => {
       try {
         decodeMembership(input);
       } catch (error) {
-        expect(error).toBeInstanceOf(FrameError);
+        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
     { numRuns: 1_000 },
@@ -280,7 +279,7 @@ test('round-trips commands from several origins through segments and a batch', (
   );
 });
 
-test('throws only FrameError when decoding a corrupt segment or batch', () => {
+test('throws only RSL_FRAME_INVALID when decoding a corrupt segment or batch', () => {
   const reader = new BatchReader();
   const encoded = fc
     .tuple(bytes(60), fc.nat(), fc.nat({ max: 255 }))
@@ -298,7 +297,7 @@ test('throws only FrameError when decoding a corrupt segment or batch', () => {
         try {
           read();
         } catch (error) {
-          expect(error).toBeInstanceOf(FrameError);
+          expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
         }
       }
     }),

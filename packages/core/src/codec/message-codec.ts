@@ -1,6 +1,6 @@
 /** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
 import { unreachable } from '@rsl/contracts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type {
   HeartbeatReply,
@@ -131,7 +131,10 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   }
 }
 
-/** Returns undefined if the frame is not a known Paxos message. Throws FrameError if malformed. */
+/**
+ * Returns undefined if the frame is not a known Paxos message. Throws RSL_FRAME_INVALID if
+ * malformed.
+ */
 export function readMessage(frame: Frame): Message | undefined {
   const kind = kindByCode.get(wireCodeKey(frame.channel, frame.kind));
   if (kind === undefined) return undefined;
@@ -276,7 +279,7 @@ function readTransferReply(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const to = readTarget(fields);
   const outcome = transferOutcomes[fields.u8()];
-  if (outcome === undefined) throw new FrameError('transfer-reply has an unknown outcome');
+  if (outcome === undefined) throw frameError('transfer-reply has an unknown outcome');
   return { kind: 'transfer-reply', ballot, to, outcome };
 }
 
@@ -323,12 +326,12 @@ function checkSlotOrder(
   let last = fromSlot - 1;
   for (const report of reports) {
     const { slot } = report;
-    if (slot <= last) throw new FrameError(`1b reports slot ${slot} after slot ${last}`);
+    if (slot <= last) throw frameError(`1b reports slot ${slot} after slot ${last}`);
     last = lastSlotOf(report);
-    if (last < slot) throw new FrameError(`1b reports the empty range ${slot} to ${last}`);
+    if (last < slot) throw frameError(`1b reports the empty range ${slot} to ${last}`);
   }
   if (nextSlot !== undefined && (nextSlot <= last || reports.length === 0)) {
-    throw new FrameError(`1b has invalid next slot ${nextSlot} after slot ${last}`);
+    throw frameError(`1b has invalid next slot ${nextSlot} after slot ${last}`);
   }
 }
 
@@ -347,7 +350,7 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
   if (state === 'decided') return { slot, state, value: values.next(fields) };
   if (state === 'lost') return { slot, state, ballot: fields.ballot() };
   if (state === 'logged') return { slot, state, through: fields.slot() };
-  if (state === undefined) throw new FrameError('1b reports an unknown slot state');
+  if (state === undefined) throw frameError('1b reports an unknown slot state');
   return { slot, state, ballot: fields.ballot(), value: values.next(fields) };
 }
 
@@ -357,7 +360,7 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
  */
 function readCount(fields: ByteReader, itemBytesMin: number): number {
   const count = fields.u32();
-  if (count * itemBytesMin > fields.remaining) throw new FrameError('item count exceeds the frame');
+  if (count * itemBytesMin > fields.remaining) throw frameError('item count exceeds the frame');
   return count;
 }
 
@@ -378,9 +381,9 @@ export function readCookie(fields: ByteReader): string | undefined {
   const length = fields.u16();
   if (length === 0) return undefined;
   if (length > leaderCookieBytesMax)
-    throw new FrameError(`a leader cookie has ${length} bytes, which exceeds the limit`);
+    throw frameError(`a leader cookie has ${length} bytes, which exceeds the limit`);
   const bytes = Buffer.from(fields.raw(length));
   const cookie = bytes.toString();
-  if (!bytes.equals(Buffer.from(cookie))) throw new FrameError('a leader cookie is not UTF-8');
+  if (!bytes.equals(Buffer.from(cookie))) throw frameError('a leader cookie is not UTF-8');
   return cookie;
 }

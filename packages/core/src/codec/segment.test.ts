@@ -1,6 +1,5 @@
 /** Tests the segment format and its validation. */
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import {
   checkSegment,
   checkSegments,
@@ -11,6 +10,8 @@ import {
   segmentHeaderBytesMax,
   type SegmentFields,
 } from './segment.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
@@ -40,7 +41,7 @@ test.each(origins)('round-trips the header and commands: %j', (origin) => {
 test('a segment that is alone in its batch holds exactly one command', () => {
   const last = { ...plain, placement: 'last' } as const;
   expect(checkSegment(encodeSegment(last, commands.slice(0, 1))).placement).toBe('last');
-  expect(() => checkSegment(encodeSegment(last, commands))).toThrowError(FrameError);
+  expect(() => checkSegment(encodeSegment(last, commands))).toThrowError(invalidFrame);
 });
 
 test('writes the session key, first sequence and acknowledgement at their offsets', () => {
@@ -64,7 +65,7 @@ test.each(origins)('rejects a segment truncated at any length: %j', (origin) => 
   const bytes = encodeSegment(origin, commands);
   for (let length = 0; length < bytes.length; length += 1) {
     expect(() => checkSegment(bytes.subarray(0, length)), `${length} bytes`).toThrowError(
-      FrameError,
+      invalidFrame,
     );
   }
 });
@@ -80,14 +81,14 @@ test('splits concatenated segments of every kind', () => {
     return [...iterateCommands(segment, header)].map(textOf);
   });
   expect(decoded).toEqual(['command 0', 'command 1', 'command 2']);
-  expect(() => checkSegments(bytes.subarray(0, bytes.length - 1))).toThrowError(FrameError);
+  expect(() => checkSegments(bytes.subarray(0, bytes.length - 1))).toThrowError(invalidFrame);
   expect(checkSegments(new Uint8Array(0))).toEqual([]);
 });
 
 test('rejects an unknown segment kind', () => {
   for (const kind of [3, 4, 65_535]) {
     const bytes = withEdit(encodeSegment(plain, commands), (view) => view.setUint16(2, kind, true));
-    expect(() => checkSegment(bytes)).toThrowError(FrameError);
+    expect(() => checkSegment(bytes)).toThrowError(invalidFrame);
   }
 });
 
@@ -100,7 +101,7 @@ test.each([
   const bytes = withEdit(encodeSegment(withSession, commands), (view) =>
     view.setBigUint64(40, firstSequence, true),
   );
-  expect(() => checkSegment(bytes)).toThrowError(FrameError);
+  expect(() => checkSegment(bytes)).toThrowError(invalidFrame);
 });
 
 test('accepts the highest session sequences that are safe integers', () => {
@@ -113,7 +114,7 @@ test.each([32, 48])('rejects more than 53 bits in the session field at offset %d
   const bytes = withEdit(encodeSegment(withSession, commands), (view) =>
     view.setBigUint64(offset, 2n ** 53n, true),
   );
-  expect(() => checkSegment(bytes)).toThrowError(FrameError);
+  expect(() => checkSegment(bytes)).toThrowError(invalidFrame);
 });
 
 test('rejects commands that overlap or leave a gap', () => {
@@ -126,7 +127,7 @@ test('rejects commands that overlap or leave a gap', () => {
     [2, 11],
   ] as const) {
     const corrupt = withEdit(bytes, (view) => view.setUint32(ends + 4 * i, end, true));
-    expect(() => checkSegment(corrupt), `end ${i} at ${end}`).toThrowError(FrameError);
+    expect(() => checkSegment(corrupt), `end ${i} at ${end}`).toThrowError(invalidFrame);
   }
 });
 

@@ -20,7 +20,7 @@
  *
  * Next come the commands' end offsets (u32 each, relative to the first command), then the commands.
  */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ScratchBuffer } from './scratch-buffer.ts';
@@ -166,17 +166,17 @@ function kindOf(session: SegmentSession | undefined, isControl: boolean): (typeo
   return isControl ? 'control' : 'commands';
 }
 
-/** Validates the segment at `offset` and returns its header. Throws FrameError. */
+/** Validates the segment at `offset` and returns its header. Throws RSL_FRAME_INVALID. */
 export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   const reader = new ByteReader(bytes, offset);
   const origin = reader.u16();
   const kind = kinds[reader.u8()];
-  if (kind === undefined) throw new FrameError('unknown segment kind');
+  if (kind === undefined) throw frameError('unknown segment kind');
   const placement = placements[reader.u8()];
-  if (placement === undefined) throw new FrameError('unknown segment placement');
+  if (placement === undefined) throw frameError('unknown segment placement');
   const count = reader.u32();
   if (placement !== 'shared' && count !== 1)
-    throw new FrameError(`a segment that is alone in its batch has ${count} commands`);
+    throw frameError(`a segment that is alone in its batch has ${count} commands`);
   const runId = reader.u64();
   const firstSequence = reader.u64();
   const length = reader.u32();
@@ -197,7 +197,7 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   };
 }
 
-/** Validates concatenated segments and returns their headers. Throws FrameError. */
+/** Validates concatenated segments and returns their headers. Throws RSL_FRAME_INVALID. */
 export function checkSegments(bytes: Uint8Array): SegmentHeader[] {
   const headers: SegmentHeader[] = [];
   for (let offset = 0; offset < bytes.length; ) {
@@ -238,7 +238,7 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
   const offset = reader.u32();
   reader.u32(); // Reserved.
   if (firstSequence === 0 || !Number.isSafeInteger(firstSequence + count)) {
-    throw new FrameError('session sequence numbers must be from 1 to 2^53 − 1');
+    throw frameError('session sequence numbers must be from 1 to 2^53 − 1');
   }
   return { slot, offset, firstSequence, acknowledged };
 }
@@ -251,16 +251,16 @@ function checkCommands(
   headerBytes: number,
 ): void {
   if (length > availableBytes || length < headerBytes + 4 * count) {
-    throw new FrameError(`invalid segment length ${length}`);
+    throw frameError(`invalid segment length ${length}`);
   }
   const commandBytes = length - headerBytes - 4 * count;
   let previousEnd = 0;
   for (let i = 0; i < count; i += 1) {
     const end = reader.u32();
     if (end < previousEnd || end > commandBytes)
-      throw new FrameError('invalid command offset in segment');
+      throw frameError('invalid command offset in segment');
     previousEnd = end;
   }
   if (previousEnd !== commandBytes)
-    throw new FrameError('trailing bytes after the last command of a segment');
+    throw frameError('trailing bytes after the last command of a segment');
 }

@@ -3,7 +3,7 @@
  * checksums. Replicas of all versions must be able to read a status, so that they can report what
  * differs. New fields must therefore go at the end, where older versions ignore them.
  */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
@@ -101,7 +101,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
 function readMetadata(reader: ByteReader): Uint8Array | undefined {
   // In a reply from an earlier version, this field is missing.
   const length = reader.remaining === 0 ? 0 : reader.u16();
-  if (length > metadataBytesMax) throw new FrameError(`a peer's metadata has ${length} bytes`);
+  if (length > metadataBytesMax) throw frameError(`a peer's metadata has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.
   return length === 0 ? undefined : new Uint8Array(reader.raw(length));
 }

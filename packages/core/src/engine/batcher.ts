@@ -140,8 +140,8 @@ export class Batcher {
   }
 
   /**
-   * Handles forwarded commands or their acknowledgement. Throws FrameError if the commands are
-   * malformed or did not originate on `from`.
+   * Handles forwarded commands or their acknowledgement. Throws RSL_FRAME_INVALID if the commands
+   * are malformed or did not originate on `from`.
    */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
     if (message.kind === 'forward') this.#forwardedToUs.onForward(from, message);

@@ -15,7 +15,7 @@ import type {
   NotAdmittedMessage,
 } from '../codec/engine-codec.ts';
 import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
-import { BootstrapError, InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, RslError } from '../errors/errors.ts';
 import {
   type InitialState,
   type Member,
@@ -172,7 +172,7 @@ export class Bootstrapper {
         `replica ${this.#context.self.id} restarted with its group, which must not be created ` +
         'again; create a group only once, because a program that does so at every start would ' +
         'create a second group after losing its disk';
-      return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
+      return Promise.reject(new RslError('RSL_ALREADY_BOOTSTRAPPED', message));
     }
     if (this.#membership !== undefined) {
       const outcome = outcomeIn(this.#membership, addresses);
@@ -190,7 +190,7 @@ export class Bootstrapper {
     if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
       const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
       const message = `${problem} on this replica; wait for it to finish`;
-      return Promise.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
+      return Promise.reject(new RslError('RSL_BOOTSTRAP_INCOMPLETE', message));
     }
     return new Promise((resolve, reject) => {
       attempt.callers = [...attempt.callers, { deadlineMs, resolve, reject }];
@@ -481,9 +481,8 @@ export class Bootstrapper {
     if (attempt.callers.length === 0) this.#attempt = undefined;
   }
 
-  #errorOf({ addresses, conflict }: Attempt): BootstrapError {
-    if (conflict !== undefined)
-      return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
+  #errorOf({ addresses, conflict }: Attempt): RslError {
+    if (conflict !== undefined) return new RslError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
     const self = this.#context.self.id;
     const members = addresses.map((member) => this.#context.peerStatus(member));
     const missing = members.filter(({ connected }) => !connected);
@@ -496,7 +495,7 @@ export class Bootstrapper {
     } else if (missing.length > 0)
       problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
     const message = `${problem}. The members are:${listConnections(members, self)}`;
-    return new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message);
+    return new RslError('RSL_BOOTSTRAP_INCOMPLETE', message);
   }
 }
 
@@ -513,11 +512,11 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
  * The outcome of `bootstrap` for a group that exists. The caller's list can be checked only against
  * the first configuration, because later ones may have other members.
  */
-function outcomeIn(existing: Membership, listed: readonly PeerAddress[]): Result | BootstrapError {
+function outcomeIn(existing: Membership, listed: readonly PeerAddress[]): Result | RslError {
   const [actual, expected] = [idsOf(existing.members), idsOf(listed)];
   if (existing.number > 1 || actual === expected) return 'already-bootstrapped';
   const message = `the group exists with members ${actual}, not ${expected}; nothing was changed`;
-  return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message);
+  return new RslError('RSL_ALREADY_BOOTSTRAPPED', message);
 }
 
 const describeState = (initialState: InitialState | undefined): string =>

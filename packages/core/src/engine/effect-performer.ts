@@ -3,7 +3,7 @@
  * application. Effects named `layer-…` come from *layers*, which are protocol plug-ins.
  */
 import { requires, unreachable } from '@rsl/contracts';
-import { IncompatibleError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
@@ -96,7 +96,10 @@ export class EffectPerformer {
   checkNextConfigurationStarted(): void {
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
-    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
+    throw new RslError(
+      'RSL_INCOMPATIBLE',
+      `${problem}; add the config-change layer to this replica`,
+    );
   }
 
   #performLeadership(

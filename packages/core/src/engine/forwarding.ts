@@ -12,7 +12,7 @@ import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
 import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
 import { zeroDelayLinks } from '../paxos/links/link-view.ts';
@@ -215,13 +215,16 @@ export class ForwardQueue {
     this.#bytes = 0;
   }
 
-  /** Queues a frame's segments. Throws FrameError if one is malformed or not the sender's own. */
+  /**
+   * Queues a frame's segments. Throws RSL_FRAME_INVALID if one is malformed or not the sender's
+   * own.
+   */
   onForward(from: ReplicaId, { ballot, number, segments }: ForwardMessage): void {
     if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;
     const headers = checkSegments(segments);
     const [first] = headers;
     if (first === undefined || !headers.every((header) => isFrom(header, from, first.runId))) {
-      throw new FrameError(
+      throw frameError(
         `replica ${from} forwarded an empty list of commands, or commands that are not its own`,
       );
     }

@@ -50,7 +50,8 @@ const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind
 
 /**
  * Decodes a frame and returns its destination. Returns `denied` unless `messageAccess` or the
- * layer's codec allows the sender to send the message. Throws FrameError for a malformed frame.
+ * layer's codec allows the sender to send the message. Throws RSL_FRAME_INVALID for a malformed
+ * frame.
  */
 export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingContext): RoutedFrame {
   const { classes, envelope, membership, layers } = context;

@@ -13,12 +13,7 @@ import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import {
-  ClosedError,
-  type DivergenceFinding,
-  type RslError,
-  StoreRollbackError,
-} from '../errors/errors.ts';
+import { type DivergenceFinding, RslError, storeRollbackError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
@@ -252,7 +247,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#scheduleTurn();
   }
 
-  /** Throws FrameError, which the transport handles, if a `forward` message is malformed. */
+  /** Throws RSL_FRAME_INVALID, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
     const { rollbackDetector } = this.#components;
@@ -542,7 +537,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
-    const error = new StoreRollbackError(recovered.info.position, positionSeenByPeer);
+    const error = storeRollbackError(recovered.info.position, positionSeenByPeer);
     log.changeStoreId().then(
       () => this.fail(error),
       (failure: unknown) => this.fail(asRslError(failure)),
@@ -574,10 +569,14 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.leadership.end();
     this.#application.close(this.#failure);
     bootstrapper.close(
-      new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
+      new RslError('RSL_CLOSED', 'the replica stopped before bootstrap completed', {
+        cause: this.#failure,
+      }),
     );
     const cause = this.#failure;
-    transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
+    transferCalls.close(
+      new RslError('RSL_CLOSED', 'the replica stopped during a transfer', { cause }),
+    );
     this.#application.emit('stopped', { error: this.#failure });
   }
 

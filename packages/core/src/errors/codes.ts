@@ -9,34 +9,36 @@
  */
 export type Outcome = 'not-executed' | 'executed' | 'unknown' | 'none';
 
-/** For each error code: its class, its outcome, what it means and what to do about it. */
-export const errorCodes = {
+interface CodeDescription {
+  /** The subclass of RslError, if errors with this code have fields of their own. */
+  readonly class?: string;
+  readonly outcome: Outcome;
+  readonly meaning: string;
+  readonly action: string;
+}
+
+const descriptions = {
   RSL_NOT_LEADER: {
-    class: 'NotLeaderError',
     outcome: 'not-executed',
     meaning: 'No leader accepted the command before the timeout.',
     action: 'Retry. If the error persists, check that a majority of members is up and connected.',
   },
   RSL_UNREACHABLE: {
-    class: 'UnreachableError',
     outcome: 'not-executed',
     meaning: 'A client reached no replica in time, or `fetchNow` could not download a snapshot.',
     action: 'The message says what each address answered. Check the addresses and the replicas.',
   },
   RSL_CLIENT_REFUSED: {
-    class: 'ClientRefusedError',
     outcome: 'not-executed',
     meaning: "All of a client's addresses serve another group or protocol, or failed a TLS check.",
     action: 'The message says what each address answered. Correct `group`, `addresses` or `tls`.',
   },
   RSL_AUTH_FAILED: {
-    class: 'AuthenticationError',
     outcome: 'not-executed',
     meaning: 'A client sent a wrong user name or password, or no credentials at all.',
     action: "Correct `auth` or the replicas' `users`, or use a certificate that names a role.",
   },
   RSL_PERMISSION_DENIED: {
-    class: 'PermissionDeniedError',
     outcome: 'not-executed',
     meaning: "A client's role does not allow the call, or its certificate names no role.",
     action: 'Connect as a user that has the role named in the message.',
@@ -48,25 +50,21 @@ export const errorCodes = {
     action: 'Retry with backoff. The message names the limit that was reached.',
   },
   RSL_OUTCOME_UNKNOWN: {
-    class: 'OutcomeUnknownError',
     outcome: 'unknown',
     meaning: 'The call timed out, or the replica closed, after the command was proposed.',
     action: 'Read the state to check whether the command took effect before you retry it.',
   },
   RSL_ABORTED: {
-    class: 'AbortedError',
     outcome: 'not-executed',
     meaning: 'The call was canceled through its AbortSignal before the command was sent.',
     action: 'No action is needed.',
   },
   RSL_CLOSED: {
-    class: 'ClosedError',
     outcome: 'not-executed',
     meaning: 'The replica was closed or stopped before it could handle the call.',
     action: 'Find the cause in the `stopped` event or `status().reason`, then restart the replica.',
   },
   RSL_SESSION_EXPIRED: {
-    class: 'SessionExpiredError',
     outcome: 'unknown',
     meaning:
       'The session has ended or never existed, so this attempt did not execute the command. If ' +
@@ -74,7 +72,6 @@ export const errorCodes = {
     action: 'Open a new session, and read the state to check whether the last commands executed.',
   },
   RSL_RESULT_GONE: {
-    class: 'ResultGoneError',
     outcome: 'executed',
     meaning:
       'The command already executed in this session, but its result is unavailable: it was ' +
@@ -82,13 +79,11 @@ export const errorCodes = {
     action: 'Do not retry the command. Read the state to see its effect.',
   },
   RSL_QUERY_FAILED: {
-    class: 'QueryFailedError',
     outcome: 'none',
     meaning: 'The state machine does not support queries, or failed to answer this one.',
     action: 'See the message for the underlying error.',
   },
   RSL_SLOT_NOT_REACHED: {
-    class: 'SlotNotReachedError',
     outcome: 'none',
     meaning: 'An `atLeast` read timed out before the replica had executed the requested slot.',
     action:
@@ -96,31 +91,26 @@ export const errorCodes = {
       '`executedThrough` across the replicas to see whether this one is lagging.',
   },
   RSL_COMMAND_TOO_LARGE: {
-    class: 'CommandTooLargeError',
     outcome: 'not-executed',
     meaning: 'A command is larger than `commandBytesMax`.',
     action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {
-    class: 'CommandUnreadableError',
     outcome: 'not-executed',
     meaning: "The state machine's codec cannot decode the command.",
     action: 'Use the same codec as the replicas, and only values that the codec supports.',
   },
   RSL_INVALID_ARGUMENT: {
-    class: 'InvalidArgumentError',
     outcome: 'not-executed',
     meaning: "The command's schema rejected its argument.",
     action: 'Correct the parts of the argument that the message lists.',
   },
   RSL_UNSUPPORTED_VALUE: {
-    class: 'UnsupportedValueError',
     outcome: 'not-executed',
     meaning: 'A value in the state, in an argument or in a query result cannot be encoded.',
     action: 'Replace the value at the path in the message, or add its class to `classes`.',
   },
   RSL_COMMAND_EXCEPTION: {
-    class: 'CommandExceptionError',
     outcome: 'executed',
     meaning:
       'The handler of a command threw an exception other than ' +
@@ -130,7 +120,6 @@ export const errorCodes = {
       'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
-    class: 'BootstrapError',
     outcome: 'none',
     meaning:
       'The group was not created, because the replica restarted with an existing group, or ' +
@@ -142,7 +131,6 @@ export const errorCodes = {
       'data directories, and start over.',
   },
   RSL_BOOTSTRAP_INCOMPLETE: {
-    class: 'BootstrapError',
     outcome: 'none',
     meaning: 'Bootstrap timed out before it reached every member.',
     action: 'Start the missing members, then bootstrap again with the same member list.',
@@ -154,7 +142,6 @@ export const errorCodes = {
     action: 'Fix the problem described in the message, then retry.',
   },
   RSL_CHANGE_UNFINISHED: {
-    class: 'ChangeUnfinishedError',
     outcome: 'unknown',
     meaning: 'A membership change timed out. It may still take effect, or may already have.',
     action:
@@ -182,7 +169,6 @@ export const errorCodes = {
     action: 'Keep the files for diagnosis. Replace this member, or restore the affected file.',
   },
   RSL_LOG_UNSYNCED: {
-    class: 'StorageError',
     outcome: 'none',
     meaning:
       'The log was written without fsync and the machine has since rebooted, so the replica may ' +
@@ -198,7 +184,6 @@ export const errorCodes = {
     action: 'Check the disk. The replica uses an older snapshot, or fetches one from a peer.',
   },
   RSL_SNAPSHOT_GONE: {
-    class: 'SnapshotGoneError',
     outcome: 'none',
     meaning: 'The snapshot was deleted, or replaced by another snapshot of the same slot.',
     action: 'List the snapshots again and open one of those.',
@@ -216,7 +201,6 @@ export const errorCodes = {
       '"Divergence" in docs/guide/operations.md.',
   },
   RSL_INCOMPATIBLE: {
-    class: 'IncompatibleError',
     outcome: 'none',
     meaning:
       'The replica stopped or did not start, because it is too old for its group, lacks a layer ' +
@@ -230,13 +214,11 @@ export const errorCodes = {
     action: '`reason` and the message say why. After a `timeout`, check which member leads.',
   },
   RSL_CLOCKS_DISAGREE: {
-    class: 'RslError',
     outcome: 'not-executed',
     meaning: '`resetTime` was refused, because no quorum of members agrees on the time.',
     action: "Correct the members' clocks, wait for the `clocks-disagree` alarm to end, and retry.",
   },
   RSL_VERSION_NOT_ACTIVE: {
-    class: 'VersionNotActiveError',
     outcome: 'not-executed',
     meaning: 'The command needs a higher application version than the group runs.',
     action:
@@ -244,13 +226,11 @@ export const errorCodes = {
       'the version that each member supports.',
   },
   RSL_STORAGE_FAILED: {
-    class: 'StorageError',
     outcome: 'unknown',
     meaning: 'A write or fsync failed. The replica stops, because the state on disk is unknown.',
     action: 'Repair the disk and restart the replica. Recovery determines what was written.',
   },
   RSL_STORAGE_FULL: {
-    class: 'StorageError',
     outcome: 'not-executed',
     meaning: 'The log or the snapshot store is out of space. The failed write stored nothing.',
     action:
@@ -258,19 +238,16 @@ export const errorCodes = {
       'disk space, or add the snapshots layer. Replicas resume by themselves.',
   },
   RSL_STORAGE_LOCKED: {
-    class: 'StorageError',
     outcome: 'none',
     meaning: 'Another process is using the directory.',
     action: 'Stop that process or use a different directory.',
   },
   RSL_STORAGE_UNUSABLE: {
-    class: 'StorageError',
     outcome: 'none',
     meaning: 'The directory cannot be created, read or written.',
     action: 'Check its path, owner and permissions, and that the file system is not read-only.',
   },
   RSL_WRONG_STATE: {
-    class: 'StorageError',
     outcome: 'none',
     meaning:
       'The state that the state machine keeps on disk (see its `open` function) does not match ' +
@@ -281,7 +258,6 @@ export const errorCodes = {
       'files. The replica then rebuilds the state from its log or from another member.',
   },
   RSL_WRONG_STORE: {
-    class: 'StorageError',
     outcome: 'none',
     meaning:
       'The data directory belongs to another group or replica, has a different format version, ' +
@@ -290,7 +266,6 @@ export const errorCodes = {
     action: 'Start each replica with its own directory and its current log, never with a copy.',
   },
   RSL_STORE_ROLLBACK: {
-    class: 'StoreRollbackError',
     outcome: 'none',
     meaning:
       "The replica's data was replaced by an older copy: its peers have seen a later version. " +
@@ -310,7 +285,6 @@ export const errorCodes = {
       'Read docs/guide/operations.md first.',
   },
   RSL_LOAD_FAILED: {
-    class: 'LoadFailedError',
     outcome: 'unknown',
     meaning:
       "The state machine's `load` threw, or the snapshot could not be read to the end. The " +
@@ -318,13 +292,11 @@ export const errorCodes = {
     action: "Fix the problem in the error's `cause`, then restart the replica to load again.",
   },
   RSL_ENGINE_FAILED: {
-    class: 'EngineFailedError',
     outcome: 'unknown',
     meaning: "The worker thread of `isolation: 'thread'` exited unexpectedly. The replica stops.",
     action: "Check the error's `cause`, then restart the replica.",
   },
   RSL_SLOT_SKIPPED: {
-    class: 'SlotSkippedError',
     outcome: 'not-executed',
     meaning: 'An operator skipped the slot of the command, so no replica executes it.',
     action: 'Retry the command, unless it is the one that crashed the state machine.',
@@ -336,13 +308,11 @@ export const errorCodes = {
     action: 'Reread the state and its `executedThrough` slot, then stream from the next slot.',
   },
   RSL_FRAME_INVALID: {
-    class: 'FrameError',
     outcome: 'none',
     meaning: 'A peer sent a frame (message) that is malformed or has an unsupported version.',
     action: 'Check for a wrong address or version. The replica closes the connection.',
   },
   RSL_PEER_REFUSED: {
-    class: 'PeerRefusedError',
     outcome: 'none',
     meaning: 'A connection was refused: wrong group or version, or a wrong or duplicate ID.',
     action: 'Compare the group names, addresses and replica IDs on both sides.',
@@ -354,19 +324,16 @@ export const errorCodes = {
     action: 'Check the address, and that a replica serves clients there.',
   },
   RSL_LISTEN_FAILED: {
-    class: 'ListenError',
     outcome: 'none',
     meaning: 'The transport cannot listen on the address.',
     action: 'Check that the address belongs to this machine and is not already in use.',
   },
   RSL_DEVICE_UNAVAILABLE: {
-    class: 'DeviceUnavailableError',
     outcome: 'none',
     meaning: 'A required device or native addon is not available.',
     action: 'Install the component named in the message.',
   },
   RSL_DUPLICATE_CORE: {
-    class: 'RslError',
     outcome: 'none',
     meaning: 'An object made with one installed copy of `@rsl/core` was passed to another copy.',
     action: 'Upgrade the packages that need the older copy (see the message); run `npm dedupe`.',
@@ -378,21 +345,19 @@ export const errorCodes = {
     action: 'Correct the option named in the message.',
   },
   RSL_INTERNAL: {
-    class: 'RslError',
     outcome: 'unknown',
     meaning: 'An unexpected exception, which indicates a bug in this library. The replica stops.',
     action: "Report the bug, including the error's `cause`, and restart the replica.",
   },
   RSL_CONTRACT_VIOLATION: {
-    class: 'ContractViolation',
     outcome: 'unknown',
     meaning: 'An internal assertion failed (development build only): a bug in this library.',
     action: 'Report the bug, including the error message.',
   },
-} as const satisfies Record<
-  string,
-  { class: string; outcome: Outcome; meaning: string; action: string }
->;
+} satisfies Record<string, CodeDescription>;
 
 /** An error code. Codes never change once released; docs/reference/errors.md describes each. */
-export type RslErrorCode = keyof typeof errorCodes;
+export type RslErrorCode = keyof typeof descriptions;
+
+/** For each error code: its outcome, what it means and what to do about it. */
+export const errorCodes: Readonly<Record<RslErrorCode, CodeDescription>> = descriptions;

@@ -6,7 +6,7 @@ import type { OpenContext } from '../ports/factory.ts';
 import { openRuntime } from '../assembly/runtime.ts';
 import { startReplica } from '../assembly/start-replica.ts';
 import { checkNoDuplicateCore } from './duplicate-core.ts';
-import { ApplicationError, FrameError, NotLeaderError, RslError } from './errors.ts';
+import { ApplicationError, isRslError, OverloadedError, RetiredError, RslError } from './errors.ts';
 import type * as detection from './duplicate-core.ts';
 import type * as errors from './errors.ts';
 
@@ -48,11 +48,13 @@ test('accepts an object that was made after a test runner reloaded the modules',
 
 test('instanceof recognizes the errors of another copy', async () => {
   const other = await reload<typeof errors>('./errors.ts');
-  expect(other.FrameError).not.toBe(FrameError);
+  expect(other.OverloadedError).not.toBe(OverloadedError);
   class SoldOutError extends ApplicationError {}
-  const classes = [RslError, FrameError, NotLeaderError, ApplicationError, SoldOutError];
+  const classes = [RslError, OverloadedError, RetiredError, ApplicationError, SoldOutError];
   const classesOf = (error: unknown) => classes.filter((type) => error instanceof type);
-  expect(classesOf(new other.FrameError('bad'))).toEqual([RslError, FrameError]);
+  expect(classesOf(new other.OverloadedError('a', 'b'))).toEqual([RslError, OverloadedError]);
+  expect(isRslError(other.frameError('bad'), 'RSL_FRAME_INVALID')).toBe(true);
+  expect(isRslError(other.frameError('bad'), 'RSL_CLOSED')).toBe(false);
   expect(classesOf(new other.ApplicationError('a', 'b'))).toEqual([ApplicationError]);
   expect(classesOf({ code: 'RSL_FRAME_INVALID' })).toEqual([]);
   expect(classesOf(undefined)).toEqual([]);

@@ -30,7 +30,7 @@ export function checkNoDuplicateCore(objects: Readonly<Record<string, unknown>>)
       `but was passed to ${describe(coreModuleUrl)}. Run "npm explain @rsl/core" or ` +
       '"pnpm why @rsl/core" to see what requires each copy, upgrade those packages, and then run ' +
       '"npm dedupe" or "pnpm dedupe"';
-    throw new RslError('RSL_DUPLICATE_CORE', 'none', message);
+    throw new RslError('RSL_DUPLICATE_CORE', message);
   }
 }
 

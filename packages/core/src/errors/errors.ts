@@ -1,4 +1,7 @@
-/** The error classes of all packages. See codes.ts for what each code means and what to do. */
+/**
+ * The errors of all packages. See codes.ts for what each code means and what to do. A code has a
+ * class only if its errors have fields of their own.
+ */
 import { inspect } from 'node:util';
 import type { TransferFailure } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -15,52 +18,24 @@ export class RslError extends Error {
   readonly code: RslErrorCode;
   readonly outcome: Outcome;
 
-  constructor(code: RslErrorCode, outcome: Outcome, message: string, options?: ErrorOptions) {
+  /** `options.outcome` defaults to the outcome that `errorCodes` lists for `code`. */
+  constructor(
+    code: RslErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly outcome?: Outcome },
+  ) {
     super(message, options);
     this.code = code;
-    this.outcome = outcome;
+    this.outcome = options?.outcome ?? errorCodes[code].outcome;
   }
 }
 
-/** No leader accepted the command or read before the timeout. */
-export class NotLeaderError extends RslError {
-  override readonly name = 'NotLeaderError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_NOT_LEADER', 'not-executed', message, options);
-  }
-}
-
-/** A client reached no replica of its group before the timeout. */
-export class UnreachableError extends RslError {
-  override readonly name = 'UnreachableError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_UNREACHABLE', 'not-executed', message, options);
-  }
-}
-
-/** Every address that a client tried serves another group or protocol, or failed a TLS check. */
-export class ClientRefusedError extends RslError {
-  override readonly name = 'ClientRefusedError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_CLIENT_REFUSED', 'not-executed', message, options);
-  }
-}
-
-/** A client's user name or password is wrong, or it has presented no credentials. */
-export class AuthenticationError extends RslError {
-  override readonly name = 'AuthenticationError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_AUTH_FAILED', 'not-executed', message, options);
-  }
-}
-
-/** A client's role does not allow the call, or its certificate specifies no role. */
-export class PermissionDeniedError extends RslError {
-  override readonly name = 'PermissionDeniedError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_PERMISSION_DENIED', 'not-executed', message, options);
-  }
-}
+/** True if `error` is an RslError and, if `code` is given, has that code. */
+export const isRslError = <Code extends RslErrorCode>(
+  error: unknown,
+  code?: Code,
+): error is RslError & { readonly code: Code } =>
+  error instanceof RslError && (code === undefined || error.code === code);
 
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
@@ -68,60 +43,8 @@ export class OverloadedError extends RslError {
   /** The name of the limit that was reached, such as `pendingCommandsMax`. */
   readonly limit: string;
   constructor(limit: string, message: string) {
-    super('RSL_OVERLOADED', 'not-executed', message);
+    super('RSL_OVERLOADED', message);
     this.limit = limit;
-  }
-}
-
-/** The command may or may not execute. */
-export class OutcomeUnknownError extends RslError {
-  override readonly name = 'OutcomeUnknownError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_OUTCOME_UNKNOWN', 'unknown', message, options);
-  }
-}
-
-/** The call's AbortSignal fired. `cause` is the signal's reason. */
-export class AbortedError extends RslError {
-  override readonly name = 'AbortedError';
-  constructor(cause: unknown) {
-    super('RSL_ABORTED', 'not-executed', 'aborted by the caller before it took effect', { cause });
-  }
-}
-
-/** A read with `{ atLeast: slot }` timed out before the replica had executed `slot`. */
-export class SlotNotReachedError extends RslError {
-  override readonly name = 'SlotNotReachedError';
-  readonly slot: number;
-  constructor(slot: number) {
-    const advice = 'increase the timeout or read from another replica';
-    super('RSL_SLOT_NOT_REACHED', 'none', `timed out waiting for slot ${slot}; ${advice}`);
-    this.slot = slot;
-  }
-}
-
-/** The replica, client or runtime (a host for many groups) was closed or has stopped. */
-export class ClosedError extends RslError {
-  override readonly name = 'ClosedError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_CLOSED', 'not-executed', message, options);
-  }
-}
-
-/** An encoded command exceeds `commandBytesMax`. */
-export class CommandTooLargeError extends RslError {
-  override readonly name = 'CommandTooLargeError';
-  constructor(bytes: number, bytesMax: number, limit = 'commandBytesMax') {
-    const message = `a command of ${bytes} bytes is larger than ${limit}, ${bytesMax} bytes`;
-    super('RSL_COMMAND_TOO_LARGE', 'not-executed', message);
-  }
-}
-
-/** `bootstrap` did not complete, or conflicts with an earlier bootstrap. */
-export class BootstrapError extends RslError {
-  override readonly name = 'BootstrapError';
-  constructor(code: 'RSL_ALREADY_BOOTSTRAPPED' | 'RSL_BOOTSTRAP_INCOMPLETE', message: string) {
-    super(code, 'none', message);
   }
 }
 
@@ -133,7 +56,7 @@ export class TransferError extends RslError {
   override readonly name = 'TransferError';
   readonly reason: TransferErrorReason;
   constructor(reason: TransferErrorReason, message: string) {
-    super('RSL_TRANSFER_FAILED', 'none', message);
+    super('RSL_TRANSFER_FAILED', message);
     this.reason = reason;
   }
 }
@@ -144,7 +67,7 @@ export class LogTruncatedError extends RslError {
   readonly firstSlot: number;
   constructor(slot: number, firstSlot: number, advice?: string) {
     const problem = `slot ${slot} is truncated; the log starts at ${firstSlot}`;
-    super('RSL_LOG_TRUNCATED', 'none', advice === undefined ? problem : `${problem}; ${advice}`);
+    super('RSL_LOG_TRUNCATED', advice === undefined ? problem : `${problem}; ${advice}`);
     this.firstSlot = firstSlot;
   }
 }
@@ -161,55 +84,9 @@ export class CorruptionError extends RslError {
     problem: string,
     advice = 'keep the file for diagnosis, and replace this member or restore the file',
   ) {
-    super('RSL_LOG_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}; ${advice}`);
+    super('RSL_LOG_CORRUPT', `${file}, byte ${offset}: ${problem}; ${advice}`);
     this.file = file;
     this.offset = offset;
-  }
-}
-
-/** A problem with the disk or the data directory; `code` identifies which. */
-export class StorageError extends RslError {
-  override readonly name = 'StorageError';
-  constructor(
-    code:
-      | 'RSL_LOG_UNSYNCED'
-      | 'RSL_STORAGE_FAILED'
-      | 'RSL_STORAGE_FULL'
-      | 'RSL_STORAGE_LOCKED'
-      | 'RSL_STORAGE_UNUSABLE'
-      | 'RSL_WRONG_STATE'
-      | 'RSL_WRONG_STORE',
-    message: string,
-    options?: ErrorOptions,
-  ) {
-    super(code, errorCodes[code].outcome, message, options);
-  }
-}
-
-/** The replica's store (its log) was replaced by an older copy, so it may have forgotten votes. */
-export class StoreRollbackError extends RslError {
-  override readonly name = 'StoreRollbackError';
-  constructor(position: number, peerPosition?: number) {
-    const from = peerPosition === undefined ? 'a later position' : `position ${peerPosition}`;
-    const problem = `the store was rolled back from ${from} to ${position}`;
-    const advice = 'restart the replica to rejoin as a non-voter with a new store ID';
-    super('RSL_STORE_ROLLBACK', 'none', `${problem}; ${advice}`);
-  }
-}
-
-/** Bytes received from a peer are malformed. */
-export class FrameError extends RslError {
-  override readonly name = 'FrameError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_FRAME_INVALID', 'none', message, options);
-  }
-}
-
-/** One side refused a connection between two replicas, for example because of a wrong ID. */
-export class PeerRefusedError extends RslError {
-  override readonly name = 'PeerRefusedError';
-  constructor(message: string) {
-    super('RSL_PEER_REFUSED', 'none', message);
   }
 }
 
@@ -247,30 +124,9 @@ export class ConnectError extends RslError {
   readonly address: string;
   readonly reason: ConnectFailureReason;
   constructor(address: string, reason: ConnectFailureReason, text: string, options?: ErrorOptions) {
-    super('RSL_CONNECT_FAILED', 'none', `${address}: ${text}`, options);
+    super('RSL_CONNECT_FAILED', `${address}: ${text}`, options);
     this.address = address;
     this.reason = reason;
-  }
-}
-
-/** A transport cannot listen on its address. */
-export class ListenError extends RslError {
-  override readonly name = 'ListenError';
-  constructor(address: string, cause: unknown) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    const isInUse = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE';
-    const advice = isInUse ? '; stop the process that uses this port, or choose another' : '';
-    super('RSL_LISTEN_FAILED', 'none', `cannot listen on ${address}: ${reason}${advice}`, {
-      cause,
-    });
-  }
-}
-
-/** A required device or native addon is not available. */
-export class DeviceUnavailableError extends RslError {
-  override readonly name = 'DeviceUnavailableError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_DEVICE_UNAVAILABLE', 'none', message, options);
   }
 }
 
@@ -279,7 +135,7 @@ export class InvalidOptionError extends RslError {
   override readonly name = 'InvalidOptionError';
   readonly option: string;
   constructor(option: string, message: string, options?: ErrorOptions) {
-    super('RSL_INVALID_OPTION', 'not-executed', `${option}: ${message}`, options);
+    super('RSL_INVALID_OPTION', `${option}: ${message}`, options);
     this.option = option;
   }
 }
@@ -315,28 +171,6 @@ function messageOf(cause: unknown): string {
   }
 }
 
-/** A command's handler threw an exception other than ApplicationError. The replica continues. */
-export class CommandExceptionError extends RslError {
-  override readonly name = 'CommandExceptionError';
-  /** `cause` is the exception, if it is still available. */
-  constructor(slot: number, cause?: unknown) {
-    const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
-    const message = `the command threw an exception in slot ${slot}: ${detail}`;
-    super('RSL_COMMAND_EXCEPTION', 'executed', message, cause === undefined ? {} : { cause });
-  }
-}
-
-/** The state machine's codec cannot decode the command. */
-export class CommandUnreadableError extends RslError {
-  override readonly name = 'CommandUnreadableError';
-  constructor(cause?: unknown) {
-    // Truncate the codec's message, which may quote the whole command.
-    const detail = cause === undefined ? '' : `: ${messageOf(cause).slice(0, 200)}`;
-    const message = `failed to decode a command; use the same codec as the replicas${detail}`;
-    super('RSL_COMMAND_UNREADABLE', 'not-executed', message, cause === undefined ? {} : { cause });
-  }
-}
-
 /** The state machine failed while executing `slot`, and the replica stopped. */
 export class StateMachineFailedError extends RslError {
   override readonly name = 'StateMachineFailedError';
@@ -347,41 +181,7 @@ export class StateMachineFailedError extends RslError {
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
       `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';
-    super('RSL_STATE_MACHINE_FAILED', 'unknown', message, { cause });
-    this.slot = slot;
-  }
-}
-
-/** Loading a snapshot failed. The state is unknown, so the replica stopped. */
-export class LoadFailedError extends RslError {
-  override readonly name = 'LoadFailedError';
-  /** The slot of the snapshot that was being loaded. */
-  readonly slot: number;
-  constructor(slot: number, cause: unknown) {
-    const message =
-      `the state machine failed to load the snapshot of slot ${slot}: ${messageOf(cause)}. Its ` +
-      'state is unknown; fix the cause and restart the replica';
-    super('RSL_LOAD_FAILED', 'unknown', message, { cause });
-    this.slot = slot;
-  }
-}
-
-/** The worker thread of `isolation: 'thread'` exited unexpectedly, and the replica stopped. */
-export class EngineFailedError extends RslError {
-  override readonly name = 'EngineFailedError';
-  constructor(cause: unknown) {
-    const message = `the engine thread failed: ${messageOf(cause)}; restart the replica`;
-    super('RSL_ENGINE_FAILED', 'unknown', message, { cause });
-  }
-}
-
-/** The command did not execute, because an operator skipped the slot it was decided in. */
-export class SlotSkippedError extends RslError {
-  override readonly name = 'SlotSkippedError';
-  readonly slot: number;
-  constructor(slot: number) {
-    const message = `the command was not executed because its slot, ${slot}, is in the skip list`;
-    super('RSL_SLOT_SKIPPED', 'not-executed', message);
+    super('RSL_STATE_MACHINE_FAILED', message, { cause });
     this.slot = slot;
   }
 }
@@ -429,69 +229,11 @@ export class DivergedError extends RslError {
       remedy === undefined
         ? `${problem}: ${finding}; ${advice}`
         : `this replica had diverged before it restarted: ${finding}; ${remedy}; ${advice}`;
-    super('RSL_DIVERGED', 'not-executed', message);
+    super('RSL_DIVERGED', message);
     this.slot = slot;
     this.others = others;
     this.subject = subject;
     this.verdict = verdict;
-  }
-}
-
-/** This replica's version, `layers` or `limits` are incompatible with its group. */
-export class IncompatibleError extends RslError {
-  override readonly name = 'IncompatibleError';
-  constructor(message: string) {
-    super('RSL_INCOMPATIBLE', 'none', message);
-  }
-}
-
-/** The command needs a higher application version than the group runs. */
-export class VersionNotActiveError extends RslError {
-  override readonly name = 'VersionNotActiveError';
-  constructor(message: string) {
-    super('RSL_VERSION_NOT_ACTIVE', 'not-executed', message);
-  }
-}
-
-/** A command's schema rejected its argument. */
-export class InvalidArgumentError extends RslError {
-  override readonly name = 'InvalidArgumentError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_INVALID_ARGUMENT', 'not-executed', message, options);
-  }
-}
-
-/**
- * A value cannot be encoded without loss. The message says which part of the value is unsupported.
- */
-export class UnsupportedValueError extends RslError {
-  override readonly name = 'UnsupportedValueError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_UNSUPPORTED_VALUE', 'not-executed', message, options);
-  }
-}
-
-/** The client's session has ended. The command may have executed on an earlier attempt. */
-export class SessionExpiredError extends RslError {
-  override readonly name = 'SessionExpiredError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_SESSION_EXPIRED', 'unknown', message, options);
-  }
-}
-
-/** The command executed, but its result is unavailable. */
-export class ResultGoneError extends RslError {
-  override readonly name = 'ResultGoneError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_RESULT_GONE', 'executed', message, options);
-  }
-}
-
-/** The state machine does not support queries, or failed to answer one. */
-export class QueryFailedError extends RslError {
-  override readonly name = 'QueryFailedError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_QUERY_FAILED', 'none', message, options);
   }
 }
 
@@ -505,7 +247,7 @@ export class StreamBehindError extends RslError {
   constructor(slot: Slot, firstSlot: Slot) {
     const problem = `the stream is at slot ${slot}, but the oldest retained slot is ${firstSlot}`;
     const advice = 'read the current state and `executedThrough`, then stream from the next slot';
-    super('RSL_STREAM_BEHIND', 'none', `${problem} (streamBytesMax); ${advice}`);
+    super('RSL_STREAM_BEHIND', `${problem} (streamBytesMax); ${advice}`);
     this.slot = slot;
     this.firstSlot = firstSlot;
   }
@@ -518,21 +260,9 @@ export class SnapshotCorruptError extends RslError {
   /** Byte offset in `file`. */
   readonly offset: number;
   constructor(file: string, offset: number, problem: string, options?: ErrorOptions) {
-    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`, options);
+    super('RSL_SNAPSHOT_CORRUPT', `${file}, byte ${offset}: ${problem}`, options);
     this.file = file;
     this.offset = offset;
-  }
-}
-
-/** The snapshot was deleted or replaced. */
-export class SnapshotGoneError extends RslError {
-  override readonly name = 'SnapshotGoneError';
-  constructor(snapshot: { readonly slot: number } | { readonly digest: string }) {
-    const name =
-      'slot' in snapshot
-        ? `of slot ${snapshot.slot}`
-        : `with digest ${snapshot.digest.slice(0, 64)}`;
-    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot ${name} was deleted or replaced`);
   }
 }
 
@@ -542,16 +272,8 @@ export class IllegalChangeError extends RslError {
   /** The violated rule. docs/guide/reconfiguration.md lists the rules. */
   readonly rule: string;
   constructor(rule: string, reason: string) {
-    super('RSL_ILLEGAL_CHANGE', 'not-executed', `${reason} (rule ${rule})`);
+    super('RSL_ILLEGAL_CHANGE', `${reason} (rule ${rule})`);
     this.rule = rule;
-  }
-}
-
-/** A membership change timed out, and may still take effect. */
-export class ChangeUnfinishedError extends RslError {
-  override readonly name = 'ChangeUnfinishedError';
-  constructor(message: string, options?: ErrorOptions) {
-    super('RSL_CHANGE_UNFINISHED', 'unknown', message, options);
   }
 }
 
@@ -564,10 +286,89 @@ export class RetiredError extends RslError {
   readonly members: readonly number[];
   constructor(configuration: number, members: readonly number[]) {
     const problem = `this replica is not a member as of configuration ${configuration}`;
-    super('RSL_RETIRED', 'not-executed', `${problem}; the members are ${members.join(', ')}`);
+    super('RSL_RETIRED', `${problem}; the members are ${members.join(', ')}`);
     this.configuration = configuration;
     this.members = members;
   }
+}
+
+/** RSL_FRAME_INVALID: bytes received from a peer are malformed. */
+export const frameError = (message: string, options?: ErrorOptions): RslError =>
+  new RslError('RSL_FRAME_INVALID', message, options);
+
+/** RSL_ABORTED: the call's AbortSignal fired. `cause` is the signal's reason. */
+export const abortedError = (cause: unknown): RslError =>
+  new RslError('RSL_ABORTED', 'aborted by the caller before it took effect', { cause });
+
+/** RSL_LISTEN_FAILED: a transport cannot listen on `address`. */
+export function listenError(address: string, cause: unknown): RslError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  const isInUse = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE';
+  const advice = isInUse ? '; stop the process that uses this port, or choose another' : '';
+  const message = `cannot listen on ${address}: ${reason}${advice}`;
+  return new RslError('RSL_LISTEN_FAILED', message, { cause });
+}
+
+/** RSL_SNAPSHOT_GONE: the snapshot was deleted or replaced. */
+export function snapshotGoneError(
+  snapshot: { readonly slot: number } | { readonly digest: string },
+): RslError {
+  const name =
+    'slot' in snapshot ? `of slot ${snapshot.slot}` : `with digest ${snapshot.digest.slice(0, 64)}`;
+  return new RslError('RSL_SNAPSHOT_GONE', `the snapshot ${name} was deleted or replaced`);
+}
+
+/** RSL_COMMAND_EXCEPTION: a handler threw. `cause` is the exception, if it is still available. */
+export function commandExceptionError(slot: number, cause?: unknown): RslError {
+  const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
+  const message = `the command threw an exception in slot ${slot}: ${detail}`;
+  return new RslError('RSL_COMMAND_EXCEPTION', message, cause === undefined ? {} : { cause });
+}
+
+/** RSL_COMMAND_UNREADABLE: the state machine's codec cannot decode the command. */
+export function commandUnreadableError(cause?: unknown): RslError {
+  // Truncate the codec's message, which may quote the whole command.
+  const detail = cause === undefined ? '' : `: ${messageOf(cause).slice(0, 200)}`;
+  const message = `failed to decode a command; use the same codec as the replicas${detail}`;
+  return new RslError('RSL_COMMAND_UNREADABLE', message, cause === undefined ? {} : { cause });
+}
+
+export function commandTooLargeError(
+  bytes: number,
+  bytesMax: number,
+  limit = 'commandBytesMax',
+): RslError {
+  const message = `a command of ${bytes} bytes is larger than ${limit}, ${bytesMax} bytes`;
+  return new RslError('RSL_COMMAND_TOO_LARGE', message);
+}
+
+export function slotNotReachedError(slot: number): RslError {
+  const advice = 'increase the timeout or read from another replica';
+  return new RslError('RSL_SLOT_NOT_REACHED', `timed out waiting for slot ${slot}; ${advice}`);
+}
+
+export function slotSkippedError(slot: number): RslError {
+  const message = `the command was not executed because its slot, ${slot}, is in the skip list`;
+  return new RslError('RSL_SLOT_SKIPPED', message);
+}
+
+export function storeRollbackError(position: number, peerPosition?: number): RslError {
+  const from = peerPosition === undefined ? 'a later position' : `position ${peerPosition}`;
+  const problem = `the store was rolled back from ${from} to ${position}`;
+  const advice = 'restart the replica to rejoin as a non-voter with a new store ID';
+  return new RslError('RSL_STORE_ROLLBACK', `${problem}; ${advice}`);
+}
+
+export function loadFailedError(slot: number, cause: unknown): RslError {
+  const message =
+    `the state machine failed to load the snapshot of slot ${slot}: ${messageOf(cause)}. Its ` +
+    'state is unknown; fix the cause and restart the replica';
+  return new RslError('RSL_LOAD_FAILED', message, { cause });
+}
+
+export function engineFailedError(cause: unknown): RslError {
+  const message = `the engine thread failed: ${messageOf(cause)}; restart the replica`;
+  return new RslError('RSL_ENGINE_FAILED', message, { cause });
 }
 
 /** Makes `instanceof` work for errors from another installed copy of this package. */

@@ -1,5 +1,5 @@
 /** What a replica tells callers and operators when logs run out of space. */
-import { StorageError } from './errors.ts';
+import { RslError } from './errors.ts';
 
 /**
  * Returns advice for a full log. `hasCompaction` is true if a feature such as snapshots compacts
@@ -13,8 +13,8 @@ export const logFullAdvice = (hasCompaction: boolean): string =>
     : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
       'member, or add disk space';
 
-export const logFullError = (hasCompaction: boolean): StorageError =>
-  new StorageError(
+export const logFullError = (hasCompaction: boolean): RslError =>
+  new RslError(
     'RSL_STORAGE_FULL',
     'the log is full on this replica, on the leader, or on too many members (see their log-full ' +
       `alarms); ${logFullAdvice(hasCompaction)}`,

@@ -3,7 +3,7 @@
  * merges the two transports' peer up/down events. Each transport is named after the lane (traffic
  * class) that it normally carries: `votes` or `bulk`.
  */
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
 import type {
@@ -138,7 +138,7 @@ export class LanesEndpoint implements Endpoint {
     if (!routes.isActiveOn(transport)) {
       // The other transport is connected to a different process with the same replica ID. The
       // exception makes this transport disconnect the sender.
-      throw new FrameError(`another instance of replica ${from.id} is already connected`);
+      throw frameError(`another instance of replica ${from.id} is already connected`);
     }
     this.#events.frame(from, frame);
   }

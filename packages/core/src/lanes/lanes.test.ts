@@ -1,7 +1,7 @@
 /** Tests routing, failover and shutdown of the `lanes` transport on two in-memory networks. */
 import { expect, test } from 'vitest';
 import { MemoryNetwork, memoryTransport, SeededRandom } from '@rsl/testing';
-import { InvalidOptionError, ListenError } from '../errors/errors.ts';
+import { InvalidOptionError, listenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { silentLogger } from '../ports/logger.ts';
@@ -211,8 +211,10 @@ test("drops the frame if the endpoint is closed from its sender's up event", asy
 test('closes one transport if the other fails to open', async () => {
   const fixture = new Fixture();
   const votes = memoryTransport(fixture.networks.votes, 'a');
-  const bulk = { open: () => Promise.reject(new ListenError('a', new Error('in use'))) };
-  await expect(lanes({ votes, bulk }).open(fixture.context)).rejects.toThrow(ListenError);
+  const bulk = { open: () => Promise.reject(listenError('a', new Error('in use'))) };
+  await expect(lanes({ votes, bulk }).open(fixture.context)).rejects.toThrow(
+    expect.objectContaining({ code: 'RSL_LISTEN_FAILED' }),
+  );
   expect(fixture.networks.votes.transports.size).toBe(0);
 });
 

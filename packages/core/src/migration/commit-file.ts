@@ -6,7 +6,7 @@
  */
 import fs from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { StorageError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 
 type Side = 'source' | 'target';
 
@@ -65,7 +65,7 @@ export class CommitFile {
     return run().catch((cause: unknown) => {
       const problem = `cannot use the commit file of a migration (${String(cause)})`;
       const advice = `check that ${dirname(this.#path)} is a writable directory with free space`;
-      throw new StorageError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause });
+      throw new RslError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause });
     });
   }
 }

@@ -13,7 +13,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
-import { CorruptionError, RslError, StorageError } from '../errors/errors.ts';
+import { CorruptionError, RslError } from '../errors/errors.ts';
 import type { LogMigration } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { CommitFile } from './commit-file.ts';
@@ -56,7 +56,7 @@ async function withLogs<T>(
 ): Promise<T> {
   const advice = "pass the replica's current log as `from`";
   if (isMissing(from))
-    throw new StorageError('RSL_WRONG_STORE', `${from.location} does not exist; ${advice}`);
+    throw new RslError('RSL_WRONG_STORE', `${from.location} does not exist; ${advice}`);
   const sourceLog = await from.open(context);
   try {
     const source = await summarizeLog(sourceLog, from.location ?? 'the old store');
@@ -212,11 +212,11 @@ function checkIsIntact({ info, location }: LogSummary): void {
   throw new CorruptionError(location, 0, problem, advice);
 }
 
-const refusal = ({ location }: LogSummary, reason: string): StorageError =>
-  new StorageError('RSL_WRONG_STORE', `the log in ${location} ${reason}`);
+const refusal = ({ location }: LogSummary, reason: string): RslError =>
+  new RslError('RSL_WRONG_STORE', `the log in ${location} ${reason}`);
 
-const tooSmallError = (source: LogSummary, target: LogSummary, reason: string): StorageError =>
-  new StorageError(
+const tooSmallError = (source: LogSummary, target: LogSummary, reason: string): RslError =>
+  new RslError(
     'RSL_STORAGE_FULL',
     `${target.location} is too small (${reason}); enlarge it, or delete it and migrate to a ` +
       `larger store; the log in ${source.location} is still usable`,

@@ -3,7 +3,7 @@
  * These functions decide whether a replica may use a log, and give the new log the identity of the
  * old one. If a migration was interrupted, its *commit file* selects which log is usable.
  */
-import { StorageError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import { higherBallot } from '../paxos/ballot.ts';
 import type { LogRecord, LogMigration } from '../paxos/log-record.ts';
 import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
@@ -85,7 +85,7 @@ export async function checkLogIsUsable(migration: LogMigration | undefined): Pro
       ? `the log in ${from} was migrated to ${to}; use that log instead`
       : `the migration of the log from ${from} to ${to} did not finish; run it again ` +
         `(migrateLog or \`rsl-server migrate\`), or use the log in ${usableLog}`;
-  throw new StorageError('RSL_WRONG_STORE', message);
+  throw new RslError('RSL_WRONG_STORE', message);
 }
 
 export const recordMigration = (log: LogStore, migration: LogMigration): Promise<void> =>

@@ -96,7 +96,7 @@ export interface LayerCodec {
   laneOf(message: LayerMessage): Lane;
   /** Writes the message's fields and values. The caller begins and ends the frame. */
   write(message: LayerMessage, out: FrameWriter): void;
-  /** Returns undefined for an unknown kind. Throws FrameError for a malformed frame. */
+  /** Returns undefined for an unknown kind. Throws RSL_FRAME_INVALID for a malformed frame. */
   read(frame: Frame): LayerMessage | undefined;
   /**
    * Returns the classes of peers from which the layer accepts this message. The engine drops the
@@ -220,8 +220,9 @@ export interface ReplicatedState {
    * may be 0 if `storedState` is defined. Reads `chunks` on demand; no slot executes meanwhile.
    *
    * A failure in the saved state's header leaves the state unchanged. The error is then a read
-   * error, a FrameError (invalid header) or RSL_INCOMPATIBLE (too new). A later failure rejects
-   * with RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may be executed.
+   * error, RSL_FRAME_INVALID (invalid header) or RSL_INCOMPATIBLE (too new). A later failure
+   * rejects with RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may be
+   * executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

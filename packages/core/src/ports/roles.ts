@@ -1,5 +1,5 @@
 /** The order of the roles that a client can have. */
-import { PermissionDeniedError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import type { Role } from './client-transport.ts';
 
 /** Every role. Each one includes the rights of those before it. */
@@ -17,7 +17,8 @@ export const hasRole = (role: Role, required: Role): boolean =>
  */
 export function checkRole(role: Role, required: Role, action: string): void {
   if (hasRole(role, required)) return;
-  throw new PermissionDeniedError(
+  throw new RslError(
+    'RSL_PERMISSION_DENIED',
     `${action} needs the role ${required}, but the client has the role ${role}`,
   );
 }

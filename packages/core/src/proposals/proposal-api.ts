@@ -2,7 +2,7 @@
 import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api/api.ts';
 import type { Placement } from '../codec/segment.ts';
 import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../api/diagnostics.ts';
-import { AbortedError } from '../errors/errors.ts';
+import { abortedError } from '../errors/errors.ts';
 import {
   checkCallOptions,
   checkInteger,
@@ -119,7 +119,7 @@ export class ProposalApi<C, R> {
     return new Promise((resolve, reject) => {
       const placement = placementFromOptions(options);
       const { signal, timeoutMs } = options;
-      if (signal?.aborted) throw new AbortedError(signal.reason);
+      if (signal?.aborted) throw abortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = codec.encodeCommand(command);
       const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api/api.ts';
 import { checkSegment, iterateCommands } from '../codec/segment.ts';
-import { OverloadedError, ResultGoneError } from '../errors/errors.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { controlMarker, type SessionRef } from './proposal-ring.ts';
 import { ProposalQueue } from './proposal-queue.ts';
@@ -124,12 +124,12 @@ test('rejects a command once and releases its bytes', () => {
   };
   const first = queue.add(['a', 'b'].map(bytesOf), sink, 1e9, sessionRef(8), 1);
   takeAll(queue);
-  queue.reject(first + 1, new ResultGoneError('gone'));
-  queue.reject(first + 1, new ResultGoneError('gone'));
+  queue.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
+  queue.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
   expect(errors).toEqual(['1 RSL_RESULT_GONE']);
   expect([queue.pendingCount, queue.pendingBytes]).toEqual([1, 1]);
   queue.abandonOlderBallots(ballot(2));
-  queue.reject(first, new ResultGoneError('gone'));
+  queue.reject(first, new RslError('RSL_RESULT_GONE', 'gone'));
   expect([queue.pendingCount, queue.queuedCount]).toEqual([0, 0]);
   expect(takeAll(queue, 2)).toEqual([]);
 });

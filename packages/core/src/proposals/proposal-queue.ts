@@ -22,15 +22,7 @@ import {
   type SegmentFields,
   type SegmentSession,
 } from '../codec/segment.ts';
-import {
-  AbortedError,
-  ClosedError,
-  CommandTooLargeError,
-  NotLeaderError,
-  OutcomeUnknownError,
-  OverloadedError,
-  type RslError,
-} from '../errors/errors.ts';
+import { abortedError, commandTooLargeError, OverloadedError, RslError } from '../errors/errors.ts';
 import { alwaysFitsBytes, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -146,7 +138,7 @@ export class ProposalQueue {
     const count = commandCountOf(commands);
     const [bytes, largest] = commandSizesOf(commands);
     if (largest > commandBytesMax && session !== controlMarker)
-      throw new CommandTooLargeError(largest, commandBytesMax);
+      throw commandTooLargeError(largest, commandBytesMax);
     if (largest > (this.#groupBytesMax ?? Infinity) && session !== controlMarker)
       throw this.#tooLargeForGroupError(largest);
     this.#checkRoom(count, bytes);
@@ -236,7 +228,7 @@ export class ProposalQueue {
 
   #tooLargeForGroupError(bytes: number): RslError {
     const limit = 'the size that every member can handle';
-    return new CommandTooLargeError(bytes, this.#groupBytesMax ?? 0, limit);
+    return commandTooLargeError(bytes, this.#groupBytesMax ?? 0, limit);
   }
 
   /** Encodes the next queued commands as a segment, and marks them as sent in `ballot`. */
@@ -523,8 +515,8 @@ export class ProposalQueue {
     const message = 'aborted after the command was proposed; it may still execute';
     this.#fail(sequence, (state) =>
       state === stateQueued
-        ? new AbortedError(reason)
-        : new OutcomeUnknownError(message, { cause: reason }),
+        ? abortedError(reason)
+        : new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: reason }),
     );
   }
 
@@ -548,8 +540,12 @@ export class ProposalQueue {
     const options = cause === undefined ? undefined : { cause };
     this.rejectAll((mayExecute) =>
       mayExecute
-        ? new OutcomeUnknownError(`the replica ${reason}; the command may still execute`, options)
-        : new ClosedError(`the replica ${reason}`, options),
+        ? new RslError(
+            'RSL_OUTCOME_UNKNOWN',
+            `the replica ${reason}; the command may still execute`,
+            options,
+          )
+        : new RslError('RSL_CLOSED', `the replica ${reason}`, options),
     );
   }
 
@@ -627,19 +623,24 @@ const retryAdvice = 'check whether it took effect before sending it again';
 export function deadlineError(mayExecute: boolean, explanation?: string): RslError {
   const suffix = explanation === undefined ? '' : `. ${explanation}`;
   if (!mayExecute)
-    return new NotLeaderError(`no leader accepted the command in time; try again${suffix}`);
+    return new RslError(
+      'RSL_NOT_LEADER',
+      `no leader accepted the command in time; try again${suffix}`,
+    );
   const message = `the proposed command timed out but may still execute; ${retryAdvice}`;
-  return new OutcomeUnknownError(message + suffix);
+  return new RslError('RSL_OUTCOME_UNKNOWN', message + suffix);
 }
 
 const earlierAttemptError = (cause: RslError): RslError =>
-  new OutcomeUnknownError(
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
     `the resent command was rejected, but an earlier attempt may have executed: ${cause.message}`,
     { cause },
   );
 
 const snapshotInstalledError = (): RslError =>
-  new OutcomeUnknownError(
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
     `the replica caught up from a snapshot, which may include the command; ${retryAdvice}`,
   );
 

@@ -1,6 +1,5 @@
 /** Tests the encoding of session control commands. */
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import {
   type SessionControl,
   decodeControl,
@@ -8,6 +7,8 @@ import {
   encodeControl,
   encodeSessionKey,
 } from './control.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const key = { slot: 0x0102_0304_0506, offset: 0x0a0b_0c0d };
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -30,9 +31,9 @@ test.each(commands)('encodes and decodes the documented bytes: %j', (command, by
 
 test.each(commands)('rejects a truncated or overlong command: %j', (_, bytes) => {
   for (let length = 0; length < bytes.length; length += 2) {
-    expect(() => decodeControl(bytesOf(bytes.slice(0, length)))).toThrowError(FrameError);
+    expect(() => decodeControl(bytesOf(bytes.slice(0, length)))).toThrowError(invalidFrame);
   }
-  expect(() => decodeControl(bytesOf(`${bytes}00`))).toThrowError(FrameError);
+  expect(() => decodeControl(bytesOf(`${bytes}00`))).toThrowError(invalidFrame);
 });
 
 test.each([
@@ -42,11 +43,11 @@ test.each([
   '02ffffffffffffffff00000000',
   '030100000000000000000000000000000000000020',
 ])('rejects an invalid command: %s', (bytes) => {
-  expect(() => decodeControl(bytesOf(bytes))).toThrowError(FrameError);
+  expect(() => decodeControl(bytesOf(bytes))).toThrowError(invalidFrame);
 });
 
 test('encodes and decodes the session key that open returns', () => {
   expect(hex(encodeSessionKey(key))).toBe('06050403020100000d0c0b0a');
   expect(decodeSessionKey(encodeSessionKey(key))).toEqual(key);
-  expect(() => decodeSessionKey(new Uint8Array(11))).toThrowError(FrameError);
+  expect(() => decodeSessionKey(new Uint8Array(11))).toThrowError(invalidFrame);
 });

@@ -17,7 +17,7 @@ import {
   readGroupSettings,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { SessionKey } from './session-key.ts';
 
 export type SessionControl =
@@ -62,7 +62,7 @@ export function encodeControl(control: Control): Uint8Array {
   return out.copy();
 }
 
-/** Throws FrameError if `bytes` is not a valid control command. */
+/** Throws RSL_FRAME_INVALID if `bytes` is not a valid control command. */
 export function decodeControl(bytes: Uint8Array): Control {
   const reader = new ByteReader(bytes);
   const control = readControl(reader);
@@ -80,7 +80,7 @@ function readControl(reader: ByteReader): Control {
     return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
   if (kind === tags.settings) return { kind: 'settings', settings: readGroupSettings(reader) };
   if (kind === tags.resetTime) return { kind: 'reset-time' };
-  throw new FrameError(`unknown control command kind ${kind}`);
+  throw frameError(`unknown control command kind ${kind}`);
 }
 
 export function encodeSessionKey(key: SessionKey): Uint8Array {
@@ -103,7 +103,7 @@ export function writeOwner(owner: string, out: ByteWriter): void {
 
 export function readOwner(reader: ByteReader): string {
   const owner = String.fromCharCode(...reader.raw(reader.u8()));
-  if (!isValidOwner(owner)) throw new FrameError('invalid session owner');
+  if (!isValidOwner(owner)) throw frameError('invalid session owner');
   return owner;
 }
 

@@ -1,6 +1,5 @@
 /** Tests deduplication and result retention within one session. */
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import { SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
 
@@ -145,7 +144,9 @@ test('restores only sequence numbers that are ascending and within the window', 
   expect([6, 7, 8, 9].map((s) => session.statusOf(s))).toEqual(['new', 'executed', 'new', 'gone']);
   expect(session.bytes).toBe(3 + resultOverheadBytes);
   for (const invalid of [5, 7, 9, 8, 5 + sessionWindowMax + 1]) {
-    expect(() => session.restore(invalid, undefined), String(invalid)).toThrowError(FrameError);
+    expect(() => session.restore(invalid, undefined), String(invalid)).toThrowError(
+      expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
+    );
   }
   session.restore(5 + sessionWindowMax, undefined);
   expect(session.statusOf(5 + sessionWindowMax)).toBe('gone');

@@ -3,7 +3,7 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
 import { sessionLimits } from './session-limits.ts';
 
@@ -180,7 +180,7 @@ export class SessionState implements SessionKey {
   /** Restores an executed sequence number from a snapshot. Calls must be in ascending order. */
   restore(sequence: number, result: Uint8Array | undefined): void {
     if (sequence <= this.#highestSequence || sequence - this.acknowledged > sessionWindowMax) {
-      throw new FrameError(`session sequence ${sequence} is out of order or outside the window`);
+      throw frameError(`session sequence ${sequence} is out of order or outside the window`);
     }
     this.#markExecuting(sequence, 1);
     this.finish(sequence, result);

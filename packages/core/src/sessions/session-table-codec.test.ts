@@ -1,8 +1,9 @@
 /** Tests the serialization of the session table. */
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import { SessionTable } from './session-table.ts';
 import { decodeSessions, encodeSessions } from './session-table-codec.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const u64 = (n: number): string => {
@@ -146,11 +147,11 @@ test.each<readonly [string, Uint8Array]>([
   ['unsorted sessions', table(0, [session({ slot: 2 }), session({ slot: 1 })], [])],
   ['a last use in the future', table(5, [session({ usedMs: 6 })], [])],
 ])('rejects %s', (_, bytes) => {
-  expect(() => decodeSessions(bytes)).toThrowError(FrameError);
+  expect(() => decodeSessions(bytes)).toThrowError(invalidFrame);
 });
 
 test('rejects input truncated at any length', () => {
   for (let length = 0; length < encoded.length; length += 1) {
-    expect(() => decodeSessions(encoded.subarray(0, length))).toThrowError(FrameError);
+    expect(() => decodeSessions(encoded.subarray(0, length))).toThrowError(invalidFrame);
   }
 });

@@ -15,7 +15,7 @@
  *   command   u64 sequence number; u32 (result length + 1), or 0 if not retained; the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import { readOwner, writeOwner } from './control.ts';
 import type { SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
@@ -54,10 +54,10 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   }
 }
 
-/** Throws FrameError if `bytes` is not a valid session table. */
+/** Throws RSL_FRAME_INVALID if `bytes` is not a valid session table. */
 export function decodeSessions(bytes: Uint8Array): SessionTable {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== formatVersion) throw new FrameError('unsupported session table format');
+  if (reader.u8() !== formatVersion) throw frameError('unsupported session table format');
   const sessions = new SessionTable();
   sessions.advanceTime(reader.u64());
   const sessionList: SessionState[] = [];
@@ -68,11 +68,11 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
   for (let left = readCount(reader, indexBytes); left > 0; left -= 1) {
     const session = sessionList[reader.u32()];
     if (session === undefined || !notInLru.delete(session)) {
-      throw new FrameError('session LRU list has a duplicate or a session without results');
+      throw frameError('session LRU list has a duplicate or a session without results');
     }
     sessions.registerLoadedResults(session);
   }
-  if (notInLru.size > 0) throw new FrameError(`session LRU list omits ${notInLru.size} sessions`);
+  if (notInLru.size > 0) throw frameError(`session LRU list omits ${notInLru.size} sessions`);
   if (reader.remaining > 0) readOwners(reader, sessionList);
   reader.end();
   return sessions;
@@ -80,12 +80,12 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
 
 function readOwners(reader: ByteReader, sessionList: readonly SessionState[]): void {
   const count = readCount(reader, ownerEntryBytesMin);
-  if (count === 0) throw new FrameError('the list of session owners is empty');
+  if (count === 0) throw frameError('the list of session owners is empty');
   for (let left = count, previous = -1; left > 0; left -= 1) {
     const index = reader.u32();
     const session = sessionList[index];
     if (session === undefined || index <= previous)
-      throw new FrameError(`session owner ${index} is out of range or out of order`);
+      throw frameError(`session owner ${index} is out of range or out of order`);
     session.owner = readOwner(reader);
     previous = index;
   }
@@ -115,15 +115,13 @@ function readSession(
   const ttlMs = reader.u32();
   const lastUsedMs = reader.u64();
   if (previous !== undefined && compareSessionKeys(previous, key) >= 0) {
-    throw new FrameError(`session ${key.slot}.${key.offset} is duplicated or out of order`);
+    throw frameError(`session ${key.slot}.${key.offset} is duplicated or out of order`);
   }
   if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax || lastUsedMs > sessions.leaderTimeMs) {
-    throw new FrameError(
-      `invalid session TTL (${ttlMs} ms) or time of last use (${lastUsedMs} ms)`,
-    );
+    throw frameError(`invalid session TTL (${ttlMs} ms) or time of last use (${lastUsedMs} ms)`);
   }
   const session = sessions.open(key, ttlMs, lastUsedMs);
-  if (session === undefined) throw new FrameError(`more than ${sessionsMax} sessions`);
+  if (session === undefined) throw frameError(`more than ${sessionsMax} sessions`);
   session.acknowledge(reader.u64());
   for (let left = readCount(reader, executedEntryBytesMin); left > 0; left -= 1) {
     const sequence = reader.u64();
@@ -137,6 +135,6 @@ function readSession(
 /** Reads a count, and checks that the input can hold that many items of `bytesMin` bytes each. */
 function readCount(reader: ByteReader, bytesMin: number): number {
   const count = reader.u32();
-  if (count * bytesMin > reader.remaining) throw new FrameError(`count ${count} exceeds the input`);
+  if (count * bytesMin > reader.remaining) throw frameError(`count ${count} exceeds the input`);
   return count;
 }

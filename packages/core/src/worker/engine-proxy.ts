@@ -13,7 +13,7 @@ import type {
   EngineStatus,
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
+import { type DivergenceFinding, RslError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
@@ -324,7 +324,7 @@ export class EngineProxy implements Engine {
 
   #rejectCalls(cause: RslError | undefined): void {
     for (const { name, reject } of this.#calls.values())
-      reject(new ClosedError(`the replica stopped before ${name} completed`, { cause }));
+      reject(new RslError('RSL_CLOSED', `the replica stopped before ${name} completed`, { cause }));
     this.#calls.clear();
   }
 
@@ -333,7 +333,7 @@ export class EngineProxy implements Engine {
    */
   #readStatus(): StatusUpdate {
     const update = this.#sharedStatus.readStatus();
-    if (update === undefined) throw new ClosedError('the engine has not started');
+    if (update === undefined) throw new RslError('RSL_CLOSED', 'the engine has not started');
     return update;
   }
 }

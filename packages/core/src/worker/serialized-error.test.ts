@@ -1,6 +1,6 @@
 /** Tests passing errors through structured cloning. */
 import { expect, test } from 'vitest';
-import { CorruptionError, RslError, StorageError } from '../errors/errors.ts';
+import { CorruptionError, RslError } from '../errors/errors.ts';
 import { serializeError, deserializeError } from './serialized-error.ts';
 
 const roundTrip = (error: unknown): Error =>
@@ -21,7 +21,7 @@ test('preserves the code, outcome, message, name and fields', () => {
 
 test('preserves the cause and terminates on a cycle of causes', () => {
   const cause = Object.assign(new Error('no space'), { code: 'ENOSPC' });
-  const error = roundTrip(new StorageError('RSL_STORAGE_FULL', 'full', { cause }));
+  const error = roundTrip(new RslError('RSL_STORAGE_FULL', 'full', { cause }));
   expect(error.cause).toMatchObject({ message: 'no space', code: 'ENOSPC' });
   const cyclic = new Error('around');
   cyclic.cause = cyclic;

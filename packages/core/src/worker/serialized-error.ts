@@ -44,7 +44,7 @@ export function deserializeError(serialized: SerializedError): Error {
   const code = fields['code'];
   const isRslError = outcome !== undefined && typeof code === 'string' && code in errorCodes;
   const error = isRslError
-    ? new RslError(code as RslErrorCode, outcome, message, options)
+    ? new RslError(code as RslErrorCode, message, { ...options, outcome })
     : new Error(message, options);
   if (stack !== undefined) error.stack = stack;
   return Object.assign(error, { ...fields, name });

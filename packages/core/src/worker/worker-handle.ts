@@ -1,5 +1,5 @@
 /** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
-import { EngineFailedError, type RslError } from '../errors/errors.ts';
+import { engineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { logStopReason } from '../api/events.ts';
 import type { GroupId } from '../paxos/membership.ts';
@@ -114,7 +114,7 @@ export class WorkerHandle {
   /** Stops the replica because the thread has died. */
   onError(cause: unknown): void {
     if (this.#isClosing || this.#failure !== undefined) return;
-    this.#failure = new EngineFailedError(cause);
+    this.#failure = engineFailedError(cause);
     this.#onFailed(this.#failure);
     if (this.#engine === undefined || this.#engine.isStopped) return;
     logStopReason(this.#logger, this.#failure);

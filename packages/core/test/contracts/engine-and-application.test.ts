@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../../src/api/api.ts';
 import { initialGroupSettings } from '../../src/codec/group-settings.ts';
-import { StorageError } from '../../src/errors/errors.ts';
+import { RslError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ExecutedSlots } from '../../src/application/executed-slots.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
@@ -51,7 +51,7 @@ testViolation('commit-1: appends complete in order (P2)', () => {
 
 testViolation('commit-2: no append succeeds after one has failed (P2, S4)', () => {
   const [first, second] = startAppends(2);
-  first?.(new StorageError('RSL_STORAGE_FAILED', 'injected disk failure'));
+  first?.(new RslError('RSL_STORAGE_FAILED', 'injected disk failure'));
   second?.();
 });
 

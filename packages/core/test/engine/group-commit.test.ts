@@ -1,6 +1,6 @@
 /** Tests that GroupCommit holds messages and callbacks until their write is durable. */
 import { expect, test } from 'vitest';
-import { type RslError, StorageError } from '../../src/errors/errors.ts';
+import { RslError } from '../../src/errors/errors.ts';
 import { GroupCommit } from '../../src/engine/group-commit.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { DurableMessage } from '../../src/paxos/messages.ts';
@@ -61,7 +61,7 @@ test('never sends the messages of a failed write (P2, S4)', () => {
   commit.add([vote(1)], [acknowledgement(1)]);
   commit.whenDurable(() => (calls += 1));
   commit.flush();
-  writes[0]?.done(new StorageError('RSL_STORAGE_FAILED', 'injected failure'));
+  writes[0]?.done(new RslError('RSL_STORAGE_FAILED', 'injected failure'));
   expect([sent, calls, failures]).toEqual([[], 0, ['RSL_STORAGE_FAILED']]);
 });
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment, type SegmentSession } from '../../src/codec/segment.ts';
 import { sealValue } from '../../src/codec/checksum.ts';
-import { FrameError } from '../../src/errors/errors.ts';
+import { isRslError } from '../../src/errors/errors.ts';
 import { ballot } from './arbitrary-messages.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
@@ -99,7 +99,7 @@ function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
   try {
     reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
-    if (error instanceof FrameError) return undefined;
+    if (isRslError(error, 'RSL_FRAME_INVALID')) return undefined;
     throw error;
   }
   let next = 0;

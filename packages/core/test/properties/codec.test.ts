@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../src/codec/frame.ts';
 import { type EngineMessage, readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { messageKinds, readMessage, writeMessage } from '../../src/codec/message-codec.ts';
-import { FrameError } from '../../src/errors/errors.ts';
+import { isRslError } from '../../src/errors/errors.ts';
 import type { Message } from '../../src/paxos/messages.ts';
 import { frameOfEngineMessage } from '../frame-samples.ts';
 import { message, statusMessage } from './arbitrary-messages.ts';
@@ -21,7 +21,9 @@ function frameOf(input: Message): Uint8Array {
   return Uint8Array.from(Buffer.concat(out.end()));
 }
 
-/** Decodes untrusted bytes as the engine does. Any error other than a `FrameError` is rethrown. */
+/**
+ * Decodes untrusted bytes as the engine does. Any error other than RSL_FRAME_INVALID is rethrown.
+ */
 function decode(frame: Uint8Array): Message | 'rejected' | 'not a Paxos message' {
   try {
     const parsedFrame = readFrame(frame);
@@ -30,7 +32,7 @@ function decode(frame: Uint8Array): Message | 'rejected' | 'not a Paxos message'
     readEngineMessage(parsedFrame);
     return 'not a Paxos message';
   } catch (error) {
-    if (error instanceof FrameError) return 'rejected';
+    if (isRslError(error, 'RSL_FRAME_INVALID')) return 'rejected';
     throw error;
   }
 }
@@ -97,7 +99,7 @@ function withLengths(frame: Uint8Array, headGrowth: number): Uint8Array {
 }
 
 test(
-  'a mutated frame either throws a FrameError or decodes to a message that fits in the frame',
+  'a mutated frame either throws RSL_FRAME_INVALID or decodes to a message that fits in the frame',
   () => {
     const outcomes = { message: 0, rejected: 0 };
     fc.assert(
@@ -203,7 +205,7 @@ test(
 );
 
 test(
-  'a mutated status message either throws a FrameError or decodes',
+  'a mutated status message either throws RSL_FRAME_INVALID or decodes',
   () => {
     const mutations = fc.array(arbitraryMutation, { minLength: 1, maxLength: 3 });
     const outcomes = new Set<unknown>();

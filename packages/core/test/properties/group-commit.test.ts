@@ -1,7 +1,7 @@
 /** Checks that `GroupCommit` sends messages in order, and only once their records are durable. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type RslError, StorageError } from '../../src/errors/errors.ts';
+import { RslError } from '../../src/errors/errors.ts';
 import { GroupCommit } from '../../src/engine/group-commit.ts';
 import type { Send } from '../../src/paxos/effect.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
@@ -160,7 +160,7 @@ class GroupCommitTester {
   }
 }
 
-const failure = new StorageError('RSL_STORAGE_FAILED', 'injected disk failure');
+const failure = new RslError('RSL_STORAGE_FAILED', 'injected disk failure');
 
 test(
   'sends messages in order, and only once their write and all earlier writes are durable',

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
-import { FrameError } from '../../src/errors/errors.ts';
+import { isRslError } from '../../src/errors/errors.ts';
 import { decodeControl, encodeControl } from '../../src/sessions/control.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
@@ -67,13 +67,13 @@ function corrupt(
   return Uint8Array.from(truncation < 3 ? out.subarray(0, out.length - truncation) : out);
 }
 
-/** Returns false if decoding throws a `FrameError`. Otherwise re-encoding must be exact. */
+/** Returns false if decoding throws RSL_FRAME_INVALID. Otherwise re-encoding must be exact. */
 function checkRoundTrip(bytes: Uint8Array, reencode: (bytes: Uint8Array) => Uint8Array): boolean {
   let reencoded: Uint8Array;
   try {
     reencoded = reencode(bytes);
   } catch (error) {
-    if (error instanceof FrameError) return false;
+    if (isRslError(error, 'RSL_FRAME_INVALID')) return false;
     throw error;
   }
   expect(Buffer.from(reencoded).toString('hex')).toBe(Buffer.from(bytes).toString('hex'));
@@ -81,7 +81,7 @@ function checkRoundTrip(bytes: Uint8Array, reencode: (bytes: Uint8Array) => Uint
 }
 
 test(
-  'a corrupt session table either throws a FrameError or re-encodes to the same bytes',
+  'a corrupt session table either throws RSL_FRAME_INVALID or re-encodes to the same bytes',
   () => {
     fc.assert(
       fc.property(encodedTable, arbitraryEdits, fc.nat({ max: 30 }), (bytes, edits, truncation) => {
@@ -120,7 +120,7 @@ test('a session control command round-trips', () => {
   );
 });
 
-test('a corrupt control command either throws a FrameError or re-encodes to the same bytes', () => {
+test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes to the same bytes', () => {
   const counts = { decoded: 0, rejected: 0 };
   fc.assert(
     fc.property(control, arbitraryEdits, fc.nat({ max: 30 }), (command, edits, truncation) => {
@@ -159,7 +159,7 @@ const segment = fc
   }));
 
 test(
-  'segments round-trip, and corrupt ones either throw a FrameError or parse completely',
+  'segments round-trip, and corrupt ones either throw RSL_FRAME_INVALID or parse completely',
   () => {
     const counts = { decoded: 0, rejected: 0 };
     const segments = fc.array(segment, { minLength: 1, maxLength: 4 });
@@ -176,7 +176,7 @@ test(
           expect(parsed.reduce((sum, h) => sum + h.bytes, 0)).toBe(corrupted.length);
           counts.decoded += 1;
         } catch (error) {
-          expect(error).toBeInstanceOf(FrameError);
+          expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
           counts.rejected += 1;
         }
       }),

@@ -12,7 +12,7 @@ import { randomInt } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { CorruptionError, StorageError } from '@rsl/core';
+import { CorruptionError, RslError } from '@rsl/core';
 import type { OpenContext, ReplicaId, StoreId } from '@rsl/core/protocol';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
@@ -102,13 +102,13 @@ export function replaceFile(files: FileSystem, file: string, bytes: Uint8Array):
   runTask(files, { kind: 'rename', from: temp, to: file });
 }
 
-/** Wraps a system error from opening the log in a StorageError. Other errors pass through. */
+/** Wraps a system error from opening the log in an RslError. Other errors pass through. */
 export function toStorageError(directory: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
   if (isDiskFullCode(code)) {
     const text = `${directory}: the disk is full; free up space, then restart`;
-    return new StorageError('RSL_STORAGE_FULL', text, { cause });
+    return new RslError('RSL_STORAGE_FULL', text, { cause });
   }
   const advice: Record<string, string> = {
     ENOTDIR: 'a component of the path is a file; pass the path of a directory',
@@ -121,7 +121,7 @@ export function toStorageError(directory: string, cause: unknown): unknown {
     EMFILE: 'too many open files; raise the limit (ulimit -n)',
   };
   const text = advice[code] ?? "check the disk, and the directory's path, owner and mode";
-  return new StorageError('RSL_STORAGE_UNUSABLE', `${directory}: ${text} (${message})`, { cause });
+  return new RslError('RSL_STORAGE_UNUSABLE', `${directory}: ${text} (${message})`, { cause });
 }
 
 export const isDiskFullCode = (code: string | undefined): boolean =>
@@ -140,7 +140,7 @@ export function readIdentity(
   const check = (field: 'format' | 'group' | 'replica', expected: unknown, advice: string) => {
     if (identity[field] === expected) return;
     const values = `${JSON.stringify(identity[field])}, not ${JSON.stringify(expected)}`;
-    throw new StorageError('RSL_WRONG_STORE', `${directory} has ${field} ${values}; ${advice}`);
+    throw new RslError('RSL_WRONG_STORE', `${directory} has ${field} ${values}; ${advice}`);
   };
   check('format', formatVersion, 'open it with the version of @rsl/log-file that wrote it');
   // `successor` is set if disaster recovery has replaced this log's group with a new one.

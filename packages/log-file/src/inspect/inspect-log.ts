@@ -3,7 +3,7 @@
  * Damage that would stop a replica from opening the log is listed, and the scan continues past it.
  */
 import fs from 'node:fs';
-import { InvalidOptionError, StorageError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { isEmptySegment } from '../write/create-store.ts';
 import {
@@ -108,7 +108,7 @@ async function translateErrors<T>(directory: string, run: () => Promise<T>): Pro
     }
     if (code !== 'EACCES' && code !== 'EPERM') throw cause;
     const problem = `${directory}: permission denied; check owner and mode (${message})`;
-    throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
+    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
   }
 }
 
@@ -149,7 +149,7 @@ function inspectIdentity(
   else if (identity.format !== formatVersion) {
     const problem = `${directory} has format ${identity.format}, not ${formatVersion}`;
     const advice = 'inspect it with the version of @rsl/log-file that wrote it';
-    throw new StorageError('RSL_WRONG_STORE', `${problem}; ${advice}`);
+    throw new RslError('RSL_WRONG_STORE', `${problem}; ${advice}`);
   }
   return identity;
 }

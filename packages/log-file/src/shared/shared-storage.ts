@@ -3,7 +3,7 @@
  * when space runs out. The replica that wrote a record is called the record's *owner*.
  */
 import { ensures } from '@rsl/contracts';
-import { OverloadedError, type RslError, StorageError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { diskFullAdvice, appendBytesMax } from '../write/errors.ts';
 import { generateStoreId } from '@rsl/storage';
@@ -257,20 +257,20 @@ export class SharedStorage {
   }
 
   #fullError(reason: string): RslError {
-    return new StorageError('RSL_STORAGE_FULL', `${this.directory}: ${reason}; ${diskFullAdvice}`);
+    return new RslError('RSL_STORAGE_FULL', `${this.directory}: ${reason}; ${diskFullAdvice}`);
   }
 }
 
 function tooManyGroupsError(directory: string): RslError {
   const problem = `${directory} already holds the maximum of ${groupsMax} groups`;
   const cause = new OverloadedError('groupsMax', problem);
-  return new StorageError('RSL_STORAGE_FULL', `${problem}; use another directory`, { cause });
+  return new RslError('RSL_STORAGE_FULL', `${problem}; use another directory`, { cause });
 }
 
 function alreadyOpenError(directory: string, group: string): RslError {
   const problem = `the log of ${JSON.stringify(group)} is already open in this process`;
   const advice = 'close it, or use another directory';
-  return new StorageError('RSL_STORAGE_LOCKED', `${directory}: ${problem}; ${advice}`);
+  return new RslError('RSL_STORAGE_LOCKED', `${directory}: ${problem}; ${advice}`);
 }
 
 function wrongReplicaError(
@@ -280,5 +280,5 @@ function wrongReplicaError(
 ): RslError {
   const problem = `the log of ${JSON.stringify(group)} belongs to replica ${replica}, not ${self}`;
   const advice = 'give each replica its own directory';
-  return new StorageError('RSL_WRONG_STORE', `${directory}: ${problem}; ${advice}`);
+  return new RslError('RSL_WRONG_STORE', `${directory}: ${problem}; ${advice}`);
 }

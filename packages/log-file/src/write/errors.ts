@@ -1,5 +1,5 @@
 /** Errors of the write path. A failed write is never retried, so most of these stop the log. */
-import { ClosedError, OverloadedError, type RslError, StorageError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /** The size limit for a single append. */
@@ -9,7 +9,7 @@ export const diskFullAdvice = 'free up disk space, raise storeBytesMax, or trunc
 
 function logStoppedError(problem: string, cause: Error): RslError {
   const advice = 'the log has stopped; repair the disk, then restart';
-  return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
+  return new RslError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 
 export const writeFailedError = ({ segment, start }: WriteBuffer, cause: Error): RslError =>
@@ -24,7 +24,7 @@ export const fileMissingError = (file: string, cause: Error): RslError =>
 /** This error does not stop the log: nothing was written, and later appends may succeed. */
 export function diskFullError(directory: string, cause: Error): RslError {
   const problem = `${directory}: no space for the next segment file (${cause.message})`;
-  return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
+  return new RslError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
 }
 
 export function appendLimitError(
@@ -40,7 +40,8 @@ export function appendLimitError(
   const advice = isTooLarge
     ? 'use smaller appends, then restart'
     : 'use smaller or fewer appends, or raise waitingBytesMax, then restart';
-  return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
+  return new RslError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 
-export const closedError = (): RslError => new ClosedError('the log is closed; open it again');
+export const closedError = (): RslError =>
+  new RslError('RSL_CLOSED', 'the log is closed; open it again');

@@ -7,7 +7,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { replaceFile } from '../format/directory.ts';
 import { createFileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { ResolvedOptions } from '../options.ts';
@@ -88,8 +88,8 @@ async function syncFile(file: string): Promise<void> {
   }
 }
 
-function lostWritesError(directory: string): StorageError {
+function lostWritesError(directory: string): RslError {
   const problem = `${directory} was not synced before a reboot, so promises and votes may be lost`;
   const advice = 'restart with an empty directory, then use `renew` to let this member vote again';
-  return new StorageError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
+  return new RslError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
 }

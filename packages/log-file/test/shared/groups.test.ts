@@ -1,6 +1,6 @@
 /** Tests how replica groups share one log: batching, isolation, lifecycle and copy detection. */
 import fs from 'node:fs';
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
@@ -45,7 +45,7 @@ test('an append that is repeated after a rejection carries its truncation again 
   onTestFinished(() => appended.mockRestore());
   log.truncate(5);
   const records = [vote(5)];
-  const full = new StorageError('RSL_STORAGE_FULL', 'the disk is full');
+  const full = new RslError('RSL_STORAGE_FULL', 'the disk is full');
   appended.mockImplementationOnce((_, done) => queueMicrotask(() => done(full)));
   await expect(append(log, records)).rejects.toBe(full);
   await append(log, records);
@@ -138,7 +138,7 @@ describe('many groups in one log', () => {
 
 test('rejects an append that follows a rejected one, even if it would fit', async () => {
   const log = await openGroup(createSharedLog(createTempDirectory()), 'a');
-  const full = new StorageError('RSL_STORAGE_FULL', 'the disk is full');
+  const full = new RslError('RSL_STORAGE_FULL', 'the disk is full');
   vi.spyOn(SharedStorage.prototype, 'checkCapacity').mockReturnValueOnce(full);
   const appends = [append(log, [vote(1)]), append(log, [vote(2)]), append(log, [])];
   const outcomes = await Promise.allSettled(appends);

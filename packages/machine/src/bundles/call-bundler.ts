@@ -5,7 +5,7 @@
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
-import { OverloadedError, ResultGoneError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import { alwaysFitsBytes, type BundleTarget, commandChannel } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
@@ -146,7 +146,9 @@ export class CallBundler {
             this.#settle(bundle, bytes);
           } catch (cause) {
             fail(
-              new ResultGoneError('the command executed, but its result is unusable', { cause }),
+              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', {
+                cause,
+              }),
             );
           }
         },
@@ -175,7 +177,10 @@ export class CallBundler {
   #errorAt(index: number): unknown {
     const failure = this.failures.get(index);
     if (!(failure instanceof Uint8Array))
-      return failure ?? new ResultGoneError('the command failed, but its error is no longer known');
+      return (
+        failure ??
+        new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known')
+      );
     try {
       return this.codec.decodeResult(failure); // Throws the encoded error.
     } catch (error) {

@@ -2,7 +2,7 @@
  * Runs the development checks on one replica's machine; see docs/guide/machines.md. The checks have
  * budgets in entries and bytes, not in time, so a simulation finds the same mistakes on every run.
  */
-import { UnsupportedValueError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 import type { ClassTable } from '../values/class-table.ts';
 import { saveState } from '../values/state-codec.ts';
 import type { AnyDefinition, CommandContext } from '../definition.ts';
@@ -127,7 +127,7 @@ export class MachineChecks {
       }
     } catch (error) {
       this.#endTrialSave();
-      if (!(error instanceof UnsupportedValueError)) throw error;
+      if (!isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
       const message = `snapshots will fail, because ${error.message}`;
       this.#warnings.add('trial-save', { code: 'RSL_UNSUPPORTED_VALUE', message });
     }

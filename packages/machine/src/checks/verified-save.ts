@@ -1,7 +1,7 @@
 /** Saves a state, and checks that a replica that loads the snapshot gets the same state. */
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
-import { UnsupportedValueError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import type { ClassTable } from '../values/class-table.ts';
 import { saveState, StateLoader, type VersionedState } from '../values/state-codec.ts';
 import {
@@ -33,7 +33,8 @@ export function* saveVerified(
     yield part;
   }
   if (hash.digest('hex') === expectedDigest) return;
-  throw new UnsupportedValueError(
+  throw new RslError(
+    'RSL_UNSUPPORTED_VALUE',
     'the snapshot includes changes that were made after the save began. Do not keep references ' +
       'to parts of the state outside the state',
   );
@@ -54,7 +55,8 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
   const difference =
     differingField ?? runDeterministically('a getter', () => findDifferingGetter(pairs));
   if (difference === undefined) return hash.digest('hex');
-  throw new UnsupportedValueError(
+  throw new RslError(
+    'RSL_UNSUPPORTED_VALUE',
     `${difference} is different after a restore from a snapshot. Keep all data in ordinary ` +
       'fields, not in a WeakMap, a closure or a variable outside the state',
   );

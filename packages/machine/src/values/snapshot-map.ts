@@ -1,6 +1,6 @@
 /** `SnapshotMap`: a map with cheap point-in-time views, for state machines that save snapshots. */
 import { ensures } from '@rsl/contracts';
-import { UnsupportedValueError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { checkUnchangedSinceSaveBegan, currentChangeStamp } from '@rsl/core/internal';
 import { hashBits, hashOf, type Key, sortedPositions } from './key-order.ts';
 import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
@@ -337,7 +337,8 @@ Object.defineProperties(SnapshotMap.prototype, {
 });
 
 const unsupportedKeyError = (key: unknown): Error =>
-  new UnsupportedValueError(
+  new RslError(
+    'RSL_UNSUPPORTED_VALUE',
     'a key of a SnapshotMap must be a string or a number, ' +
       `got ${key === null ? key : typeof key}; convert the key, or use a Map`,
   );

@@ -3,7 +3,7 @@
  * value starts with `null` and a tag; see tokens.ts. The writer can pause, so that a large state
  * can be written over many calls.
  */
-import { UnsupportedValueError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { type Contents, hole, propertyPath } from './contents.ts';
 import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
 import { integrityLevels, isSingleToken, tags } from './tokens.ts';
@@ -163,7 +163,7 @@ export class ValueWriter {
     const steps = this.#stack.map(pathStepOf);
     if (steps.length > 2 * shownStepsPerEnd)
       steps.splice(shownStepsPerEnd, steps.length - 2 * shownStepsPerEnd, '…');
-    throw new UnsupportedValueError(`${this.#rootName}${steps.join('')}${problem}`);
+    throw new RslError('RSL_UNSUPPORTED_VALUE', `${this.#rootName}${steps.join('')}${problem}`);
   }
 }
 

@@ -6,7 +6,7 @@
  * messages, so that they do not delay the *votes lane*. A connection is *admitted* if its other end
  * is in a local replica's list of peers, or is a client that has logged in.
  */
-import { FrameError } from '@rsl/core';
+import { isRslError, type RslError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import type { Chunk } from './chunk-queue.ts';
@@ -37,7 +37,10 @@ export const lingerMs = 250;
 
 /** Buffers incoming bytes until the peer's hello (its handshake message) is complete. */
 export interface HelloReader<Hello> {
-  /** Returns the complete handshake and any bytes after it. Throws FrameError if it is invalid. */
+  /**
+   * Returns the complete handshake and any bytes after it. Throws RSL_FRAME_INVALID if it is
+   * invalid.
+   */
   push(chunk: Uint8Array): { readonly handshake: Hello; readonly rest: Uint8Array } | undefined;
 }
 
@@ -367,7 +370,7 @@ export class Connection<Hello = Handshake> {
   }
 
   /** Counts and logs a protocol violation, then closes the connection. */
-  reportViolation(error: FrameError): void {
+  reportViolation(error: RslError): void {
     const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
     const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
@@ -399,7 +402,7 @@ export class Connection<Hello = Handshake> {
   }
 
   #onReceiveError(error: unknown): void {
-    if (error instanceof FrameError) {
+    if (isRslError(error, 'RSL_FRAME_INVALID')) {
       this.reportViolation(error);
       return;
     }

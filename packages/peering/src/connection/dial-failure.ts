@@ -1,5 +1,5 @@
 /** Explains why a connection attempt failed, for the error messages of clients and replicas. */
-import { type ConnectFailureReason, FrameError } from '@rsl/core';
+import { type ConnectFailureReason, isRslError, RslError } from '@rsl/core';
 
 export interface DialFailure {
   readonly reason: ConnectFailureReason;
@@ -27,7 +27,7 @@ const shownBytesMax = 48;
 const notPrintableAscii = /[^ -~]/g;
 
 /** Thrown if the first bytes of a connection belong to none of the RSL protocols. */
-export class ForeignProtocolError extends FrameError {
+export class ForeignProtocolError extends RslError {
   /** The first bytes, quoted. */
   readonly firstBytes: string;
 
@@ -35,7 +35,7 @@ export class ForeignProtocolError extends FrameError {
     const start = Buffer.from(bytes.subarray(0, shownBytesMax)).toString('latin1');
     const ellipsis = bytes.length > shownBytesMax ? '...' : '';
     const firstBytes = `"${escapeText(start, notPrintableAscii)}"${ellipsis}`;
-    super(`handshake: invalid magic in ${firstBytes}`);
+    super('RSL_FRAME_INVALID', `handshake: invalid magic in ${firstBytes}`);
     this.firstBytes = firstBytes;
   }
 }
@@ -61,7 +61,7 @@ export function describeDialError(error: NodeJS.ErrnoException | undefined): Dia
   if (error instanceof ForeignProtocolError) {
     return { reason: 'not-rsl', description: `not an RSL server: it sent ${error.firstBytes}` };
   }
-  if (error instanceof FrameError) {
+  if (isRslError(error, 'RSL_FRAME_INVALID')) {
     return { reason: 'incompatible', description: `sent an invalid reply (${error.message})` };
   }
   const { code, message, syscall } = error;

@@ -2,7 +2,7 @@
  * Delimits the messages in a byte stream by prefixing each with a header, called the *envelope*.
  * Several groups can share a connection between replicas, each on its own numbered *channel*.
  */
-import { FrameError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { guestFrameBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 
@@ -12,10 +12,10 @@ import { invariant, requires } from '@rsl/contracts';
  */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
-export class WireViolation extends FrameError {
+export class WireViolation extends RslError {
   readonly reason: ViolationReason;
   constructor(reason: ViolationReason, message: string) {
-    super(message);
+    super('RSL_FRAME_INVALID', message);
     this.reason = reason;
   }
 }

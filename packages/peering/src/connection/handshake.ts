@@ -5,8 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { FrameError } from '@rsl/core';
-import type { Lane } from '@rsl/core/protocol';
+import { frameError, type Lane } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import { ForeignProtocolError } from './dial-failure.ts';
 
@@ -125,8 +124,8 @@ export function encodeHandshake(handshake: Handshake): Buffer {
 }
 
 /**
- * Decodes a handshake, ignoring any fields added by a later version. Throws FrameError if `bytes`
- * is malformed.
+ * Decodes a handshake, ignoring any fields added by a later version. Throws RSL_FRAME_INVALID if
+ * `bytes` is malformed.
  */
 export function decodeHandshake(bytes: Buffer): Handshake {
   const length = checkPrefix(bytes);
@@ -154,7 +153,9 @@ export function decodeHandshake(bytes: Buffer): Handshake {
 export class HandshakeReader {
   #bytes = Buffer.alloc(0);
 
-  /** Once the handshake is complete, returns it and any bytes after it. Throws FrameError. */
+  /**
+   * Once the handshake is complete, returns it and any bytes after it. Throws RSL_FRAME_INVALID.
+   */
   push(chunk: Uint8Array): { handshake: Handshake; rest: Uint8Array } | undefined {
     const previousLength = this.#bytes.length;
     this.#bytes = Buffer.concat([
@@ -187,5 +188,5 @@ function checkPrefix(bytes: Buffer): number {
 }
 
 function checkField(isValid: boolean, field: string): asserts isValid {
-  if (!isValid) throw new FrameError(`handshake: invalid ${field}`);
+  if (!isValid) throw frameError(`handshake: invalid ${field}`);
 }

@@ -1,5 +1,5 @@
 /** Holds each inbound connection until its first message (hello), then passes it to a handler. */
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { HandshakeContext } from './context.ts';
 import { chooseConnectionToEvict } from './eviction.ts';
@@ -64,7 +64,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   }
 
   onFrame(): void {
-    throw new FrameError('frame received before the handshake');
+    throw frameError('frame received before the handshake');
   }
 
   onProbeAnswered(): void {}

@@ -6,7 +6,7 @@
  * Warnings that unauthenticated peers can trigger go to `untrustedPeerLog`, which has its own rate
  * limit.
  */
-import { type Limits, PeerRefusedError } from '@rsl/core';
+import { type Limits, RslError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
 import type { TransportBackend } from '../connection/transport-backend.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -87,7 +87,7 @@ export function refuseConnection(
   context.counters.increment(`refused.${reason}`);
   const { remote } = connection;
   const { description } = refusalReasons[reason];
-  const error = new PeerRefusedError(`refused ${remote}: ${reason} (${description})`);
+  const error = new RslError('RSL_PEER_REFUSED', `refused ${remote}: ${reason} (${description})`);
   const fields = { code: error.code, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
   else
@@ -146,7 +146,10 @@ export function reportJoinRefused(
   const peer = `replica ${id} of group '${escapeText(group)}' at ${remote}`;
   const reached = responder && `replica ${responder.id} of group '${responder.group}'`;
   const detail = reached ? `; it expected replica ${targetId} and reached ${reached}` : '';
-  const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})${detail}`);
+  const error = new RslError(
+    'RSL_PEER_REFUSED',
+    `refused ${peer}: ${reason} (${description})${detail}`,
+  );
   const fields = { code: error.code, group, peer: id, store, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
   else context.untrustedPeerLog.writeLimited(level, key, fields, error.message);
@@ -189,7 +192,10 @@ export function reportRefusedByPeer(
   context.counters.increment(`refusedBy.${name}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
   const description = describeRefusal(reason, responder);
-  const error = new PeerRefusedError(`refused by ${source}: ${reason} (${description})`);
+  const error = new RslError(
+    'RSL_PEER_REFUSED',
+    `refused by ${source}: ${reason} (${description})`,
+  );
   const fields = { code: error.code, ...join, remote, reason };
   const level = logLevelOf(reason, responder);
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);

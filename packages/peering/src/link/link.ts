@@ -12,7 +12,7 @@
  * is a *guest*. A link is admitted while it has an admitted channel. A link that is not admitted
  * closes after `handshakeTimeoutMs`, even if it carries traffic.
  */
-import { FrameError } from '@rsl/core';
+import { isRslError, type RslError } from '@rsl/core';
 import { guestFrameBytesMax, type LocalIdentity, type ReplicaId } from '@rsl/core/protocol';
 import { invariant } from '@rsl/contracts';
 import {
@@ -279,7 +279,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     try {
       if (channel.phase === 'up') channel.owner.onFrame(channel, frame);
     } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
+      if (!isRslError(error, 'RSL_FRAME_INVALID')) throw error;
       this.#onInvalidFrame(channel, error);
     }
   }
@@ -432,7 +432,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   }
 
   /** Closes only this channel, so that other groups on the link are unaffected. */
-  #onInvalidFrame(channel: Channel, error: FrameError): void {
+  #onInvalidFrame(channel: Channel, error: RslError): void {
     const { counters, log, untrustedPeerLog } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;

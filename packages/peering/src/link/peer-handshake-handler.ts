@@ -5,7 +5,8 @@
  * A connection is *admitted* if it comes from a known peer of a replica in this process. At
  * `connectionsMax`, a connection that is not admitted is evicted to make room for a new one.
  */
-import { FrameError, type Limits } from '@rsl/core';
+import type { Limits } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import type { Connection } from '../connection/connection.ts';
 import { chooseConnectionToEvict } from '../connection/eviction.ts';
 import { type Handshake, HandshakeReader, processIdOf } from '../connection/handshake.ts';
@@ -34,7 +35,7 @@ export class PeerHandshakeHandler implements PeerHandler {
   }
 
   onHandshake(connection: Connection, received: Handshake): void {
-    if (received.kind !== 'hello') throw new FrameError(`expected a hello, got a ${received.kind}`);
+    if (received.kind !== 'hello') throw frameError(`expected a hello, got a ${received.kind}`);
     const hello = { ...received, processId: processIdOf(received.processId) };
     const { linkDeps } = this.#linkManager;
     const { settings, processId } = linkDeps.context;

@@ -1,7 +1,7 @@
 /**
  * Injects faults into log disks. The context's `lossBudget` limits how many replicas may lose data.
  */
-import { type ReplicaId, StorageError } from '@rsl/core';
+import { type ReplicaId, RslError } from '@rsl/core';
 import { MemoryDisk, MemorySnapshotDisk, type SeededRandom } from '@rsl/testing';
 import type { ProcessDisks } from '../checkers/durability.ts';
 import type { SimProcess } from '../process.ts';
@@ -72,7 +72,7 @@ export class DiskFaults {
     this.#context.recordFault('writeFailure', victim.id);
     victim.expectedErrorCodes.add('RSL_STORAGE_FAILED');
     disk.appendsKeptOnFailure = random.nextInt(3);
-    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'simulated write failure');
+    disk.failure = new RslError('RSL_STORAGE_FAILED', 'simulated write failure');
     world.schedule(100 + random.nextInt(500), () => {
       disk.failure = undefined;
     });

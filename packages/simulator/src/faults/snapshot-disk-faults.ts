@@ -2,7 +2,7 @@
  * Injects faults into snapshot disks. This injector has its own random stream and skips unused
  * disks, so it does not affect simulations without snapshots.
  */
-import { type Slot, StorageError } from '@rsl/core';
+import { RslError, type Slot } from '@rsl/core';
 import type { MemorySnapshotDisk, SeededRandom } from '@rsl/testing';
 import type { FaultKind } from './fault-profile.ts';
 import type { SimProcess } from '../process.ts';
@@ -124,7 +124,7 @@ export class SnapshotDiskFaults {
   #failWrites({ id, snapshotDisk }: SimProcess): void {
     const random = this.#random;
     this.#context.recordFault('snapshotWriteFailure', id);
-    snapshotDisk.failure = new StorageError('RSL_STORAGE_FAILED', 'simulated write failure');
+    snapshotDisk.failure = new RslError('RSL_STORAGE_FAILED', 'simulated write failure');
     snapshotDisk.commitsDespiteFailure = random.chance(50);
     this.#schedule(50 + random.nextInt(2_000), () => {
       snapshotDisk.failure = undefined;
@@ -139,7 +139,7 @@ export class SnapshotDiskFaults {
     // slots exist only in the snapshot. While the snapshot is unreadable, startup reports a corrupt
     // log.
     expectedErrorCodes.add('RSL_LOG_CORRUPT');
-    snapshotDisk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'simulated read failure');
+    snapshotDisk.readFailure = new RslError('RSL_STORAGE_FAILED', 'simulated read failure');
     this.#schedule(50 + this.#random.nextInt(3_000), () => {
       snapshotDisk.readFailure = undefined;
     });

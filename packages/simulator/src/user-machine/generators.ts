@@ -2,7 +2,7 @@
  * Calls the user's generators of commands and queries, and encodes what they return. A failure is
  * thrown as a `Finding`: an error that the simulation reports to the user.
  */
-import { defaultLimits, InvalidArgumentError } from '@rsl/core';
+import { defaultLimits, isRslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
 import type { Invocation, MachineInstance } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
@@ -69,7 +69,7 @@ export function generateCommand(
       if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
       throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
     } catch (error) {
-      if (!(error instanceof InvalidArgumentError)) throw unsendableFinding(call, error);
+      if (!isRslError(error, 'RSL_INVALID_ARGUMENT')) throw unsendableFinding(call, error);
       cause = error;
     }
   }

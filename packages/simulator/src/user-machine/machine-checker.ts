@@ -3,7 +3,7 @@
  * commands or calls one hook. The checker records the outcome on the first replica that runs a
  * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
-import { type Slot, UnsupportedValueError } from '@rsl/core';
+import { isRslError, type Slot } from '@rsl/core';
 import type { MachineInstance, MachineWarning } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import { Finding, show, showError } from './failure.ts';
@@ -81,7 +81,7 @@ export class MachineChecker {
     try {
       return this.#machine.create({ checks: true, onWarning });
     } catch (cause) {
-      if (cause instanceof UnsupportedValueError) throw snapshotFailureFinding(cause);
+      if (isRslError(cause, 'RSL_UNSUPPORTED_VALUE')) throw snapshotFailureFinding(cause);
       throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
     }
   }

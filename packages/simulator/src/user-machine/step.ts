@@ -6,7 +6,7 @@ import {
   ApplicationError,
   type Batch,
   type BatchResults,
-  CommandExceptionError,
+  isRslError,
   RslError,
   type SlotContext,
 } from '@rsl/core';
@@ -84,7 +84,7 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
       errorCode = code;
       if (exception === undefined) return;
       const call = showEncodedCall(instance, step.commands[results.length] as Uint8Array);
-      const thrown = exception instanceof CommandExceptionError ? exception.cause : exception;
+      const thrown = isRslError(exception, 'RSL_COMMAND_EXCEPTION') ? exception.cause : exception;
       finding ??= exceptionFinding(`The command ${call}`, thrown, commandAdvice);
     },
   };

@@ -4,8 +4,8 @@ import {
   defaultLimits,
   defaultTimings,
   type Limits,
+  RslError,
   type RslErrorCode,
-  StorageError,
   type Timings,
 } from '@rsl/core';
 import type { FaultKind } from '../../src/faults/fault-profile.ts';
@@ -53,7 +53,7 @@ const fail: Action = (fixture, [arg, writesKept = '0']) => {
   const process = fixture.process(parseInteger(arg));
   process.expectedErrorCodes.add('RSL_STORAGE_FAILED');
   process.disk.appendsKeptOnFailure = parseInteger(writesKept);
-  process.disk.failure = new StorageError('RSL_STORAGE_FAILED', 'failure injected by the script');
+  process.disk.failure = new RslError('RSL_STORAGE_FAILED', 'failure injected by the script');
 };
 
 /** `damage ID [SLOT]`: makes the value of a vote unreadable, by default in the last slot. */

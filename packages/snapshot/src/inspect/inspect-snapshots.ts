@@ -1,6 +1,6 @@
 /** Inspects a snapshot directory without modifying it, even while a replica is using it. */
 import path from 'node:path';
-import { InvalidOptionError, StorageError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
@@ -81,7 +81,7 @@ async function withDirectoryErrors<T>(directory: string, run: () => Promise<T>):
     }
     if (code !== 'EACCES' && code !== 'EPERM') throw cause;
     const problem = `${directory}: permission denied; check its owner and mode (${message})`;
-    throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
+    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
   }
 }
 

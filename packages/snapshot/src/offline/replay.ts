@@ -1,5 +1,5 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
-import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
+import { InvalidOptionError, LogTruncatedError, RslError } from '@rsl/core';
 import {
   checkOptionNames,
   type OptionNames,
@@ -143,7 +143,7 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   for (const { file, group, meta } of files) {
     if (group === log.name && belongsToGroup(log, meta)) continue;
     const problem = `${file} belongs to a different group than the log in ${log.location}`;
-    throw new StorageError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
+    throw new RslError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
   }
   return files;
 }

@@ -1,14 +1,14 @@
 /** Encodes and decodes `PeerMessage` frames. Incoming frames are untrusted. */
-import { FrameError } from '@rsl/core';
 import {
   type Frame,
+  frameError,
   type FrameWriter,
   type LayerCodec,
+  logReaderClasses as readers,
   type Membership,
-  type MessageAccess,
   membershipFromJson,
   membershipToJson,
-  logReaderClasses as readers,
+  type MessageAccess,
   type SnapshotMeta,
   trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
@@ -97,12 +97,12 @@ function read(kind: PeerMessage['kind'], frame: Frame): PeerMessage {
   const offset = fields.u64();
   if (kind === 'get') {
     const bytesMax = fields.u32();
-    if (bytesMax === 0) throw new FrameError('chunk request for 0 bytes');
+    if (bytesMax === 0) throw frameError('chunk request for 0 bytes');
     return { kind, digest, offset, bytesMax };
   }
   const bytes = values.nextBytes(fields);
   if (bytes.length === 0 || bytes.length > wireChunkBytesMax) {
-    throw new FrameError(`expected 1 to ${wireChunkBytesMax} chunk bytes, got ${bytes.length}`);
+    throw frameError(`expected 1 to ${wireChunkBytesMax} chunk bytes, got ${bytes.length}`);
   }
   return { kind, digest, offset, bytes };
 }
@@ -120,9 +120,9 @@ function writeDigests(message: DigestsMessage, { fields }: FrameWriter): void {
 
 function readDigests({ fields }: Frame): DigestsMessage {
   const [requestFlag, hashingSlot, count] = [fields.u8(), fields.u64(), fields.u8()];
-  if (requestFlag > 1) throw new FrameError(`invalid isRequest flag ${requestFlag}`);
+  if (requestFlag > 1) throw frameError(`invalid isRequest flag ${requestFlag}`);
   if (count > recentDigestsMax)
-    throw new FrameError(`expected at most ${recentDigestsMax} digests, got ${count}`);
+    throw frameError(`expected at most ${recentDigestsMax} digests, got ${count}`);
   const readDigest = (): StateDigest => ({
     slot: fields.slot(),
     layout: fields.u16(),
@@ -135,7 +135,7 @@ function readDigests({ fields }: Frame): DigestsMessage {
 function readQuery({ fields }: Frame): PeerMessage {
   const neededSlot = fields.slot();
   const purposeCode = fields.u8();
-  if (purposeCode > 1) throw new FrameError(`invalid query purpose ${purposeCode}`);
+  if (purposeCode > 1) throw frameError(`invalid query purpose ${purposeCode}`);
   return { kind: 'query', neededSlot, purpose: purposeCode === 1 ? 'install' : 'store' };
 }
 
@@ -161,9 +161,9 @@ function writeOffer(offer: PeerMessage & { kind: 'offer' }, out: FrameWriter): v
 function readOffer(frame: Frame): PeerMessage {
   const leaderFlag = frame.fields.u8();
   const count = frame.fields.u8();
-  if (leaderFlag > 1) throw new FrameError(`invalid isLeader flag ${leaderFlag}`);
+  if (leaderFlag > 1) throw frameError(`invalid isLeader flag ${leaderFlag}`);
   if (count > offeredSnapshotsMax) {
-    throw new FrameError(`expected at most ${offeredSnapshotsMax} snapshots, got ${count}`);
+    throw frameError(`expected at most ${offeredSnapshotsMax} snapshots, got ${count}`);
   }
   const snapshots = Array.from({ length: count }, () => readMeta(frame));
   return { kind: 'offer', snapshots, isLeader: leaderFlag === 1 };
@@ -176,16 +176,16 @@ function readMeta(frame: Frame): SnapshotMeta {
   const bytes = fields.u64();
   const digest = Buffer.from(fields.raw(sha256Bytes)).toString('hex');
   const membership = readMembership(values.nextBytes(fields));
-  if (layout === 0) throw new FrameError('invalid snapshot layout 0');
+  if (layout === 0) throw frameError('invalid snapshot layout 0');
   if (membership.firstSlot > slot + 1) {
-    throw new FrameError(`snapshot of slot ${slot} has a membership that starts after ${slot + 1}`);
+    throw frameError(`snapshot of slot ${slot} has a membership that starts after ${slot + 1}`);
   }
   return { slot, membership, layout, bytes, digest };
 }
 
 function readMembership(json: Uint8Array): Membership {
-  if (json.length > membershipBytesMax) throw new FrameError('membership too large');
+  if (json.length > membershipBytesMax) throw frameError('membership too large');
   const membership = membershipFromJson(json);
-  if (membership === undefined) throw new FrameError('invalid membership');
+  if (membership === undefined) throw frameError('invalid membership');
   return membership;
 }

@@ -1,5 +1,5 @@
 /** The pending `fetchNow` call. Calls that overlap share one fetch. */
-import { ClosedError, RslError, type RslErrorCode } from '@rsl/core';
+import { RslError, type RslErrorCode } from '@rsl/core';
 import type { SnapshotStore } from '@rsl/core/protocol';
 import type { FetchOutcome } from '../messages.ts';
 import type { SavedSnapshot } from './snapshot-saver.ts';
@@ -32,14 +32,14 @@ export class FetchCall {
       return this.#end({ meta: outcome.meta, location: this.#store.locationOf(outcome.meta) });
     if (outcome.kind === 'no-source') {
       const message = 'no member served a snapshot within noSourceMs; check the other replicas';
-      return this.#end(new RslError('RSL_UNREACHABLE', 'not-executed', message));
+      return this.#end(new RslError('RSL_UNREACHABLE', message));
     }
     const message = `failed to store the fetched snapshot (${outcome.code}); check the disks`;
-    this.#end(new RslError(outcome.code as RslErrorCode, 'none', message));
+    this.#end(new RslError(outcome.code as RslErrorCode, message, { outcome: 'none' }));
   }
 
   close(): void {
-    this.#end(new ClosedError('cannot fetch a snapshot: the replica is closed'));
+    this.#end(new RslError('RSL_CLOSED', 'cannot fetch a snapshot: the replica is closed'));
   }
 
   #end(result: Result | RslError): void {

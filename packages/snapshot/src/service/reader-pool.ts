@@ -1,7 +1,7 @@
 /** Holds snapshots open while peers download them, so that they stay readable even if deleted. */
 import { requires } from '@rsl/contracts';
-import { OverloadedError, SnapshotGoneError } from '@rsl/core';
-import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
+import { OverloadedError } from '@rsl/core';
+import { snapshotGoneError, type SnapshotMeta, type SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 
@@ -55,7 +55,7 @@ export class ReaderPool {
 
   async #openReader(digest: string): Promise<SnapshotReader> {
     const meta = this.#catalog.findByDigest(digest);
-    if (meta === undefined) throw new SnapshotGoneError({ digest });
+    if (meta === undefined) throw snapshotGoneError({ digest });
     if (this.#readers.size >= this.#readersMax) {
       const reason = `too many open snapshots (readersMax = ${this.#readersMax}); retry later`;
       throw new OverloadedError('readersMax', reason);

@@ -1,11 +1,12 @@
 /** Loads snapshots into the state machine, at startup and after fetching one from a peer. */
-import { FrameError, LogTruncatedError, SnapshotCorruptError, StorageError } from '@rsl/core';
+import { isRslError, LogTruncatedError, RslError, SnapshotCorruptError } from '@rsl/core';
 import { sameInitialState } from '@rsl/core/internal';
 import {
   type ApplicationLayerContext,
   type Clock,
-  type Logger,
   emptyMembership,
+  frameError,
+  type Logger,
   type ReplicatedState,
   type Slot,
   type SnapshotMeta,
@@ -98,7 +99,7 @@ export class SnapshotLoader {
 
   #handleLostState(firstSlot: Slot, log: LogIdentity, lastError: Error | undefined): LoadResult {
     const { catalog, logger, reporter } = this.#context;
-    const isPermanent = isCorrupt(lastError) || lastError instanceof FrameError;
+    const isPermanent = isCorrupt(lastError) || isRslError(lastError, 'RSL_FRAME_INVALID');
     if (lastError !== undefined && !isPermanent) throw lastError;
     // If the log is complete, only the state machine's stored state has to be replaced.
     if (firstSlot === 1) return { kind: 'awaiting-snapshot' };
@@ -144,8 +145,8 @@ export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RS
 export const isFatal = (error: unknown): boolean =>
   ['RSL_LOAD_FAILED', 'RSL_WRONG_STATE', 'RSL_INCOMPATIBLE'].includes(errorCodeOf(error) ?? '');
 
-const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
-  new FrameError(
+const layoutError = ({ layout, slot }: SnapshotMeta): RslError =>
+  frameError(
     `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
   );
 
@@ -171,7 +172,7 @@ function checkSameGroup(
       ? `${snapshot} is a restored backup, but ${log}, which did not start from that backup`
       : `${snapshot} belongs to group ${foreign.membership.group}, but ${log}`;
   const remedy = 'move the snapshots away, or restore the matching log';
-  throw new StorageError('RSL_WRONG_STORE', `${problem}; ${remedy}`);
+  throw new RslError('RSL_WRONG_STORE', `${problem}; ${remedy}`);
 }
 
 function stateLostError(firstSlot: Slot, newestSlot: Slot, cause: Error | undefined): Error {

@@ -3,7 +3,7 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import { ClosedError, OverloadedError, StorageError, UnsupportedValueError } from '@rsl/core';
+import { isRslError, OverloadedError, RslError } from '@rsl/core';
 import type {
   Clock,
   Logger,
@@ -342,7 +342,7 @@ export class SnapshotSaver {
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
       this.#failureLoggedAtMs = clock.nowMs();
       // Retrying cannot help while the state holds an unserializable value, so use the error level.
-      if (error instanceof UnsupportedValueError)
+      if (isRslError(error, 'RSL_UNSUPPORTED_VALUE'))
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');
     }
@@ -357,10 +357,11 @@ const overloadedError = (): OverloadedError => {
   return new OverloadedError('saveCallersMax', reason);
 };
 
-const logFullError = (): StorageError =>
-  new StorageError(
+const logFullError = (): RslError =>
+  new RslError(
     'RSL_STORAGE_FULL',
     'cannot save until this replica executes another slot, but its log is full; free or add space',
   );
 
-const closedError = (): ClosedError => new ClosedError('cannot save: the replica is closed');
+const closedError = (): RslError =>
+  new RslError('RSL_CLOSED', 'cannot save: the replica is closed');

@@ -1,7 +1,7 @@
 /** Copies a snapshot into a backup directory. */
-import { FrameError, silentLogger, StorageError } from '@rsl/core';
+import { RslError, silentLogger } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
+import { emptyMembership, frameError, type SnapshotMeta } from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';
@@ -61,7 +61,7 @@ function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: Sna
   const isEitherEmpty = a.number <= emptyMembership.number || b.number <= emptyMembership.number;
   if (isEitherEmpty || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
-  throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
+  throw new RslError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
 }
 
 async function copyContent(store: FileSnapshotStore, options: CopySnapshotOptions): Promise<void> {
@@ -72,7 +72,7 @@ async function copyContent(store: FileSnapshotStore, options: CopySnapshotOption
       const chunk = await read(writer.bytes);
       if (chunk.length === 0 || writer.bytes + chunk.length > meta.bytes) {
         const range = `${chunk.length} bytes at offset ${writer.bytes} of ${meta.bytes}`;
-        throw new FrameError(`invalid read result: ${range}`);
+        throw frameError(`invalid read result: ${range}`);
       }
       await writer.write(chunk);
       onBytes?.(writer.bytes);

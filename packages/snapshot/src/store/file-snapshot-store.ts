@@ -3,12 +3,7 @@
  * either by a *save* of the local state or by a *copy* from a peer.
  */
 import path from 'node:path';
-import {
-  InvalidOptionError,
-  SnapshotCorruptError,
-  SnapshotGoneError,
-  StorageError,
-} from '@rsl/core';
+import { InvalidOptionError, RslError, SnapshotCorruptError } from '@rsl/core';
 import {
   coreModuleUrl,
   type Factory,
@@ -16,8 +11,9 @@ import {
   type Slot,
   type SnapshotDescriptor,
   type SnapshotFootprint,
-  type SnapshotMeta,
+  snapshotGoneError,
   type SnapshotKey,
+  type SnapshotMeta,
   type SnapshotReader,
   type SnapshotStore,
   type SnapshotWriter,
@@ -111,7 +107,7 @@ export class FileSnapshotStore implements SnapshotStore {
       await store.#lock?.release();
       if ((cause as { code?: string }).code?.startsWith('RSL_')) throw cause;
       const problem = `${directory} cannot be used; check the path, its owner and its permissions`;
-      throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
+      throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
     }
     return store;
   }
@@ -201,7 +197,7 @@ export class FileSnapshotStore implements SnapshotStore {
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
     this.#assertOpen();
     const { digest, slot } = meta;
-    if (this.#committed.get(slot)?.digest !== digest) throw new SnapshotGoneError({ slot });
+    if (this.#committed.get(slot)?.digest !== digest) throw snapshotGoneError({ slot });
     const filePath = committedPath(this.#directory, slot);
     this.#pendingOpens += 1;
     return withStorageErrors(filePath, async () => {
@@ -338,7 +334,7 @@ export class FileSnapshotStore implements SnapshotStore {
     if (group === this.#context.group) return;
     const [actual, expected] = [JSON.stringify(group), JSON.stringify(this.#context.group)];
     const problem = `${this.#directory} has snapshots of group ${actual}, not ${expected}`;
-    throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
+    throw new RslError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
   }
 
   #writerOptions(
@@ -390,9 +386,9 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 }
 
-const newerVersionError = (filePath: string): StorageError => {
+const newerVersionError = (filePath: string): RslError => {
   const problem = `${filePath} was written by a newer version; open it with that version`;
-  return new StorageError('RSL_WRONG_STORE', problem);
+  return new RslError('RSL_WRONG_STORE', problem);
 };
 
 const busyError = (method: string): InvalidOptionError =>

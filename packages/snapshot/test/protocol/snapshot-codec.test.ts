@@ -1,5 +1,4 @@
 /** Tests that the snapshot codec round-trips messages and rejects invalid frames. */
-import { FrameError } from '@rsl/core';
 import { FrameWriter, type Membership, readFrame, type SnapshotMeta } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -11,6 +10,8 @@ import {
 import { snapshotChannel, type PeerMessage } from '../../src/messages.ts';
 import { propertyRuns } from './property-runs.ts';
 import { membershipOf, roundTrip } from './test-cluster.ts';
+
+const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 
 const envelope = { group: '0123456789abcdef', configuration: 3, fingerprint: 9 };
 const digest = fc
@@ -92,7 +93,7 @@ test('flipping any bit causes a frame error', () => {
     const bytes = frameOf(message);
     const bit = position % (bytes.length * 8);
     bytes[bit >> 3] = (bytes[bit >> 3] as number) ^ (1 << (bit & 7));
-    expect(() => read(bytes)).toThrow(FrameError);
+    expect(() => read(bytes)).toThrow(invalidFrame);
   });
   fc.assert(property, propertyRuns(20264, 500));
 });
@@ -105,7 +106,7 @@ test('arbitrary fields in an intact frame decode to a message or cause a frame e
       const message = read(frame) as PeerMessage;
       expect(messageCodes[message.kind]).toBe(kind);
     } catch (error) {
-      expect(error).toBeInstanceOf(FrameError);
+      expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
     }
   });
   fc.assert(property, propertyRuns(20265, 2_000));
@@ -133,7 +134,7 @@ test.each<[string, PeerMessage]>([
   ['a layout of 0', offerWith({ layout: 0 })],
   ['an invalid membership', offerWith({ membership: {} as Membership })],
 ])('rejects %s', (_, message) => {
-  expect(() => read(frameOf(message))).toThrow(FrameError);
+  expect(() => read(frameOf(message))).toThrow(invalidFrame);
 });
 
 function chunkOf(length: number): PeerMessage {

@@ -1,5 +1,5 @@
 /** Tests how `SnapshotService` handles corrupt snapshots, read errors and a full disk. */
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
@@ -157,7 +157,7 @@ describe('disk faults', () => {
       open: async (context) => {
         const opened = await inner.open(context);
         const open = async () => {
-          throw new StorageError('RSL_STORAGE_FAILED', 'simulated read error');
+          throw new RslError('RSL_STORAGE_FAILED', 'simulated read error');
         };
         return Object.assign(opened, { open });
       },

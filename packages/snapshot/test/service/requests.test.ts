@@ -1,5 +1,5 @@
 /** Tests how `SnapshotService` handles the engine side's requests, and how it closes. */
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
@@ -247,7 +247,7 @@ describe('install', () => {
   test('does not quarantine a snapshot after a transient read error', async () => {
     // It may be the only snapshot that reaches the log, since adding it discarded older ones.
     const { receiver, disk, meta } = await copySnapshot();
-    disk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'transient failure');
+    disk.readFailure = new RslError('RSL_STORAGE_FAILED', 'transient failure');
     const { code } = await receiver.request({ kind: 'install', meta }, 'install-failed');
     expect(code).toBe('RSL_STORAGE_FAILED');
     expect([receiver.slots, receiver.failures]).toEqual([[20], []]);

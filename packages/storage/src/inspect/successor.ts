@@ -3,7 +3,7 @@
  * *successor*, from one member's state. It then marks that member's log as abandoned, and records
  * the successor there.
  */
-import { StorageError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import type { Slot } from '@rsl/core/protocol';
 
 /** Describes the new group that disaster recovery created from an abandoned log. */
@@ -23,9 +23,9 @@ export function parseSuccessor({ successor }: { successor?: unknown }): Successo
   return { slot, digest, where };
 }
 
-export function abandonedStoreError(directory: string, successor: Successor): StorageError {
+export function abandonedStoreError(directory: string, successor: Successor): RslError {
   const { digest, slot, where } = successor;
-  return new StorageError(
+  return new RslError(
     'RSL_WRONG_STORE',
     `${directory} was abandoned when its group lost its majority; its state through slot ${slot} ` +
       `continues as a new group in ${where} (digest ${digest.slice(0, 16)}…); start that group, ` +

@@ -1,6 +1,6 @@
 /** The conformance suite for connections between clients and replicas. */
 import assert from 'node:assert/strict';
-import { FrameError } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
   defineClientCase,
@@ -370,7 +370,7 @@ const closeCases: readonly ClientCase[] = [
     assert.equal(replica.frames.length, received);
     assert.ok(!replica.isClosed);
   }),
-  ...[new Error('the receiver failed'), new FrameError('malformed frame')].map((error) =>
+  ...[new Error('the receiver failed'), frameError('malformed frame')].map((error) =>
     defineClientCase(`closes if the frame handler throws ${error.name}`, async (fixture) => {
       const server = await fixture.startServer();
       const [client, replica] = await fixture.connect(server);

@@ -1,10 +1,10 @@
 /** Tests how `rsl-bench block` counts commands. */
-import { NotLeaderError, type ResultListener } from '@rsl/core';
+import { type ResultListener, RslError } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { measureThroughput } from './client.ts';
 
 test('failed commands do not count as throughput', async () => {
-  const error = new NotLeaderError('there is no leader');
+  const error = new RslError('RSL_NOT_LEADER', 'there is no leader');
   const proposeMany = (commands: readonly Uint8Array[], listener: ResultListener): void => {
     setImmediate(() => {
       for (const i of commands.keys()) listener.error(i, error);

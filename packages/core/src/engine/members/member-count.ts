@@ -1,5 +1,5 @@
 /** Checks a configuration against the local `membersMax`, which may differ between members. */
-import { IncompatibleError } from '../../errors/errors.ts';
+import { RslError } from '../../errors/errors.ts';
 import type { Limits } from '../../limits.ts';
 import type { Membership } from '../../paxos/membership.ts';
 
@@ -7,5 +7,8 @@ import type { Membership } from '../../paxos/membership.ts';
 export function checkMemberCount({ members, number }: Membership, { membersMax }: Limits): void {
   if (members.length <= membersMax) return;
   const problem = `configuration ${number} of the group has ${members.length} members`;
-  throw new IncompatibleError(`${problem}, but membersMax is ${membersMax} here; raise it`);
+  throw new RslError(
+    'RSL_INCOMPATIBLE',
+    `${problem}, but membersMax is ${membersMax} here; raise it`,
+  );
 }

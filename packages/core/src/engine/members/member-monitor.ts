@@ -12,7 +12,7 @@ import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
-import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
+import { DivergedError, type DivergenceFinding, RslError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options/options.ts';
 import {
@@ -321,7 +321,7 @@ export class MemberMonitor implements GroupView {
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
     if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
-      throw new IncompatibleError(this.#joinProblem.problem);
+      throw new RslError('RSL_INCOMPATIBLE', this.#joinProblem.problem);
     }
     const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
@@ -411,7 +411,7 @@ export class MemberMonitor implements GroupView {
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findIncompatibility(reply, this.#membership);
     if (problem !== undefined) {
-      if (this.#hasMemberId(this.#context.self.id)) throw new IncompatibleError(problem);
+      if (this.#hasMemberId(this.#context.self.id)) throw new RslError('RSL_INCOMPATIBLE', problem);
       this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
       return;
     }
@@ -435,7 +435,7 @@ export class MemberMonitor implements GroupView {
   onSnapshotNeeded(slot: Slot): void {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have truncated`;
-    throw new IncompatibleError(`${problem}; add the snapshots layer to this replica`);
+    throw new RslError('RSL_INCOMPATIBLE', `${problem}; add the snapshots layer to this replica`);
   }
 
   /**
@@ -446,7 +446,10 @@ export class MemberMonitor implements GroupView {
     const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
     if (hasLayer(this.#context.self.id) || !this.#hasMemberId(from) || !hasLayer(from)) return;
     const problem = `member ${from} has moved to configuration ${configuration}`;
-    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
+    throw new RslError(
+      'RSL_INCOMPATIBLE',
+      `${problem}; add the config-change layer to this replica`,
+    );
   }
 
   /** Raises an alarm about a frame from another group with the same name. */

@@ -1,6 +1,6 @@
 /** Tests that `AppendQueue` keeps appends in order across rejections. */
 import { expect, test } from 'vitest';
-import { type RslError, StorageError } from '../../errors/errors.ts';
+import { RslError } from '../../errors/errors.ts';
 import type { LogRecord } from '../../paxos/log-record.ts';
 import { AppendQueue } from './append-queue.ts';
 
@@ -13,7 +13,7 @@ test('repeats rejected appends in order, before any later one (S5)', () => {
   const completed: unknown[] = [];
   const append = (slot: number): void =>
     queue.append([{ kind: 'decided-through', slot }], (error) => completed.push(error ?? slot));
-  const full = new StorageError('RSL_STORAGE_FULL', 'full');
+  const full = new RslError('RSL_STORAGE_FULL', 'full');
   for (const slot of [1, 2, 3]) append(slot);
   submitted.shift()?.done();
   submitted.shift()?.done(full);
