@@ -6,13 +6,13 @@
 import { inspect } from 'node:util';
 import { RslError } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
+import { plainViewOf } from '@rsl/bytes';
 import {
   checkSegment,
   checkSegments,
   commandOffsetsOf,
   encodeSegment,
   iterateCommands,
-  plainViewOf,
 } from '@rsl/core/internal';
 import { checkWireError, parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';

@@ -3,7 +3,8 @@
  * application's thread and exchanges messages with the engine, which runs Paxos and may be on a
  * worker thread.
  */
-import { IllegalChangeError, InvalidOptionError, RetiredError, RslError } from '@rsl/core';
+import { IllegalChangeError, RetiredError, RslError } from '@rsl/core';
+import { checkInteger } from '@rsl/core/internal';
 import type {
   ApplicationLayerContext,
   ApplicationLayer,
@@ -91,13 +92,10 @@ export class ChangeService implements ApplicationLayer {
   ): Promise<ChangeResult> {
     const replica = this.#replica;
     if (replica === undefined) return Promise.reject(ChangeService.notRunningError());
-    if (!Number.isSafeInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > 2 ** 31 - 1) {
-      const reason = `expected an integer from 1 to ${2 ** 31 - 1}, got ${timeoutMs}`;
-      return Promise.reject(new InvalidOptionError('timeoutMs', reason));
-    }
     this.#lastRequestId += 1;
     const requestId = this.#lastRequestId;
     return new Promise((resolve, reject) => {
+      checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
       this.#calls.set(requestId, { resolve, reject, onProgress });
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
       const submit = (timeoutMs: number): void =>
@@ -172,10 +170,7 @@ export class ChangeService implements ApplicationLayer {
     this.#stopLingerTimer?.();
     this.#takeDeferred();
     this.#replica = undefined;
-    const error = new RslError(
-      'RSL_CHANGE_UNFINISHED',
-      'the replica was closed before the change completed',
-    );
+    const error = new RslError('RSL_CHANGE_UNFINISHED', 'the replica was closed before the change completed');
     for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();
   }
@@ -222,8 +217,7 @@ function dependsOnRemovedMembers(
 }
 
 const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
-  new RslError(
-    'RSL_CHANGE_UNFINISHED',
+  new RslError('RSL_CHANGE_UNFINISHED', 
     `the change took effect, but members ${waitingFor.join(', ')} are still catching up, so the ` +
       'removed members may hold the only copies of some commands; keep them running until they ' +
       'stop by themselves',
@@ -232,8 +226,7 @@ const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
 function unfinishedError(lagging: readonly LaggingMember[]): RslError {
   const describe = ({ behindSlots, id }: LaggingMember): string =>
     behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
-  return new RslError(
-    'RSL_CHANGE_UNFINISHED',
+  return new RslError('RSL_CHANGE_UNFINISHED', 
     lagging.length === 0
       ? 'no leader completed the change in time; check that a majority is up'
       : `members of the next configuration are not ready: ${lagging.map(describe).join('; ')}`,

@@ -138,3 +138,4 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
+export { roles } from './ports/roles.ts';

@@ -1,6 +1,6 @@
 /** The in-memory LogStore. */
 import { CorruptionError, LogTruncatedError, RslError, type Slot } from '@rsl/core';
-import { crc32 } from '@rsl/core/internal';
+import { crc32 } from '@rsl/bytes';
 import {
   coreModuleUrl,
   type Factory,

@@ -14,10 +14,11 @@
  *            leader could not propose. Client sessions age by this amount.
  *   32  …    command segments
  */
+import { put16, put32, put64, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
-import { put16, put32, put64, ByteReader, u32At } from './bytes.ts';
+import { ByteReader } from './bytes.ts';
 import { sealValue } from './checksum.ts';
 import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segment.ts';
 
@@ -73,7 +74,8 @@ export class BatchReader {
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchKindByte || reader.u8() !== format) throw frameError('not a batch');
+    if (reader.u8() !== batchKindByte || reader.u8() !== format)
+      throw frameError('not a batch');
     const segmentCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();
@@ -96,7 +98,8 @@ export class BatchReader {
       i += header.count;
       offset += header.bytes;
     }
-    if (i !== count || offset !== bytes.length) throw frameError('batch does not match its header');
+    if (i !== count || offset !== bytes.length)
+      throw frameError('batch does not match its header');
   }
 
   /** The offset in `bytes` at which command `i` starts. */

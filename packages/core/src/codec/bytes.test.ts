@@ -1,7 +1,8 @@
 /** Tests ByteWriter, ByteReader and copyBytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { copyBytes, ByteReader, ByteWriter } from './bytes.ts';
+import { copyBytes } from '@rsl/bytes';
+import { ByteReader, ByteWriter } from './bytes.ts';
 
 type Field = 'u8' | 'u16' | 'u32' | 'u64' | 'big64';
 const widths: readonly (readonly [Field, number])[] = [
@@ -98,9 +99,7 @@ test('round-trips safe integers as 64 bits and rejects larger ones', () => {
     }),
   );
   const large = Uint8Array.of(0, 0, 0, 0, 0, 0, 0x20, 0);
-  expect(() => new ByteReader(large).u64()).toThrow(
-    expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
-  );
+  expect(() => new ByteReader(large).u64()).toThrow(expect.objectContaining({ code: 'RSL_FRAME_INVALID' }));
 });
 
 test('throws RSL_FRAME_INVALID when any field runs past the end', () => {

@@ -9,6 +9,7 @@ import type {
   ReplicaOptions,
 } from '../api/api.ts';
 import type { Placement } from '../codec/segment.ts';
+import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import {
@@ -276,12 +277,6 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
   }
 }
 
-export function checkInteger(option: string, value: number, min: number, max: number): void {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  const reason = `expected an integer from ${min} to ${max}, got ${String(value)}`;
-  throw new InvalidOptionError(option, reason);
-}
-
 export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   prefix: string,
   defaults: T,
@@ -369,11 +364,16 @@ export function checkLease(lease: LeaseOptions, timings: Timings): void {
     const reason = `expected a fraction from ${driftMin} to ${driftMax}, got ${String(drift)}`;
     throw new InvalidOptionError('lease.drift', reason);
   }
-  const durationMsMin = leaseMsMin(drift, timings);
-  const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
+  const { durationMsMin, durationMsMax } = leaseRangeOf(drift, timings);
   if (durationMsMin > durationMsMax) {
     const reason = `${drift} is too high: a ${durationMsMax} ms lease would expire before renewal`;
     throw new InvalidOptionError('lease.drift', reason);
   }
   checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);
 }
+
+/** Returns the valid durations of a lease. There are none if the minimum exceeds the maximum. */
+export const leaseRangeOf = (drift: number, timings: Timings) => ({
+  durationMsMin: leaseMsMin(drift, timings),
+  durationMsMax: Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax),
+});

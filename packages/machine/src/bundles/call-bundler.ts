@@ -5,8 +5,9 @@
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
+import { tracingChannel } from 'node:diagnostics_channel';
 import { OverloadedError, RslError } from '@rsl/core';
-import { alwaysFitsBytes, type BundleTarget, commandChannel } from '@rsl/core/internal';
+import { alwaysFitsBytes, type BundleTarget } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import {
@@ -31,6 +32,8 @@ const largeBurstCalls = 128;
  * stays valid even if the group's size limit is lowered.
  */
 const bundleBytesMax = alwaysFitsBytes;
+
+const commandChannel = tracingChannel('rsl:command');
 
 type Settle = (outcome: unknown) => void;
 
@@ -146,9 +149,7 @@ export class CallBundler {
             this.#settle(bundle, bytes);
           } catch (cause) {
             fail(
-              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', {
-                cause,
-              }),
+              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', { cause }),
             );
           }
         },
@@ -177,10 +178,7 @@ export class CallBundler {
   #errorAt(index: number): unknown {
     const failure = this.failures.get(index);
     if (!(failure instanceof Uint8Array))
-      return (
-        failure ??
-        new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known')
-      );
+      return failure ?? new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known');
     try {
       return this.codec.decodeResult(failure); // Throws the encoded error.
     } catch (error) {
