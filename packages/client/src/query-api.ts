@@ -1,6 +1,12 @@
 /** Implements `Client.query` and `Client.queryMany` by creating a `PendingQuery` for each query. */
 import { isUint8Array } from 'node:util/types';
-import { type CommandCodec, InvalidOptionError, type Logger, type ResultListener, type RslError } from '@rsl/core';
+import {
+  type CommandCodec,
+  InvalidOptionError,
+  type Logger,
+  type ResultListener,
+  type RslError,
+} from '@rsl/core';
 import { abortedError } from '@rsl/core/protocol';
 import { copyBytes } from '@rsl/bytes';
 import {

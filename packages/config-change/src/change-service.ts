@@ -170,7 +170,10 @@ export class ChangeService implements ApplicationLayer {
     this.#stopLingerTimer?.();
     this.#takeDeferred();
     this.#replica = undefined;
-    const error = new RslError('RSL_CHANGE_UNFINISHED', 'the replica was closed before the change completed');
+    const error = new RslError(
+      'RSL_CHANGE_UNFINISHED',
+      'the replica was closed before the change completed',
+    );
     for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();
   }
@@ -217,7 +220,8 @@ function dependsOnRemovedMembers(
 }
 
 const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
-  new RslError('RSL_CHANGE_UNFINISHED', 
+  new RslError(
+    'RSL_CHANGE_UNFINISHED',
     `the change took effect, but members ${waitingFor.join(', ')} are still catching up, so the ` +
       'removed members may hold the only copies of some commands; keep them running until they ' +
       'stop by themselves',
@@ -226,7 +230,8 @@ const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
 function unfinishedError(lagging: readonly LaggingMember[]): RslError {
   const describe = ({ behindSlots, id }: LaggingMember): string =>
     behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
-  return new RslError('RSL_CHANGE_UNFINISHED', 
+  return new RslError(
+    'RSL_CHANGE_UNFINISHED',
     lagging.length === 0
       ? 'no leader completed the change in time; check that a majority is up'
       : `members of the next configuration are not ready: ${lagging.map(describe).join('; ')}`,

@@ -13,6 +13,7 @@ export {
   type CommandMessage,
   type DiagnosticSource,
   type ExecutedSlot,
+  isRslError,
   type Leadership,
   type LeadershipMessage,
   type Logger,

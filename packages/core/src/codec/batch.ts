@@ -74,8 +74,7 @@ export class BatchReader {
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchKindByte || reader.u8() !== format)
-      throw frameError('not a batch');
+    if (reader.u8() !== batchKindByte || reader.u8() !== format) throw frameError('not a batch');
     const segmentCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();
@@ -98,8 +97,7 @@ export class BatchReader {
       i += header.count;
       offset += header.bytes;
     }
-    if (i !== count || offset !== bytes.length)
-      throw frameError('batch does not match its header');
+    if (i !== count || offset !== bytes.length) throw frameError('batch does not match its header');
   }
 
   /** The offset in `bytes` at which command `i` starts. */

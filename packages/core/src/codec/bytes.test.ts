@@ -99,7 +99,9 @@ test('round-trips safe integers as 64 bits and rejects larger ones', () => {
     }),
   );
   const large = Uint8Array.of(0, 0, 0, 0, 0, 0, 0x20, 0);
-  expect(() => new ByteReader(large).u64()).toThrow(expect.objectContaining({ code: 'RSL_FRAME_INVALID' }));
+  expect(() => new ByteReader(large).u64()).toThrow(
+    expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
+  );
 });
 
 test('throws RSL_FRAME_INVALID when any field runs past the end', () => {

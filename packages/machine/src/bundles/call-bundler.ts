@@ -149,7 +149,9 @@ export class CallBundler {
             this.#settle(bundle, bytes);
           } catch (cause) {
             fail(
-              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', { cause }),
+              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', {
+                cause,
+              }),
             );
           }
         },
@@ -178,7 +180,10 @@ export class CallBundler {
   #errorAt(index: number): unknown {
     const failure = this.failures.get(index);
     if (!(failure instanceof Uint8Array))
-      return failure ?? new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known');
+      return (
+        failure ??
+        new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known')
+      );
     try {
       return this.codec.decodeResult(failure); // Throws the encoded error.
     } catch (error) {
