@@ -57,17 +57,17 @@ export interface ConnectionRefused {
   readonly reason: string;
 }
 
-/** Consecutive commands of one session, packed as a segment (a header and a list of commands). */
+/** Consecutive commands of one session, packed as a sub-batch (a header and a list of commands). */
 export interface ClientCommands {
   readonly kind: 'commands';
   readonly timeoutMs: number;
-  readonly segment: Uint8Array;
+  readonly subBatch: Uint8Array;
 }
 
 /** The results of consecutive commands of one session, packed in the same format as commands. */
 export interface ClientResults {
   readonly kind: 'results';
-  readonly segment: Uint8Array;
+  readonly subBatch: Uint8Array;
 }
 
 /**
@@ -203,9 +203,9 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       return writeGroupIdentity(message, out);
     case 'commands':
       fields.u32(message.timeoutMs);
-      return out.bytes(message.segment);
+      return out.bytes(message.subBatch);
     case 'results':
-      return out.bytes(message.segment);
+      return out.bytes(message.subBatch);
     case 'failed':
       fields.u64(message.slot);
       fields.u32(message.offset);
@@ -268,9 +268,9 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
         ...readGroupIdentity(next),
       };
     case 'commands':
-      return { kind, timeoutMs: fields.u32(), segment: next() };
+      return { kind, timeoutMs: fields.u32(), subBatch: next() };
     case 'results':
-      return { kind, segment: values.nextView(fields) }; // Unlike `next`, does not copy.
+      return { kind, subBatch: values.nextView(fields) }; // Unlike `next`, does not copy.
     case 'failed': {
       const sessionKey = { slot: fields.slot(), offset: fields.u32() };
       return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };

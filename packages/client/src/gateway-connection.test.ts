@@ -11,7 +11,7 @@ import {
   type SessionCommandRange,
   silentLogger,
 } from '@rsl/core';
-import { checkSegment, encodeSegment, iterateCommands } from '@rsl/core/internal';
+import { checkSubBatch, encodeSubBatch, iterateCommands } from '@rsl/core/internal';
 import { readFrame } from '@rsl/core/protocol';
 import { AccessControl } from './access/access-control.ts';
 import { createUsers, type Users } from './access/users.ts';
@@ -126,15 +126,15 @@ function createFixture(
 const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
   const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
   const header = { origin: 0, runId: 0, firstSequence, session };
-  return { kind: 'commands', timeoutMs: 50, segment: encodeSegment(header, items.map(bytes)) };
+  return { kind: 'commands', timeoutMs: 50, subBatch: encodeSubBatch(header, items.map(bytes)) };
 };
 
 /** Formats each results frame as `firstSequence: results`. */
 const results = (sent: readonly ClientMessage[]): string[] =>
   sent.flatMap((message) => {
     if (message.kind !== 'results') return [];
-    const header = checkSegment(message.segment);
-    const items = [...iterateCommands(message.segment, header)].map(text).join();
+    const header = checkSubBatch(message.subBatch);
+    const items = [...iterateCommands(message.subBatch, header)].map(text).join();
     return [`${header.session?.firstSequence}: ${items}`];
   });
 
@@ -396,9 +396,9 @@ test('rejects replica-only messages and commands without a session', () => {
   const { handshake, receive } = createFixture();
   handshake();
   expect(() => receive(hint)).toThrow('leader message from a client');
-  const plain = encodeSegment({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
-  expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
-    'segment of session commands',
+  const plain = encodeSubBatch({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
+  expect(() => receive({ kind: 'commands', timeoutMs: 1, subBatch: plain })).toThrow(
+    'sub-batch of session commands',
   );
 });
 

@@ -13,11 +13,11 @@ import {
 import {
   asRslError,
   checkRole,
-  checkSegment,
+  checkSubBatch,
   commandOffsetsOf,
   encodeSessionKey,
   parseSessionId,
-  type SegmentSession,
+  type SubBatchSession,
   sessionIdOf,
   type SessionKey,
 } from '@rsl/core/internal';
@@ -327,13 +327,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     access.logRefusal('permission-denied', connection.remote, fields);
   }
 
-  /** Proposes the message's *segment*: consecutively numbered commands of one session. */
+  /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
   #onCommands(message: ClientCommands, principal: Principal): void {
-    const { segment, timeoutMs } = message;
-    const header = checkSegment(segment);
+    const { subBatch, timeoutMs } = message;
+    const header = checkSubBatch(subBatch);
     const { session } = header;
-    if (session === undefined || header.bytes !== segment.length || header.count === 0) {
-      throw frameError('expected one non-empty segment of session commands');
+    if (session === undefined || header.bytes !== subBatch.length || header.count === 0) {
+      throw frameError('expected one non-empty sub-batch of session commands');
     }
     if (header.placement === 'last')
       throw frameError("a client cannot send a command that ends the leader's term");
@@ -345,7 +345,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.lookUp(id) === 'unknown'
     )
       return void this.#holdUntil(session.slot, message, principal);
-    const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    const commands = { bytes: subBatch, offsets: commandOffsetsOf(subBatch, header) };
     this.#updatePending(header.count);
     const { firstSequence, acknowledged } = session;
     const isExclusive = header.placement === 'exclusive';
@@ -582,7 +582,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#resumeNextQuery();
   }
 
-  #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
+  #onResultTooLarge({ firstSequence: sequence, offset, slot }: SubBatchSession): void {
     const error = new RslError(
       'RSL_RESULT_GONE',
       'the command executed, but its result does not fit in a frame',
@@ -592,7 +592,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 }
 
 function memoryBytesOf(message: ClientMessage): number {
-  if ('segment' in message) return messageOverheadBytes + message.segment.length;
+  if ('subBatch' in message) return messageOverheadBytes + message.subBatch.length;
   return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
 }
 

@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { RslError } from '@rsl/core';
-import { checkSegment, iterateCommands } from '@rsl/core/internal';
+import { checkSubBatch, iterateCommands } from '@rsl/core/internal';
 import { bytes, text } from '../test/request-dispatcher-fixture.ts';
 import type { ClientRequest } from './client-messages.ts';
 import { type ClientLimits, defaultClientLimits } from './client-options.ts';
@@ -10,7 +10,7 @@ import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { encodeQueries, executeQueryBatch } from './query-batch.ts';
 
 const textsOf = (request: ClientRequest): string =>
-  [...iterateCommands(request.bytes, checkSegment(request.bytes))].map(text).join();
+  [...iterateCommands(request.bytes, checkSubBatch(request.bytes))].map(text).join();
 
 function createFixture(limits: Partial<ClientLimits> = {}) {
   let lastNumber = 0;

@@ -1,24 +1,24 @@
 /**
  * Encodes many queries in one frame and their results in another. Queries and results use the same
- * format as commands: a *segment*, which is a header followed by a list of byte strings. A failed
- * query has an empty result, and its error is in a second segment that follows the results.
+ * format as commands: a *sub-batch*, which is a header followed by a list of byte strings. A failed
+ * query has an empty result, and its error is in a second sub-batch that follows the results.
  */
 import { inspect } from 'node:util';
 import { RslError } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
 import {
-  checkSegment,
-  checkSegments,
+  checkSubBatch,
+  checkSubBatches,
   commandOffsetsOf,
-  encodeSegment,
+  encodeSubBatch,
   iterateCommands,
 } from '@rsl/core/internal';
 import { checkWireError, parseJsonObject } from './client-messages.ts';
-import { SegmentBuilder } from './segment-builder.ts';
+import { SubBatchBuilder } from './sub-batch-builder.ts';
 import { fromWireError, toWireError } from './wire-error.ts';
 
-/** The segment header fields that identify the sender of commands. Queries do not use them. */
+/** The sub-batch header fields that identify the sender of commands. Queries do not use them. */
 const blankHeader = { origin: 0, runId: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
@@ -29,17 +29,17 @@ const responseBytesMax = 256 * 1024;
 const errorMessageLengthMax = 8_192;
 
 export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
-  encodeSegment(blankHeader, queries);
+  encodeSubBatch(blankHeader, queries);
 
 /**
- * Runs the queries in a segment and returns the encoded response. Results are copied, so
- * `runQuery` may reuse its buffer. Throws RSL_FRAME_INVALID if the segment is malformed or empty.
+ * Runs the queries in a sub-batch and returns the encoded response. Results are copied, so
+ * `runQuery` may reuse its buffer. Throws RSL_FRAME_INVALID if the sub-batch is malformed or empty.
  */
 export function executeQueryBatch(
   queries: Uint8Array,
   runQuery: (bytes: Uint8Array) => Uint8Array,
 ): Uint8Array {
-  const header = checkSegment(queries);
+  const header = checkSubBatch(queries);
   if (header.count === 0) throw frameError('empty query batch');
   const response = new ResponseBuilder();
   const offsets = commandOffsetsOf(queries, header);
@@ -89,7 +89,7 @@ export interface QueryResponse {
  * Parses a response with at most `countMax` results. Throws RSL_FRAME_INVALID if it is malformed.
  */
 export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse {
-  const [header, failuresHeader] = checkSegments(bytes);
+  const [header, failuresHeader] = checkSubBatches(bytes);
   if (header === undefined || header.count === 0 || header.count > countMax) {
     throw frameError(`expected 1 to ${countMax} query results`);
   }
@@ -105,8 +105,8 @@ export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse
 }
 
 class ResponseBuilder {
-  readonly #results = new SegmentBuilder();
-  readonly #failures = new SegmentBuilder();
+  readonly #results = new SubBatchBuilder();
+  readonly #failures = new SubBatchBuilder();
 
   get isFull(): boolean {
     const usedBytes = this.#results.usedBytes + this.#failures.usedBytes;

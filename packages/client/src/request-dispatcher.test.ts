@@ -1,7 +1,7 @@
 /** Tests sessions, resending and error handling in RequestDispatcher, against fake replicas. */
 import { expect, test } from 'vitest';
 import type { Outcome } from '@rsl/core';
-import { checkSegment } from '@rsl/core/internal';
+import { checkSubBatch } from '@rsl/core/internal';
 import {
   sendResults,
   createConnectedFixture,
@@ -168,7 +168,7 @@ test('reports a command as not executed if every copy was refused', async () => 
 test('holds back the commands beyond the session window until results arrive', async () => {
   const { replicas, turn } = await createConnectedFixture(...new Array(4_100).fill('x'));
   const sentCount = (): number =>
-    replicas.last.takeReceived('commands').reduce((n, m) => n + checkSegment(m.segment).count, 0);
+    replicas.last.takeReceived('commands').reduce((n, m) => n + checkSubBatch(m.subBatch).count, 0);
   expect(sentCount()).toBe(4_096);
   sendResults(replicas.last, 2, '2');
   await turn();

@@ -21,7 +21,7 @@ import {
 } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
 import {
-  checkSegment,
+  checkSubBatch,
   commandOffsetsOf,
   decodeSessionKey,
   type Placement,
@@ -268,7 +268,7 @@ export class RequestDispatcher implements ProposalSink {
   #onMessage(message: ClientMessage): void {
     switch (message.kind) {
       case 'results':
-        return this.#onResults(message.segment);
+        return this.#onResults(message.subBatch);
       case 'failed':
         return this.#onFailed(message);
       case 'response':
@@ -296,9 +296,9 @@ export class RequestDispatcher implements ProposalSink {
     } else this.#responseTimeout.onResponse();
   }
 
-  /** Resolves consecutive commands with the results that are encoded in `segment`. */
-  #onResults(segment: Uint8Array): void {
-    const header = checkSegment(segment);
+  /** Resolves consecutive commands with the results that are encoded in `subBatch`. */
+  #onResults(subBatch: Uint8Array): void {
+    const header = checkSubBatch(subBatch);
     const { session } = header;
     if (session === undefined) throw frameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
@@ -310,7 +310,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     for (let i = 0; i < header.count; i += 1) this.#checkWasSent(firstSequence + i);
-    const results = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    const results = { bytes: subBatch, offsets: commandOffsetsOf(subBatch, header) };
     this.#proposals.resolveRange(firstSequence, header.count, results);
     this.#scheduleSend();
   }
@@ -438,15 +438,15 @@ export class RequestDispatcher implements ProposalSink {
       const windowRemaining = windowEnd + 1 - this.#proposals.firstQueued;
       if (windowRemaining <= 0) return;
       const countMax = Math.min(windowRemaining, this.#options.limits.frameCommandsMax);
-      const segment = this.#proposals.takeSegment(
+      const subBatch = this.#proposals.takeSubBatch(
         this.#connectionBallot,
         countMax,
         this.#frameBytesMax,
       );
-      if (segment === undefined) return;
+      if (subBatch === undefined) return;
       const sentThrough = this.#proposals.firstQueued - 1;
-      this.#responseTimeout.onCommandsSent(segment.length, sentThrough);
-      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, segment };
+      this.#responseTimeout.onCommandsSent(subBatch.length, sentThrough);
+      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch };
     }
   }
 
@@ -471,10 +471,10 @@ export class RequestDispatcher implements ProposalSink {
       return this.#connection.send(message);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      const { count, firstSequence } = checkSegment(message.segment);
+      const { count, firstSequence } = checkSubBatch(message.subBatch);
       if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
       else {
-        this.#frameBytesMax = message.segment.length >> 1;
+        this.#frameBytesMax = message.subBatch.length >> 1;
         for (let i = 0; i < count; i += 1) this.#proposals.requeueNotExecuted(firstSequence + i);
       }
       return true;

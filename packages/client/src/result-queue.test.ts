@@ -1,6 +1,6 @@
 /** Tests how ResultQueue packs results into frames. */
 import { expect, test } from 'vitest';
-import { checkSegment, iterateCommands } from '@rsl/core/internal';
+import { checkSubBatch, iterateCommands } from '@rsl/core/internal';
 import { readFrame } from '@rsl/core/protocol';
 import { readClientMessage } from './client-messages.ts';
 import { ResultQueue } from './result-queue.ts';
@@ -15,8 +15,8 @@ function framesOf(queue: ResultQueue, framesMax = Infinity): string[] {
     if (frames.length >= framesMax) return false;
     const message = readClientMessage(readFrame(Buffer.concat(parts)));
     if (message.kind !== 'results') throw new Error('no results');
-    const header = checkSegment(message.segment);
-    const results = [...iterateCommands(message.segment, header)].map((r) =>
+    const header = checkSubBatch(message.subBatch);
+    const results = [...iterateCommands(message.subBatch, header)].map((r) =>
       Buffer.from(r).toString(),
     );
     const { session } = header;

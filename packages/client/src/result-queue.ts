@@ -1,7 +1,7 @@
 /** Buffers the results for one client, and packs consecutive ones into a single frame. */
-import type { SegmentSession, SessionKey } from '@rsl/core/internal';
+import type { SubBatchSession, SessionKey } from '@rsl/core/internal';
 import { encodeClientMessage } from './client-messages.ts';
-import { SegmentBuilder } from './segment-builder.ts';
+import { SubBatchBuilder } from './sub-batch-builder.ts';
 
 /** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
@@ -13,8 +13,8 @@ const runOverheadBytes = 1_024;
 const endOffsetBytes = 4;
 
 /** The results of consecutive commands of one session, which become one frame. */
-class ResultRun extends SegmentBuilder {
-  readonly session: SegmentSession;
+class ResultRun extends SubBatchBuilder {
+  readonly session: SubBatchSession;
 
   /** A session is identified by the slot and offset of the command that opened it. */
   constructor({ slot, offset }: SessionKey, firstSequence: number) {
@@ -32,7 +32,7 @@ class ResultRun extends SegmentBuilder {
     const { session } = this;
     // Results use the same encoding as commands, but have no use for `origin` and `runId`.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
-    return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
+    return encodeClientMessage({ kind: 'results', subBatch: this.encode(header) });
   }
 
   split(): readonly ResultRun[] {
@@ -85,7 +85,7 @@ export class ResultQueue {
    */
   flush(
     send: (parts: readonly Uint8Array[]) => boolean,
-    onTooLarge: (session: SegmentSession) => void,
+    onTooLarge: (session: SubBatchSession) => void,
   ): void {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {

@@ -17,7 +17,7 @@ import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { encodeControl } from '../../core/src/sessions/control.ts';
-import { encodeSegment, parseSessionId } from '@rsl/core/internal';
+import { encodeSubBatch, parseSessionId } from '@rsl/core/internal';
 import { readFrame } from '@rsl/core/protocol';
 import type { ScryptJob } from '../src/access/scrypt-thread.ts';
 import {
@@ -143,8 +143,8 @@ function commands(id: string | undefined, firstSequence: number, command: Uint8A
   const key = parseSessionId(id ?? '') ?? expect.unreachable();
   const header = { origin: 0, runId: 0, firstSequence };
   const session = { ...key, firstSequence, acknowledged: 0 };
-  const segment = encodeSegment({ ...header, session }, [command]);
-  return { kind: 'commands', timeoutMs: 1_000, segment } as const;
+  const subBatch = encodeSubBatch({ ...header, session }, [command]);
+  return { kind: 'commands', timeoutMs: 1_000, subBatch } as const;
 }
 
 const add = (n: number): Uint8Array => codec.encodeCommand({ name: 'add', args: n });
@@ -345,9 +345,9 @@ describe('roles', () => {
     const { cluster, dial } = await startGroup();
     const { executedThrough } = cluster.replica(1);
     const header = { origin: 0, runId: 0, firstSequence: 1, isControl: true };
-    const segment = encodeSegment(header, [encodeControl({ kind: 'reset-time' })]);
+    const subBatch = encodeSubBatch(header, [encodeControl({ kind: 'reset-time' })]);
     const root = await dial('root');
-    expect(await root.ask({ kind: 'commands', timeoutMs: 1_000, segment })).toBeUndefined();
+    expect(await root.ask({ kind: 'commands', timeoutMs: 1_000, subBatch })).toBeUndefined();
     expect(cluster.replica(1).executedThrough).toBe(executedThrough);
   });
 

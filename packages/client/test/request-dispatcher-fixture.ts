@@ -1,6 +1,11 @@
 /** Sets up a RequestDispatcher with fake replicas and a manually advanced clock. */
 import { type Clock, type Outcome, silentLogger } from '@rsl/core';
-import { checkSegment, encodeSegment, encodeSessionKey, iterateCommands } from '@rsl/core/internal';
+import {
+  checkSubBatch,
+  encodeSubBatch,
+  encodeSessionKey,
+  iterateCommands,
+} from '@rsl/core/internal';
 import { SeededRandom } from '@rsl/testing';
 import { type FakeReplica, FakeConnector } from './fake-replica.ts';
 import { defaultClientLimits, defaultClientTimings } from '../src/client-options.ts';
@@ -56,12 +61,12 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
   return { dispatcher, outcomes, propose, replicas, turn, wait };
 }
 
-/** Takes the received segments, as `<session> after <acknowledged>, <sequence>: <commands>`. */
+/** Takes the received sub-batches, as `<session> after <acknowledged>, <sequence>: <commands>`. */
 export function takeCommands(replica: FakeReplica): string[] {
-  return replica.takeReceived('commands').map(({ segment }) => {
-    const header = checkSegment(segment);
+  return replica.takeReceived('commands').map(({ subBatch }) => {
+    const header = checkSubBatch(subBatch);
     const { session } = header;
-    const commands = [...iterateCommands(segment, header)].map(text).join();
+    const commands = [...iterateCommands(subBatch, header)].map(text).join();
     const sessionId = `${session?.slot}.${session?.offset}`;
     return `${sessionId} after ${session?.acknowledged}, ${session?.firstSequence}: ${commands}`;
   });
@@ -73,11 +78,11 @@ export const sendResults = (
   ...results: string[]
 ): void => {
   const session = { ...sessionKey, firstSequence, acknowledged: 0 };
-  const segment = encodeSegment(
+  const subBatch = encodeSubBatch(
     { origin: 0, runId: 0, firstSequence, session },
     results.map(bytes),
   );
-  replica.send({ kind: 'results', segment });
+  replica.send({ kind: 'results', subBatch });
 };
 
 export const sendFailure = (

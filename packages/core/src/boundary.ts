@@ -43,11 +43,11 @@ export interface CommandSource {
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
   /**
-   * Dequeues commands to send to the leader of `ballot`, and returns them as segments (encoded
+   * Dequeues commands to send to the leader of `ballot`, and returns them as sub-batches (encoded
    * lists of consecutive commands). Stays within both limits, except that the first command is
-   * always taken. If `scratch` is passed, the segments may be views into that buffer.
+   * always taken. If `scratch` is passed, the sub-batches may be views into that buffer.
    */
-  takeSegments(
+  takeSubBatches(
     ballot: Ballot,
     commandsMax: number,
     bytesMax: number,

@@ -26,16 +26,16 @@ export {
 } from './codec/membership-codec.ts';
 export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
 export {
-  checkSegment,
-  checkSegments,
+  checkSubBatch,
+  checkSubBatches,
   commandOffsetsOf,
-  encodeSegment,
+  encodeSubBatch,
   iterateCommands,
   type Placement,
-  type SegmentFields,
-  type SegmentSession,
-  SegmentWriter,
-} from './codec/segment.ts';
+  type SubBatchFields,
+  type SubBatchSession,
+  SubBatchWriter,
+} from './codec/sub-batch.ts';
 export { asRslError } from './errors/as-rsl-error.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
 export {

@@ -111,8 +111,8 @@ export const highestLimits: PrimaryLimits = {
   // A Paxos value is at most the sum of these two limits, and must fit in one log append.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
-  // A batch stores its number of segments (runs of commands from one replica) in 16 bits. In the
-  // worst case, each command is a separate segment.
+  // A batch stores its number of sub-batches (runs of commands from one replica) in 16 bits. In the
+  // worst case, each command is a separate sub-batch.
   batchCommandsMax: 65_535,
   slotsInFlightMax: 4_096,
   // These limits keep the number of pending calls, cached values and retained slots within the

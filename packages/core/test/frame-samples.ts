@@ -1,6 +1,6 @@
 /** The sample messages whose encodings are stored in fixtures/frames.json. */
 import { sealBatch } from '../src/codec/batch.ts';
-import { encodeSegment } from '../src/codec/segment.ts';
+import { encodeSubBatch } from '../src/codec/sub-batch.ts';
 import { sealValue } from '../src/codec/checksum.ts';
 import { ChecksumHistory } from '../src/codec/checksum-history.ts';
 import { type Envelope, FrameWriter } from '../src/codec/frame.ts';
@@ -29,14 +29,14 @@ const cookie = 'db1:80';
 const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(text));
 
 const origin = { origin: 2, runId: 2 ** 40 + 5 };
-export const segment = encodeSegment({ ...origin, firstSequence: 9 }, commands);
+export const subBatch = encodeSubBatch({ ...origin, firstSequence: 9 }, commands);
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
 const settings = { protocolVersion: 258, applicationVersion: 515, payloadBytesMax: 2 ** 20 + 4 };
-/** A plain segment, a session segment and a control segment. */
-const segments = Buffer.concat([
-  segment,
-  encodeSegment({ ...origin, firstSequence: 12, session, version: 515 }, commands),
-  encodeSegment({ ...origin, firstSequence: 15, isControl: true }, [
+/** A plain sub-batch, a session sub-batch and a control sub-batch. */
+const subBatches = Buffer.concat([
+  subBatch,
+  encodeSubBatch({ ...origin, firstSequence: 12, session, version: 515 }, commands),
+  encodeSubBatch({ ...origin, firstSequence: 15, isControl: true }, [
     encodeControl({ kind: 'open', ttlMs: 30_000 }),
     encodeControl({ kind: 'close', key: session }),
     encodeControl({ kind: 'keep-alive', key: session, acknowledged: 2 ** 35 + 9 }),
@@ -44,7 +44,7 @@ const segments = Buffer.concat([
     encodeControl({ kind: 'reset-time' }),
   ]),
 ]);
-export const batch: Value = sealBatch(1_700_000_000_123, lowerBallot, [segment]);
+export const batch: Value = sealBatch(1_700_000_000_123, lowerBallot, [subBatch]);
 const stop: Value = sealValue(Uint8Array.of(2, 0x51, 0x52));
 
 export const membership: Membership = {
@@ -125,7 +125,7 @@ checksums.restart(65_535, { values: 0x0102_0304, outcomes: 0xf1f2_f3f4 });
 checksums.add(batch.checksum, 7);
 
 export const engineMessages: readonly EngineMessage[] = [
-  { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
+  { kind: 'forward', ballot, number: 4, subBatches: new Uint8Array(subBatches) },
   { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4, roomBytes: 70_000 },
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },

@@ -4,7 +4,7 @@ import { LocalReplicatedState } from '../src/application/replicated-state.ts';
 import { restoreStateMachine, type SnapshotSource } from '../src/application/restore.ts';
 import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
 import { sealBatch } from '../src/codec/batch.ts';
-import { encodeSegment, type SegmentSession } from '../src/codec/segment.ts';
+import { encodeSubBatch, type SubBatchSession } from '../src/codec/sub-batch.ts';
 import { ProposalQueue } from '../src/proposals/proposal-queue.ts';
 import { encodeControl } from '../src/sessions/control.ts';
 import type { SessionKey } from '../src/sessions/session-key.ts';
@@ -113,7 +113,7 @@ export class StandaloneMachine {
   }
 
   /** Like `execute`, but the commands belong to a client session, which deduplicates them. */
-  executeInSession(session: SegmentSession, ...commands: readonly (Uint8Array | string)[]): Slot {
+  executeInSession(session: SubBatchSession, ...commands: readonly (Uint8Array | string)[]): Slot {
     return this.executeValue(this.#encodeCommands(commands, session));
   }
 
@@ -121,7 +121,7 @@ export class StandaloneMachine {
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
     const header = { origin: otherReplicaId, runId: 1, firstSequence: 1, isControl: true };
-    const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
+    const slot = this.executeValue(this.#encodeBatch([encodeSubBatch(header, [control])]));
     return { slot, offset: 0 };
   }
 
@@ -147,16 +147,16 @@ export class StandaloneMachine {
 
   #encodeCommands(
     commands: readonly (Uint8Array | string)[],
-    session: SegmentSession | undefined,
+    session: SubBatchSession | undefined,
   ): Value {
     const header = { origin: otherReplicaId, runId: 1, firstSequence: 1, session };
     const bytes = commands.map((c) => (typeof c === 'string' ? Buffer.from(c) : c));
-    return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
+    return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSubBatch(header, bytes)]);
   }
 
-  /** Encodes a batch. Each segment is a sequence of encoded commands from one replica. */
-  #encodeBatch(segments: readonly Uint8Array[]): Value {
+  /** Encodes a batch. Each sub-batch is a sequence of encoded commands from one replica. */
+  #encodeBatch(subBatches: readonly Uint8Array[]): Value {
     const timestampMs = this.#runner.timeMs + 1;
-    return sealBatch(timestampMs, { configuration: 1, round: 1, proposer: 1 }, segments);
+    return sealBatch(timestampMs, { configuration: 1, round: 1, proposer: 1 }, subBatches);
   }
 }

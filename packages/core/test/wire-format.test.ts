@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { crc32 } from '@rsl/bytes';
 import { BatchReader } from '../src/codec/batch.ts';
-import { checkSegment } from '../src/codec/segment.ts';
+import { checkSubBatch } from '../src/codec/sub-batch.ts';
 import { readFrame } from '../src/codec/frame.ts';
 import { engineMessageKinds, readEngineMessage } from '../src/codec/engine-codec.ts';
 import {
@@ -21,7 +21,7 @@ import {
   membership,
   membershipWithInitialState,
   messages,
-  segment,
+  subBatch,
 } from './frame-samples.ts';
 
 // Released encodings must never change: replicas of different versions exchange frames and read
@@ -93,7 +93,7 @@ test('a batch matches its golden bytes', () => {
   expect(texts).toEqual(['one', '', 'three']);
   expect(reader.timestampMs).toBe(1_700_000_000_123);
   expect(reader.ballot).toEqual({ configuration: 7, round: 257, proposer: 2 });
-  expect(reader.segments).toEqual([checkSegment(segment)]);
+  expect(reader.subBatches).toEqual([checkSubBatch(subBatch)]);
 });
 
 test('a membership matches its golden bytes, and its fingerprint ignores addresses', () => {

@@ -7,7 +7,7 @@
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
-import type { Placement } from '../codec/segment.ts';
+import type { Placement } from '../codec/sub-batch.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
   commandUnreadableError,

@@ -6,7 +6,7 @@ import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
-import { encodeSegment } from '../codec/segment.ts';
+import { encodeSubBatch } from '../codec/sub-batch.ts';
 import { defaultLimits as limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
@@ -271,7 +271,7 @@ test('a command sent before a load has an unknown outcome and is not resent', as
     error: (i, { code }) => outcomes.push(`${i} ${code}`),
   };
   proposals.add([Uint8Array.of(1)], sink, Infinity);
-  proposals.takeSegment(ballot(1), 1, 100);
+  proposals.takeSubBatch(ballot(1), 1, 100);
   proposals.add([Uint8Array.of(2)], sink, Infinity);
   const { sessions } = new StateMachineRunner(new DigestMachine(), 1, proposals);
   runner.install(9, { timeMs: 5, highestBatchBallot: ballot(4), ...defaultState, sessions });
@@ -284,8 +284,8 @@ test('streams of executed slots restart after a loaded snapshot', async () => {
   const { standalone } = machineAfter('a', 'b', 'c');
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(new DigestMachine(), 1, proposals);
-  const segment = encodeSegment({ origin: 9, runId: 1, firstSequence: 1 }, [Uint8Array.of(1)]);
-  runner.execute(1, sealBatch(1, ballot(1), [segment]), true);
+  const subBatch = encodeSubBatch({ origin: 9, runId: 1, firstSequence: 1 }, [Uint8Array.of(1)]);
+  runner.execute(1, sealBatch(1, ballot(1), [subBatch]), true);
   const woken = runner.executedSlots.waitForChange(undefined);
   const image = await collect(standalone.state.save());
   await new LocalReplicatedState(runner, new DigestMachine()).load(3, inPieces(image));

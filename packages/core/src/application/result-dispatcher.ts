@@ -164,28 +164,28 @@ export class ResultDispatcher implements BatchResults {
   }
 
   /**
-   * A segment holds consecutive commands from one replica. `runId` changes at every restart, so
+   * A sub-batch holds consecutive commands from one replica. `runId` changes at every restart, so
    * commands that were proposed before a restart do not count as local.
    */
-  readonly isLocalSegment = (header: { origin: number; runId: number }): boolean =>
+  readonly isLocalSubBatch = (header: { origin: number; runId: number }): boolean =>
     header.origin === this.#self && header.runId === this.#proposals.runId;
 
   /** Fills `#sequences`. */
   #findLocalCommands(): void {
-    const { count, segments } = this.#reader;
-    const { isLocalSegment } = this;
-    this.#hasLocalCommands = segments.some(isLocalSegment);
+    const { count, subBatches } = this.#reader;
+    const { isLocalSubBatch } = this;
+    this.#hasLocalCommands = subBatches.some(isLocalSubBatch);
     if (!this.#hasLocalCommands) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);
     let offset = 0;
-    for (const segment of segments) {
-      const { firstSequence } = segment;
-      const isLocal = isLocalSegment(segment);
-      for (let i = 0; i < segment.count; i += 1) {
+    for (const subBatch of subBatches) {
+      const { firstSequence } = subBatch;
+      const isLocal = isLocalSubBatch(subBatch);
+      for (let i = 0; i < subBatch.count; i += 1) {
         const sequence = firstSequence + i;
         this.#sequences[offset + i] = isLocal && this.#proposals.isPending(sequence) ? sequence : 0;
       }
-      offset += segment.count;
+      offset += subBatch.count;
     }
   }
 }

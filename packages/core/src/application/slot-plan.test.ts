@@ -1,7 +1,7 @@
 /** Tests how session commands within a slot are executed. */
 import { expect, test } from 'vitest';
 import { sealBatch } from '../codec/batch.ts';
-import { encodeSegment } from '../codec/segment.ts';
+import { encodeSubBatch } from '../codec/sub-batch.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
@@ -53,23 +53,23 @@ function setUp(appliedThrough = 0): { runner: StateMachineRunner; machine: Machi
 }
 
 const header = { origin: 9, runId: 1, firstSequence: 1 };
-const controlSegment = (...controls: SessionControl[]): Uint8Array =>
-  encodeSegment({ ...header, isControl: true }, controls.map(encodeControl));
-const sessionSegment = (
+const controlSubBatch = (...controls: SessionControl[]): Uint8Array =>
+  encodeSubBatch({ ...header, isControl: true }, controls.map(encodeControl));
+const sessionSubBatch = (
   [slot, offset]: readonly [number, number],
   firstSequence: number,
   acknowledged: number,
   ...commands: string[]
 ): Uint8Array =>
-  encodeSegment(
+  encodeSubBatch(
     { ...header, session: { slot, offset, firstSequence, acknowledged } },
     commands.map(bytesOf),
   );
-const plainSegment = (...commands: string[]): Uint8Array =>
-  encodeSegment(header, commands.map(bytesOf));
+const plainSubBatch = (...commands: string[]): Uint8Array =>
+  encodeSubBatch(header, commands.map(bytesOf));
 const open = (ttlMs = 1_000): SessionControl => ({ kind: 'open', ttlMs });
-const batchAt = (stampMs: number, ...segments: Uint8Array[]): Value =>
-  sealBatch(stampMs, ballot(1), segments);
+const batchAt = (stampMs: number, ...subBatches: Uint8Array[]): Value =>
+  sealBatch(stampMs, ballot(1), subBatches);
 
 function run(runner: StateMachineRunner, values: readonly Value[]): void {
   for (const [i, value] of values.entries()) runner.execute(i + 1, value, false);
@@ -77,10 +77,10 @@ function run(runner: StateMachineRunner, values: readonly Value[]): void {
 
 test('identifies a session by the position of its open command in the slot', () => {
   const { runner, machine } = setUp();
-  const opening = batchAt(1, plainSegment('a', 'b'), controlSegment(open(), open()));
+  const opening = batchAt(1, plainSubBatch('a', 'b'), controlSubBatch(open(), open()));
   run(runner, [
     opening,
-    batchAt(1, sessionSegment([1, 2], 1, 0, 'c'), sessionSegment([1, 3], 1, 0, 'd')),
+    batchAt(1, sessionSubBatch([1, 2], 1, 0, 'c'), sessionSubBatch([1, 3], 1, 0, 'd')),
   ]);
   expect(machine.executed.slice(2)).toEqual(['2 c of 1.2', '2 d of 1.3']);
 });
@@ -89,12 +89,12 @@ test('executes the commands before a close in the same slot, but not those after
   const { runner, machine } = setUp();
   const key = { slot: 1, offset: 0 };
   run(runner, [
-    batchAt(1, controlSegment(open())),
+    batchAt(1, controlSubBatch(open())),
     batchAt(
       1,
-      sessionSegment([1, 0], 1, 0, 'before'),
-      controlSegment({ kind: 'close', key }),
-      sessionSegment([1, 0], 2, 0, 'after'),
+      sessionSubBatch([1, 0], 1, 0, 'before'),
+      controlSubBatch({ kind: 'close', key }),
+      sessionSubBatch([1, 0], 2, 0, 'after'),
     ),
   ]);
   expect(machine.executed).toEqual(['2 before of 1.0']);
@@ -106,9 +106,9 @@ test('a replica that lacks the results of some slots executes the same commands'
   // The restarted machine has already applied slot 2, so that result cannot be reproduced. Other
   // replicas retain it, and its size must not lead to a different decision about the next command.
   const values = [
-    batchAt(1, controlSegment(open())),
-    batchAt(1, sessionSegment([1, 0], 1, 0, 'large')),
-    batchAt(1, sessionSegment([1, 0], 2, 0, 'next')),
+    batchAt(1, controlSubBatch(open())),
+    batchAt(1, sessionSubBatch([1, 0], 1, 0, 'large')),
+    batchAt(1, sessionSubBatch([1, 0], 2, 0, 'next')),
   ];
   const regular = setUp();
   run(regular.runner, values);
@@ -122,7 +122,7 @@ test('expires sessions by leader time, not by timestamps', () => {
   const { runner, machine } = setUp();
   const empty = (stampMs: number, round: number, leaderTimeMs: number): Value =>
     sealBatch(stampMs, ballot(round), [], leaderTimeMs);
-  runner.execute(1, sealBatch(1_000, ballot(1), [controlSegment(open(1_000))]), false);
+  runner.execute(1, sealBatch(1_000, ballot(1), [controlSubBatch(open(1_000))]), false);
   // Neither a new ballot nor a clock jump counts as leader time.
   runner.execute(2, empty(90_000, 2, 0), false);
   runner.execute(3, empty(900_000, 2, 1_000), false);
@@ -134,10 +134,10 @@ test('expires sessions by leader time, not by timestamps', () => {
 test('ignores the control commands of a void batch', () => {
   const { runner, machine } = setUp();
   const key = { slot: 1, offset: 0 };
-  runner.execute(1, sealBatch(1, ballot(2), [controlSegment(open())]), false);
+  runner.execute(1, sealBatch(1, ballot(2), [controlSubBatch(open())]), false);
   runner.execute(
     2,
-    sealBatch(1, ballot(1), [controlSegment(open(), { kind: 'close', key })]),
+    sealBatch(1, ballot(1), [controlSubBatch(open(), { kind: 'close', key })]),
     false,
   );
   expect([...runner.sessions.all()].map(({ id }) => id)).toEqual(['1.0']);
@@ -147,10 +147,10 @@ test('ignores the control commands of a void batch', () => {
 test('a retained result does not keep the other results of its slot in memory', () => {
   // Otherwise a client that never acknowledges would pin a whole slot per result on every replica.
   const { runner } = setUp();
-  const others = plainSegment(...Array.from({ length: 5_000 }, () => 'x'));
+  const others = plainSubBatch(...Array.from({ length: 5_000 }, () => 'x'));
   run(runner, [
-    batchAt(1, controlSegment(open())),
-    batchAt(1, sessionSegment([1, 0], 1, 0, 'a'), others, controlSegment(open())),
+    batchAt(1, controlSubBatch(open())),
+    batchAt(1, sessionSubBatch([1, 0], 1, 0, 'a'), others, controlSubBatch(open())),
   ]);
   const [session] = runner.sessions.all();
   expect(session?.resultOf(1)).toEqual(new Uint8Array(1));

@@ -1,14 +1,14 @@
 /**
  * Decides which commands of a slot execute, and presents them to the state machine as a batch.
  * Control commands (such as opening a session), duplicates and rejected commands are excluded. A
- * slot consists of segments, each holding consecutive commands from one sender.
+ * slot consists of sub-batches, each holding consecutive commands from one sender.
  *
  * A `position` is an index into all commands of the slot. A parameter `i` is an index into the
  * commands that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import { type GroupSettings, initialGroupSettings } from '../codec/group-settings.ts';
-import type { SegmentHeader, SegmentSession } from '../codec/segment.ts';
+import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
 import { decodeControl, encodeSessionKey } from '../sessions/control.ts';
@@ -58,7 +58,7 @@ export class SlotPlan implements Batch {
   /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
   #hasResult = new Uint8Array(16);
-  /** The session commands that execute or are duplicates. Usually a whole segment is one run. */
+  /** The session commands that execute or are duplicates. Usually a whole sub-batch is one run. */
   #runs: Run[] = [];
   /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
   #runNumbers = new Uint32Array(16);
@@ -130,17 +130,17 @@ export class SlotPlan implements Batch {
     this.live = live;
     this.closedSessions = [];
     this.resetsTime = false;
-    const { count, segments } = this.#reader;
+    const { count, subBatches } = this.#reader;
     this.#clear(count);
-    this.#executesAll = segments.every(
+    this.#executesAll = subBatches.every(
       ({ isControl, session, version }) =>
         !isControl && session === undefined && version <= this.version,
     );
     if (this.#executesAll) return;
     let first = 0;
-    for (const segment of segments) {
-      this.#planSegment(segment, first);
-      first += segment.count;
+    for (const subBatch of subBatches) {
+      this.#planSubBatch(subBatch, first);
+      first += subBatch.count;
     }
   }
 
@@ -157,7 +157,7 @@ export class SlotPlan implements Batch {
     this.#includedPositions = new Uint32Array(2 * count);
   }
 
-  #planSegment({ count, isControl, session, version }: SegmentHeader, first: number): void {
+  #planSubBatch({ count, isControl, session, version }: SubBatchHeader, first: number): void {
     if (isControl) {
       for (let position = first; position < first + count; position += 1)
         this.#outcomes.set(position, this.#applyControl(position));
@@ -172,7 +172,7 @@ export class SlotPlan implements Batch {
     }
   }
 
-  #planSession(header: SegmentSession, first: number, count: number): void {
+  #planSession(header: SubBatchSession, first: number, count: number): void {
     const session = this.#sessions.touch(header);
     if (session === undefined) {
       for (let position = first; position < first + count; position += 1)

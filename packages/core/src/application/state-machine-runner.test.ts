@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DigestMachine, type ExecutedDigest } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
-import { encodeSegment } from '../codec/segment.ts';
+import { encodeSubBatch } from '../codec/sub-batch.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { noOp, type Value } from '../paxos/value.ts';
@@ -17,8 +17,8 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 /** A batch of another replica's commands. */
 function batch(round: number, stampMs: number, ...commands: string[]): Value {
   const header = { origin: 9, runId: 1, firstSequence: 1 };
-  const segments = commands.length > 0 ? [encodeSegment(header, commands.map(bytesOf))] : [];
-  return sealBatch(stampMs, ballot(round), segments);
+  const subBatches = commands.length > 0 ? [encodeSubBatch(header, commands.map(bytesOf))] : [];
+  return sealBatch(stampMs, ballot(round), subBatches);
 }
 
 function setUp(): {
@@ -100,8 +100,8 @@ test('delivers results to local callers, ignoring commands from an earlier run',
     error: () => {},
   };
   proposals.add([bytesOf('a'), bytesOf('b')], sink, 1e9);
-  const current = proposals.takeSegment(ballot(1), 100, 1_000) as Uint8Array;
-  const earlier = encodeSegment({ origin: 1, runId: 6, firstSequence: 1 }, [bytesOf('old')]);
+  const current = proposals.takeSubBatch(ballot(1), 100, 1_000) as Uint8Array;
+  const earlier = encodeSubBatch({ origin: 1, runId: 6, firstSequence: 1 }, [bytesOf('old')]);
   runner.execute(1, sealBatch(1, ballot(1), [earlier]), true);
   expect(results).toEqual([]);
   runner.execute(2, sealBatch(1, ballot(1), [earlier, current]), true);

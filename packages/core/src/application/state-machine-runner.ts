@@ -240,7 +240,7 @@ export class StateMachineRunner {
 
   /** Throws RSL_WRONG_STATE if the state machine cannot have applied this value in `slot`. */
   #checkApplied(slot: Slot, value: Value, isLiveBatch: boolean): void {
-    if (isLiveBatch && this.#reader.segments.some(this.#dispatcher.isLocalSegment))
+    if (isLiveBatch && this.#reader.subBatches.some(this.#dispatcher.isLocalSubBatch))
       throw this.stored.error(`cannot include slot ${slot}, whose commands are from this run`);
     if (slot === this.#appliedThrough) this.stored.confirm(value.checksum, this.#plan.version);
   }

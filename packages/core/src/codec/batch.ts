@@ -1,18 +1,18 @@
 /**
- * Encodes and decodes batches. A batch is a header followed by segments, each of which holds
- * consecutive commands from one replica. The leader concatenates the segments without parsing them.
+ * Encodes and decodes batches. A batch is a header followed by sub-batches, each of which holds
+ * consecutive commands from one replica. The leader concatenates the sub-batches without parsing.
  * All fields are little-endian.
  *
  *    0  u8   value kind = 1 (batch)
  *    1  u8   format = 1
- *    2  u16  segment count
+ *    2  u16  sub-batch count
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
  *   26  u16  `isTimeDisputed`: 1 if no quorum of clocks agreed on the timestamp, else 0
  *   28  u32  `leaderTimeMs`: the time since the last batch, excluding any time in which the
  *            leader could not propose. Client sessions age by this amount.
- *   32  …    command segments
+ *   32  …    sub-batches
  */
 import { put16, put32, put64, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
@@ -20,7 +20,7 @@ import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { ByteReader } from './bytes.ts';
 import { sealValue } from './checksum.ts';
-import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segment.ts';
+import { checkSubBatch, subBatchHeaderBytesOf, type SubBatchHeader } from './sub-batch.ts';
 
 const format = 1;
 export const batchHeaderBytes = 32;
@@ -29,23 +29,23 @@ export const batchHeaderBytes = 32;
 export function sealBatch(
   timestampMs: number,
   ballot: Ballot,
-  segments: readonly Uint8Array[],
+  subBatches: readonly Uint8Array[],
   leaderTimeMs = 0,
   isTimeDisputed = false,
 ): Value {
   let size = batchHeaderBytes;
-  for (const segment of segments) size += segment.length;
+  for (const subBatch of subBatches) size += subBatch.length;
   const bytes = new Uint8Array(size);
   let count = 0;
   let offset = batchHeaderBytes;
-  for (const segment of segments) {
-    bytes.set(segment, offset);
-    count += u32At(segment, 4); // The segment's command count.
-    offset += segment.length;
+  for (const subBatch of subBatches) {
+    bytes.set(subBatch, offset);
+    count += u32At(subBatch, 4); // The sub-batch's command count.
+    offset += subBatch.length;
   }
   bytes[0] = batchKindByte;
   bytes[1] = format;
-  put16(bytes, 2, segments.length);
+  put16(bytes, 2, subBatches.length);
   put32(bytes, 4, count);
   put64(bytes, 8, timestampMs);
   put32(bytes, 16, ballot.configuration);
@@ -60,7 +60,7 @@ export const batchCommandCountOf = ({ bytes }: Value): number => u32At(bytes, 4)
 
 /** A reusable view of one batch, valid until the next `open`. */
 export class BatchReader {
-  segments: SegmentHeader[] = [];
+  subBatches: SubBatchHeader[] = [];
   count = 0;
   timestampMs = 0;
   isTimeDisputed = false;
@@ -75,7 +75,7 @@ export class BatchReader {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
     if (reader.u8() !== batchKindByte || reader.u8() !== format) throw frameError('not a batch');
-    const segmentCount = reader.u16();
+    const subBatchCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();
     this.ballot = reader.ballot();
@@ -86,14 +86,14 @@ export class BatchReader {
     this.bytes = bytes;
     this.count = count;
     this.#ensureCapacity(count);
-    this.segments = [];
+    this.subBatches = [];
     let offset = batchHeaderBytes;
     let i = 0;
-    for (let s = 0; s < segmentCount; s += 1) {
-      const header = checkSegment(bytes, offset);
+    for (let s = 0; s < subBatchCount; s += 1) {
+      const header = checkSubBatch(bytes, offset);
       if (i + header.count > count) throw frameError('batch command count is too low');
       this.#indexCommands(offset, header, i);
-      this.segments.push(header);
+      this.subBatches.push(header);
       i += header.count;
       offset += header.bytes;
     }
@@ -109,8 +109,8 @@ export class BatchReader {
     return this.#ends[i] as number;
   }
 
-  #indexCommands(segmentOffset: number, header: SegmentHeader, firstIndex: number): void {
-    const endOffsetTableStart = segmentOffset + segmentHeaderBytesOf(header);
+  #indexCommands(subBatchOffset: number, header: SubBatchHeader, firstIndex: number): void {
+    const endOffsetTableStart = subBatchOffset + subBatchHeaderBytesOf(header);
     const start = endOffsetTableStart + 4 * header.count;
     let previousEnd = start;
     for (let i = 0; i < header.count; i += 1) {

@@ -30,8 +30,8 @@ export interface ForwardMessage {
   readonly ballot: Ballot;
   /** The sequence number. It starts again at 1 when the ballot changes or the sender restarts. */
   readonly number: number;
-  /** One or more concatenated command segments (see segment.ts), all with the same `runId`. */
-  readonly segments: Uint8Array;
+  /** One or more concatenated sub-batches (see sub-batch.ts), all with the same `runId`. */
+  readonly subBatches: Uint8Array;
 }
 
 /** The leader has received every forward message up to and including number `received`. */
@@ -240,7 +240,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'forward':
       fields.ballot(message.ballot);
       fields.u64(message.number);
-      return out.bytes(message.segments);
+      return out.bytes(message.subBatches);
     case 'forward-ack':
       fields.ballot(message.ballot);
       fields.u64(message.runId);
@@ -307,7 +307,7 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
   switch (kind) {
     case 'forward': {
       const ballot = fields.ballot();
-      return { kind, ballot, number: fields.u64(), segments: values.nextBytes(fields) };
+      return { kind, ballot, number: fields.u64(), subBatches: values.nextBytes(fields) };
     }
     case 'forward-ack': {
       const ballot = fields.ballot();

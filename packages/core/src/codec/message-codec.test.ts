@@ -5,7 +5,7 @@ import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message, SlotReport } from '../paxos/messages.ts';
 import { ballot, message } from '../../test/properties/arbitrary-messages.ts';
 import { BatchReader, sealBatch } from './batch.ts';
-import { checkSegment, encodeSegment } from './segment.ts';
+import { checkSubBatch, encodeSubBatch } from './sub-batch.ts';
 import { sealValue } from './checksum.ts';
 import { type Envelope, FrameWriter, frameHeaderBytes, readFrame } from './frame.ts';
 import {
@@ -55,7 +55,7 @@ const membership: Arbitrary<Membership> = fc
   .map(({ state, ...rest }) => (state === undefined ? rest : { ...rest, initialState: state }));
 const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
 const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
-  fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
+  fc.record({ kind: kind('forward'), ballot, number: slot, subBatches: bytes(900) }),
   fc.record({
     kind: kind('forward-ack'),
     ballot,
@@ -258,14 +258,14 @@ test('copies what it reads, so the frame buffer can be reused', () => {
   );
 });
 
-test('round-trips commands from several origins through segments and a batch', () => {
+test('round-trips commands from several origins through sub-batches and a batch', () => {
   const commands = fc.array(bytes(40), { minLength: 1, maxLength: 20 });
-  const segments = fc.array(commands, { maxLength: 5 });
+  const subBatches = fc.array(commands, { maxLength: 5 });
   const reader = new BatchReader();
   fc.assert(
-    fc.property(segments, slot, ballot, (lists, stampMs, sealedIn) => {
+    fc.property(subBatches, slot, ballot, (lists, stampMs, sealedIn) => {
       const encoded = lists.map((list, i) =>
-        encodeSegment({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),
+        encodeSubBatch({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),
       );
       reader.open(sealBatch(stampMs, sealedIn, encoded));
       const decoded = Array.from({ length: reader.count }, (_, i) =>
@@ -274,26 +274,26 @@ test('round-trips commands from several origins through segments and a batch', (
       expect(decoded).toEqual(lists.flat());
       expect(reader.timestampMs).toBe(stampMs);
       expect(reader.ballot).toEqual(sealedIn);
-      expect(reader.segments.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
+      expect(reader.subBatches.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
     }),
   );
 });
 
-test('throws only RSL_FRAME_INVALID when decoding a corrupt segment or batch', () => {
+test('throws only RSL_FRAME_INVALID when decoding a corrupt sub-batch or batch', () => {
   const reader = new BatchReader();
   const encoded = fc
     .tuple(bytes(60), fc.nat(), fc.nat({ max: 255 }))
     .map(([command, index, byte]) => {
       const header = { origin: 1, runId: 5, firstSequence: 1 };
       const valid = sealBatch(7, { configuration: 1, round: 1, proposer: 1 }, [
-        encodeSegment(header, [command, command]),
+        encodeSubBatch(header, [command, command]),
       ]).bytes;
       valid[index % valid.length] = byte;
       return valid;
     });
   fc.assert(
     fc.property(fc.oneof(bytes(120), encoded), (input) => {
-      for (const read of [() => checkSegment(input), () => reader.open(sealValue(input))]) {
+      for (const read of [() => checkSubBatch(input), () => reader.open(sealValue(input))]) {
         try {
           read();
         } catch (error) {

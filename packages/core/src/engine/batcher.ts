@@ -1,8 +1,8 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
  * leader. A batch is built from the queued commands when a slot is free and `BatchPacer` allows it.
- * A batch consists of *segments*, which are encoded lists of commands. Most segments can share a
- * batch, but an *exclusive* segment must be alone in its batch.
+ * A batch consists of *sub-batches*, which are encoded lists of commands. Most sub-batches can
+ * share a batch, but an *exclusive* sub-batch must be alone in its batch.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
@@ -11,7 +11,7 @@ import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
-import { encodeSegment, placementOf } from '../codec/segment.ts';
+import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
@@ -56,8 +56,8 @@ type Propose = (value: Value, isLast: boolean) => void;
 
 /** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
-/** A batch stores its segment count in 16 bits. */
-const segmentsMax = 65_535;
+/** A batch stores its sub-batch count in 16 bits. */
+const subBatchesMax = 65_535;
 /** How long the first batch of a new group waits for the versions and limits of all members. */
 const firstBatchWaitMsMax = 1_000;
 
@@ -66,9 +66,9 @@ export class Batcher {
   readonly #forwarder: Forwarder;
   readonly #forwardedToUs: ForwardQueue;
   readonly #pacer = new BatchPacer();
-  /** Holds segments until they are copied into a batch. */
+  /** Holds sub-batches until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** Batches, each a list of segments, that are waiting to be proposed in `#lastBallot`. */
+  /** Batches, each a list of sub-batches, that are waiting to be proposed in `#lastBallot`. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
@@ -91,8 +91,8 @@ export class Batcher {
       limits,
       {
         runId: proposals.runId,
-        takeSegments: (ballot, commandsMax, bytesMax) =>
-          proposals.takeSegments(ballot, commandsMax, Math.min(bytesMax, this.#batchBytesMax)),
+        takeSubBatches: (ballot, commandsMax, bytesMax) =>
+          proposals.takeSubBatches(ballot, commandsMax, Math.min(bytesMax, this.#batchBytesMax)),
       },
       send,
       options.links,
@@ -115,8 +115,8 @@ export class Batcher {
     // A batch is skipped if a batch from a higher ballot has already executed. Commands that are
     // still pending in a lower ballot can therefore never execute, so resend them.
     proposals.abandonOlderBallots(execution.highestBatchBallot);
-    // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
-    // will resend them, so proposing these copies could execute a command twice.
+    // Drop the deferred sub-batches when their ballot ends. The replicas that submitted the
+    // commands will resend them, so proposing these copies could execute a command twice.
     if (this.#deferred.length > 0 && (role !== 'phase2' || !sameBallot(ballot, this.#lastBallot)))
       this.#deferred = [];
     if (role !== 'phase2') {
@@ -186,7 +186,7 @@ export class Batcher {
     const { group } = this.#options;
     const timestampMs = group.timestampMs();
     if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
-    const segments = this.#nextSegments(ballot);
+    const subBatches = this.#nextSubBatches(ballot);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
@@ -194,23 +194,24 @@ export class Batcher {
     // member that this leader has not heard from. A settings change built now would restore 8 MiB,
     // so wait until the earlier leaders' slots have executed.
     if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
-    this.#addSettingsChange(view, segments);
-    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
+    this.#addSettingsChange(view, subBatches);
+    if (subBatches.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs))
+      return undefined;
     this.#lastBallot = ballot;
     this.#lastBatchAtMs = this.#options.clock.nowMs();
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    const value = sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
-    propose(value, segments[0] !== undefined && placementOf(segments[0]) === 'last');
+    const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, group.isTimeDisputed);
+    propose(value, subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last');
     return { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
   }
 
-  /** Returns the next batch's segments: shared ones, or a single exclusive one. Defers the rest. */
-  #nextSegments(ballot: Ballot): Uint8Array[] {
+  /** Returns the next batch's sub-batches: shared ones, or one exclusive one. Defers the rest. */
+  #nextSubBatches(ballot: Ballot): Uint8Array[] {
     if (this.#deferred.length === 0) {
-      const segments = this.#takeSegments(ballot);
-      if (segments.every(isShared)) return segments;
-      this.#deferred = splitAtExclusive(segments);
+      const subBatches = this.#takeSubBatches(ballot);
+      if (subBatches.every(isShared)) return subBatches;
+      this.#deferred = splitAtExclusive(subBatches);
     }
     return this.#deferred.shift() ?? [];
   }
@@ -228,18 +229,18 @@ export class Batcher {
   }
 
   /** Prepends a settings change to the batch if one is needed and no other change is in flight. */
-  #addSettingsChange(view: ReplicaView, segments: Uint8Array[]): void {
+  #addSettingsChange(view: ReplicaView, subBatches: Uint8Array[]): void {
     const { execution, group } = this.#options;
     const settings = group.targetSettings(execution.settings);
     if (settings === execution.settings || execution.executedThrough < this.#lastSettingsChangeSlot)
       return;
-    if (segments.length >= segmentsMax) return;
-    // An exclusive segment cannot share the batch, and may need the new settings, so defer it.
-    if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));
+    if (subBatches.length >= subBatchesMax) return;
+    // An exclusive sub-batch cannot share the batch, and may need the new settings, so defer it.
+    if (!subBatches.every(isShared)) this.#deferred.unshift(subBatches.splice(0));
     this.#lastSettingsChangeSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
-    segments.unshift(encodeSegment(header, [encodeControl({ kind: 'settings', settings })]));
+    subBatches.unshift(encodeSubBatch(header, [encodeControl({ kind: 'settings', settings })]));
   }
 
   get #batchBytesMax(): number {
@@ -248,7 +249,7 @@ export class Batcher {
   }
 
   /** Divides the batch's capacity between local and forwarded commands, so neither starves. */
-  #takeSegments(ballot: Ballot): Uint8Array[] {
+  #takeSubBatches(ballot: Ballot): Uint8Array[] {
     const { batchCommandsMax } = this.#options.limits;
     const batchBytesMax = this.#batchBytesMax;
     this.#preferForwarded = !this.#preferForwarded;
@@ -257,7 +258,7 @@ export class Batcher {
     }
     const sourceCount = this.#forwardedToUs.isEmpty ? 1 : 2;
     this.#scratch.clear();
-    const local = this.#options.proposals.takeSegments(
+    const local = this.#options.proposals.takeSubBatches(
       ballot,
       Math.max(1, Math.floor(batchCommandsMax / sourceCount)),
       Math.floor(batchBytesMax / sourceCount),
@@ -279,16 +280,16 @@ export class Batcher {
   }
 }
 
-const isShared = (segment: Uint8Array): boolean => placementOf(segment) === 'shared';
+const isShared = (subBatch: Uint8Array): boolean => placementOf(subBatch) === 'shared';
 
-/** Groups the segments into batches. Copies them, as they may be views into the scratch buffer. */
-function splitAtExclusive(segments: readonly Uint8Array[]): Uint8Array[][] {
+/** Groups sub-batches into batches. Copies them, as they may be views into the scratch buffer. */
+function splitAtExclusive(subBatches: readonly Uint8Array[]): Uint8Array[][] {
   const batches: Uint8Array[][] = [];
   let currentBatch: Uint8Array[] | undefined;
-  for (const segment of segments) {
-    if (currentBatch === undefined || !isShared(segment)) batches.push((currentBatch = []));
-    currentBatch.push(new Uint8Array(segment));
-    if (!isShared(segment)) currentBatch = undefined;
+  for (const subBatch of subBatches) {
+    if (currentBatch === undefined || !isShared(subBatch)) batches.push((currentBatch = []));
+    currentBatch.push(new Uint8Array(subBatch));
+    if (!isShared(subBatch)) currentBatch = undefined;
   }
   return batches;
 }

@@ -1,6 +1,6 @@
 /** Tests both sides of command forwarding. */
 import { expect, test } from 'vitest';
-import { checkSegment, encodeSegment } from '../codec/segment.ts';
+import { checkSubBatch, encodeSubBatch } from '../codec/sub-batch.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -82,7 +82,7 @@ const forward = (number: number, round = 1, runId = 7): ForwardMessage => ({
   kind: 'forward',
   ballot: ballot(round),
   number,
-  segments: encodeSegment({ origin: 2, runId, firstSequence: number }, [Uint8Array.of(number)]),
+  subBatches: encodeSubBatch({ origin: 2, runId, firstSequence: number }, [Uint8Array.of(number)]),
 });
 
 function createQueue(): ForwardQueue {
@@ -92,7 +92,7 @@ function createQueue(): ForwardQueue {
 }
 
 const sequences = (queue: ForwardQueue): number[] =>
-  queue.take(1_000, 1e6).map((segment) => checkSegment(segment).firstSequence);
+  queue.take(1_000, 1e6).map((subBatch) => checkSubBatch(subBatch).firstSequence);
 
 const acknowledged = (queue: ForwardQueue): number[] => {
   const acks: number[] = [];
@@ -193,20 +193,20 @@ test('rejects commands whose origin is not the sender', () => {
   );
 });
 
-test('accepts an oversized frame if each of its segments fits in a batch', () => {
-  // Segments are queued separately. With many sessions, a frame can hold more than one batch.
-  const segmentOf = (bytes: number): Uint8Array =>
-    encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [new Uint8Array(bytes)]);
+test('accepts an oversized frame if each of its sub-batches fits in a batch', () => {
+  // Sub-batches are queued separately. With many sessions, a frame can hold more than one batch.
+  const subBatchOf = (bytes: number): Uint8Array =>
+    encodeSubBatch({ origin: 2, runId: 7, firstSequence: 1 }, [new Uint8Array(bytes)]);
   const frameBytesMax = 4_096;
   const queue = new ForwardQueue({ ...defaultLimits, frameBytesMax });
   queue.setBallot(ballot(1));
-  const large = segmentOf(frameBytesMax / 4);
+  const large = subBatchOf(frameBytesMax / 4);
   const many = Uint8Array.from(Buffer.concat([large, large, large]));
-  queue.onForward(2, { ...forward(1), segments: many });
+  queue.onForward(2, { ...forward(1), subBatches: many });
   expect(queue.bytes).toBe(many.length);
-  queue.onForward(2, { ...forward(2), segments: segmentOf(frameBytesMax / 2) });
+  queue.onForward(2, { ...forward(2), subBatches: subBatchOf(frameBytesMax / 2) });
   expect(queue.bytes).toBe(many.length);
-  // The dropped segment does not block the frames after it.
+  // The dropped sub-batch does not block the frames after it.
   queue.onForward(2, forward(3));
   expect(queue.bytes).toBeGreaterThan(many.length);
   expect(acknowledged(queue)).toEqual([3]);

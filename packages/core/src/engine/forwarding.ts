@@ -1,6 +1,6 @@
 /**
  * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged. A
- * frame holds segments (encoded lists of commands). The leader accepts each frame once and in
+ * frame holds sub-batches (encoded lists of commands). The leader accepts each frame once and in
  * order, despite loss, duplication and reordering. On a new ballot, the follower drops its
  * unacknowledged frames and restarts the numbering; `ProposalQueue` decides what to send again.
  *
@@ -10,7 +10,7 @@
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '@rsl/bytes';
-import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
+import { checkSubBatches, iterateCommands, type SubBatchHeader } from '../codec/sub-batch.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { frameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
@@ -24,13 +24,13 @@ import type { CommandSource } from '../boundary.ts';
 
 export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
-type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
+type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSubBatches'>;
 
 /**
- * Returns the size of the largest segment that may join a batch. A batch must fit in one frame, and
- * the segments already in the batch may fill up to half of that frame.
+ * Returns the size of the largest sub-batch that may join a batch. A batch must fit in one frame,
+ * and the sub-batches already in the batch may fill up to half of that frame.
  */
-const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
+const subBatchBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
 /** The room before the first acknowledgment. Small, as the leader's limits may be very low. */
@@ -89,7 +89,7 @@ export class Forwarder {
       if (this.#sentCount === 0) this.#resendTimer.start(nowMs);
       this.#lastSentAtMs = nowMs;
       this.#sentCount += 1;
-      this.#sentBytes += forward.segments.length;
+      this.#sentBytes += forward.subBatches.length;
       this.#send(leader.id, forward);
     }
   }
@@ -101,17 +101,17 @@ export class Forwarder {
     if (this.#unacknowledged.length >= forwardsInFlightMax || isWindowFull) return undefined;
     const ballot = this.#ballot;
     const bytesMax = Math.min(batchBytesMax, this.#roomBytes - this.#sentBytes);
-    const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, bytesMax);
+    const taken = this.#proposals.takeSubBatches(ballot, batchCommandsMax, bytesMax);
     if (taken.length === 0) return undefined;
     this.#lastFrameNumber += 1;
-    const segments = concatSegments(taken);
+    const subBatches = concatSubBatches(taken);
     const forward: ForwardMessage = {
       kind: 'forward',
       ballot,
       number: this.#lastFrameNumber,
-      segments,
+      subBatches,
     };
-    this.#window.add(segments.length, nowMs);
+    this.#window.add(subBatches.length, nowMs);
     this.#unacknowledged.push(forward);
     invariant(
       () =>
@@ -148,10 +148,10 @@ export class Forwarder {
     if (received < lastAcknowledged) return;
     this.#roomBytes = roomBytes;
     this.#roomAtMs = nowMs;
-    for (const { number, segments } of this.#unacknowledged) {
+    for (const { number, subBatches } of this.#unacknowledged) {
       if (number > received || this.#sentCount === 0) break;
       this.#sentCount -= 1;
-      this.#sentBytes -= segments.length;
+      this.#sentBytes -= subBatches.length;
     }
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === countBefore) return;
@@ -188,7 +188,7 @@ export class ForwardQueue {
   #ballot: Ballot | undefined;
   readonly #sources = new Map<string, Source>();
   readonly #sourceIds = new Set<ReplicaId>();
-  #segments: Uint8Array[] = [];
+  #subBatches: Uint8Array[] = [];
   #bytes = 0;
 
   constructor(limits: Limits) {
@@ -196,7 +196,7 @@ export class ForwardQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#segments.length === 0;
+    return this.#subBatches.length === 0;
   }
 
   get bytes(): number {
@@ -211,68 +211,68 @@ export class ForwardQueue {
     this.#ballot = ballot;
     this.#sourceIds.clear();
     this.#sources.clear();
-    this.#segments = [];
+    this.#subBatches = [];
     this.#bytes = 0;
   }
 
   /**
-   * Queues a frame's segments. Throws RSL_FRAME_INVALID if one is malformed or not the sender's
+   * Queues a frame's sub-batches. Throws RSL_FRAME_INVALID if one is malformed or not the sender's
    * own.
    */
-  onForward(from: ReplicaId, { ballot, number, segments }: ForwardMessage): void {
+  onForward(from: ReplicaId, { ballot, number, subBatches }: ForwardMessage): void {
     if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;
-    const headers = checkSegments(segments);
+    const headers = checkSubBatches(subBatches);
     const [first] = headers;
     if (first === undefined || !headers.every((header) => isFrom(header, from, first.runId))) {
       throw frameError(
         `replica ${from} forwarded an empty list of commands, or commands that are not its own`,
       );
     }
-    checkControlCommands(segments, headers);
+    checkControlCommands(subBatches, headers);
     const source = this.#getOrAddSource(from, first.runId);
     if (source === undefined) return;
     source.needsAck = true;
     // Drop a duplicate or out-of-order frame. The sender resends all unacknowledged frames.
     if (number !== source.received + 1) return;
     const { forwardedBytesMax, frameBytesMax } = this.#limits;
-    // Drop a frame with a segment that is too large to propose, but count the frame as received.
+    // Drop a frame with a sub-batch that is too large to propose, but count the frame as received.
     // Otherwise it would block all later frames forever.
-    const bytesMax = segmentBytesMaxOf(frameBytesMax);
+    const bytesMax = subBatchBytesMaxOf(frameBytesMax);
     const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
     // A full queue drops the frame. An empty queue accepts even a frame above `forwardedBytesMax`,
     // which could otherwise never be accepted.
-    const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
+    const isFull = this.#bytes > 0 && this.#bytes + subBatches.length > forwardedBytesMax;
     if (!isOversized && isFull) return;
     source.received = number;
     if (isOversized) return;
     let offset = 0;
     for (const { bytes } of headers) {
-      this.#segments.push(segments.subarray(offset, offset + bytes));
+      this.#subBatches.push(subBatches.subarray(offset, offset + bytes));
       offset += bytes;
     }
-    this.#bytes += segments.length;
+    this.#bytes += subBatches.length;
     ensures(
-      () => this.#bytes <= Math.max(forwardedBytesMax, segments.length),
+      () => this.#bytes <= Math.max(forwardedBytesMax, subBatches.length),
       'forward-2: the queue is bounded',
     );
   }
 
-  /** Dequeues segments up to the given limits, but always at least one if any are queued. */
+  /** Dequeues sub-batches up to the given limits, but always at least one if any are queued. */
   take(commandsMax: number, bytesMax: number): Uint8Array[] {
     let count = 0;
     let bytes = 0;
     let commands = 0;
-    for (const segment of this.#segments) {
-      bytes += segment.length;
-      commands += u32At(segment, 4); // The command count in the segment header.
+    for (const subBatch of this.#subBatches) {
+      bytes += subBatch.length;
+      commands += u32At(subBatch, 4); // The command count in the sub-batch header.
       if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
       count += 1;
     }
-    const taken = this.#segments.splice(0, count);
-    for (const segment of taken) this.#bytes -= segment.length;
+    const taken = this.#subBatches.splice(0, count);
+    for (const subBatch of taken) this.#bytes -= subBatch.length;
     invariant(
-      () => this.#bytes === this.#segments.reduce((sum, { length }) => sum + length, 0),
-      'forward-3: the byte count matches the queued segments',
+      () => this.#bytes === this.#subBatches.reduce((sum, { length }) => sum + length, 0),
+      'forward-3: the byte count matches the queued sub-batches',
     );
     return taken;
   }
@@ -308,32 +308,32 @@ export class ForwardQueue {
   }
 }
 
-const isFrom = (header: SegmentHeader, from: ReplicaId, runId: number): boolean =>
+const isFrom = (header: SubBatchHeader, from: ReplicaId, runId: number): boolean =>
   header.origin === from && header.runId === runId && header.count > 0;
 
 /**
  * Throws if a control command (one that the library itself executes) is malformed. If such a
  * command were decided, it would crash every replica.
  */
-function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
+function checkControlCommands(subBatches: Uint8Array, headers: readonly SubBatchHeader[]): void {
   let offset = 0;
   for (const header of headers) {
     if (header.isControl) {
-      const segment = segments.subarray(offset, offset + header.bytes);
-      for (const command of iterateCommands(segment, header)) decodeControl(command);
+      const subBatch = subBatches.subarray(offset, offset + header.bytes);
+      for (const command of iterateCommands(subBatch, header)) decodeControl(command);
     }
     offset += header.bytes;
   }
 }
 
-function concatSegments(segments: readonly Uint8Array[]): Uint8Array {
-  const [only] = segments;
-  if (only !== undefined && segments.length === 1) return only;
-  const bytes = new Uint8Array(segments.reduce((sum, { length }) => sum + length, 0));
+function concatSubBatches(subBatches: readonly Uint8Array[]): Uint8Array {
+  const [only] = subBatches;
+  if (only !== undefined && subBatches.length === 1) return only;
+  const bytes = new Uint8Array(subBatches.reduce((sum, { length }) => sum + length, 0));
   let offset = 0;
-  for (const segment of segments) {
-    bytes.set(segment, offset);
-    offset += segment.length;
+  for (const subBatch of subBatches) {
+    bytes.set(subBatch, offset);
+    offset += subBatch.length;
   }
   return bytes;
 }

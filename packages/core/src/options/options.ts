@@ -8,7 +8,7 @@ import type {
   ReadLevel,
   ReplicaOptions,
 } from '../api/api.ts';
-import type { Placement } from '../codec/segment.ts';
+import type { Placement } from '../codec/sub-batch.ts';
 import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from '../errors/errors.ts';

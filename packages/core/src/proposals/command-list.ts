@@ -27,7 +27,7 @@ export function commandSizesOf(commands: CommandList): readonly [total: number, 
   return [total, largest];
 }
 
-/** The offsets become part of a segment's framing, so wrong ones would corrupt other commands. */
+/** The offsets become part of a sub-batch's framing, so wrong ones would corrupt other commands. */
 function checkedOffsetsOf({ bytes, offsets }: PackedCommands): Uint32Array {
   const length = lengthOf(bytes);
   if (!isUint32Array(offsets) || offsets.length === 0)

@@ -1,6 +1,6 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api/api.ts';
-import type { Placement } from '../codec/segment.ts';
+import type { Placement } from '../codec/sub-batch.ts';
 import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../api/diagnostics.ts';
 import { abortedError } from '../errors/errors.ts';
 import { checkInteger } from '../options/check-integer.ts';

@@ -1,7 +1,7 @@
-/** Tests how `ProposalQueue` builds segments for session commands. */
+/** Tests how `ProposalQueue` builds sub-batches for session commands. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api/api.ts';
-import { checkSegment, iterateCommands } from '../codec/segment.ts';
+import { checkSubBatch, iterateCommands } from '../codec/sub-batch.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { controlMarker, type SessionRef } from './proposal-ring.ts';
@@ -18,11 +18,13 @@ const sessionRef = (slot: number, acknowledged = 0): SessionRef => ({
   acknowledged,
 });
 
-/** Summarizes a segment as its session, its first sequence and its commands. */
-function summarize(segment: Uint8Array): readonly (string | number)[] {
-  const header = checkSegment(segment);
+/** Summarizes a sub-batch as its session, its first sequence and its commands. */
+function summarize(subBatch: Uint8Array): readonly (string | number)[] {
+  const header = checkSubBatch(subBatch);
   const { firstSequence, isControl, session } = header;
-  const texts = [...iterateCommands(segment, header)].map((bytes) => Buffer.from(bytes).toString());
+  const texts = [...iterateCommands(subBatch, header)].map((bytes) =>
+    Buffer.from(bytes).toString(),
+  );
   if (session === undefined) return [isControl ? 'control' : 'plain', firstSequence, ...texts];
   const { slot, offset, acknowledged } = session;
   const label = `${slot}.${offset} from ${session.firstSequence}, has ${acknowledged}`;
@@ -30,7 +32,7 @@ function summarize(segment: Uint8Array): readonly (string | number)[] {
 }
 
 const takeAll = (queue: ProposalQueue, round = 1): (readonly (string | number)[])[] =>
-  queue.takeSegments(ballot(round), 100, 10_000).map(summarize);
+  queue.takeSubBatches(ballot(round), 100, 10_000).map(summarize);
 
 function add(
   queue: ProposalQueue,
@@ -41,7 +43,7 @@ function add(
   return queue.add(texts.split(' ').map(bytesOf), noListener, 1e9, session, first);
 }
 
-test('uses separate segments for each session, control commands and plain commands', () => {
+test('uses separate sub-batches for each session, control commands and plain commands', () => {
   // Consecutive sequences must not join two different sessions.
   const queue = createQueue();
   const [sessionA, sessionB] = [sessionRef(8), sessionRef(9)];
@@ -60,7 +62,7 @@ test('uses separate segments for each session, control commands and plain comman
   expect(takeAll(queue)).toEqual([]);
 });
 
-test('combines consecutive calls of one session into one segment', () => {
+test('combines consecutive calls of one session into one sub-batch', () => {
   const queue = createQueue();
   const sessionA = sessionRef(8);
   add(queue, 'a b', sessionA, 1);
@@ -68,8 +70,8 @@ test('combines consecutive calls of one session into one segment', () => {
   expect(takeAll(queue)).toEqual([['8.1 from 1, has 0', 1, 'a', 'b', 'c']]);
 });
 
-test('starts a new segment at a gap in the session sequences', () => {
-  // The client relays 1, 2 and 5. In a single segment, 5 would become 3.
+test('starts a new sub-batch at a gap in the session sequences', () => {
+  // The client relays 1, 2 and 5. In a single sub-batch, 5 would become 3.
   const queue = createQueue();
   const sessionA = sessionRef(8);
   add(queue, 'a b', sessionA, 1);
@@ -104,14 +106,14 @@ test('uses the current acknowledged sequence on each send', () => {
   expect(takeAll(queue, 2)).toEqual([['8.1 from 5, has 4', 1, 'a']]);
 });
 
-test('keeps segments within both limits, including their headers', () => {
+test('keeps sub-batches within both limits, including their headers', () => {
   const queue = createQueue();
   for (let slot = 1; slot <= 20; slot += 1) add(queue, 'abcd', sessionRef(slot), 1);
-  // Each segment has a 64-byte header, a 4-byte end offset and a 4-byte command.
-  expect(queue.takeSegments(ballot(1), 100, 3 * 72)).toHaveLength(3);
-  expect(queue.takeSegments(ballot(1), 100, 4 * 72 - 1)).toHaveLength(3);
-  expect(queue.takeSegments(ballot(1), 5, 1e6)).toHaveLength(5);
-  expect(queue.takeSegments(ballot(1), 100, 1), 'at least one').toHaveLength(1);
+  // Each sub-batch has a 64-byte header, a 4-byte end offset and a 4-byte command.
+  expect(queue.takeSubBatches(ballot(1), 100, 3 * 72)).toHaveLength(3);
+  expect(queue.takeSubBatches(ballot(1), 100, 4 * 72 - 1)).toHaveLength(3);
+  expect(queue.takeSubBatches(ballot(1), 5, 1e6)).toHaveLength(5);
+  expect(queue.takeSubBatches(ballot(1), 100, 1), 'at least one').toHaveLength(1);
   expect(queue.queuedCount).toBe(8);
 });
 

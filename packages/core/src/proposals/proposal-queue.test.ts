@@ -1,7 +1,7 @@
 /** Tests ordering, requeueing, deadlines and limits in `ProposalQueue`. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api/api.ts';
-import { checkSegment } from '../codec/segment.ts';
+import { checkSubBatch } from '../codec/sub-batch.ts';
 import type { RslError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -35,40 +35,40 @@ function setUp(limits: Partial<Limits> = {}): { proposals: ProposalQueue; caller
 const commands = (count: number, bytes = 8): Uint8Array[] =>
   Array.from({ length: count }, () => new Uint8Array(bytes));
 
-const headerOf = (segment: Uint8Array | undefined) => checkSegment(segment ?? noBytes);
+const headerOf = (subBatch: Uint8Array | undefined) => checkSubBatch(subBatch ?? noBytes);
 
 test('takes commands in call order, up to the limit', () => {
   const { proposals, caller } = setUp();
   const first = proposals.add(commands(5), caller, 100);
   proposals.add(commands(5), caller, 100);
-  const firstHeader = headerOf(proposals.takeSegment(ballot(1), 7, 10_000));
+  const firstHeader = headerOf(proposals.takeSubBatch(ballot(1), 7, 10_000));
   expect(firstHeader).toMatchObject({ origin: 3, runId: 7, firstSequence: first, count: 7 });
-  const secondHeader = headerOf(proposals.takeSegment(ballot(1), 7, 10_000));
+  const secondHeader = headerOf(proposals.takeSubBatch(ballot(1), 7, 10_000));
   expect(secondHeader).toMatchObject({ firstSequence: first + 7, count: 3 });
-  expect(proposals.takeSegment(ballot(1), 7, 10_000)).toBeUndefined();
+  expect(proposals.takeSubBatch(ballot(1), 7, 10_000)).toBeUndefined();
 });
 
-test('puts a command that exceeds the byte limit in a separate segment', () => {
+test('puts a command that exceeds the byte limit in a separate sub-batch', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2, 5_000), caller, 100);
-  expect(headerOf(proposals.takeSegment(ballot(1), 10, 1_000)).count).toBe(1);
-  expect(headerOf(proposals.takeSegment(ballot(1), 10, 1_000)).count).toBe(1);
+  expect(headerOf(proposals.takeSubBatch(ballot(1), 10, 1_000)).count).toBe(1);
+  expect(headerOf(proposals.takeSubBatch(ballot(1), 10, 1_000)).count).toBe(1);
 });
 
 test('requeues only the pending commands that were sent in a lower ballot', () => {
   const { proposals, caller } = setUp();
   const first = proposals.add(commands(6), caller, 100);
-  proposals.takeSegment(ballot(1), 2, 10_000);
-  proposals.takeSegment(ballot(2), 2, 10_000);
+  proposals.takeSubBatch(ballot(1), 2, 10_000);
+  proposals.takeSubBatch(ballot(2), 2, 10_000);
   proposals.resolve(first, noBytes);
   proposals.abandonOlderBallots(ballot(2));
   expect(proposals.queuedCount).toBe(3);
   // Sequence 2 is requeued, 3 and 4 are in flight in ballot 2, and 5 and 6 were never sent.
-  expect(headerOf(proposals.takeSegment(ballot(2), 10, 10_000))).toMatchObject({
+  expect(headerOf(proposals.takeSubBatch(ballot(2), 10, 10_000))).toMatchObject({
     firstSequence: first + 1,
     count: 1,
   });
-  expect(headerOf(proposals.takeSegment(ballot(2), 10, 10_000))).toMatchObject({
+  expect(headerOf(proposals.takeSubBatch(ballot(2), 10, 10_000))).toMatchObject({
     firstSequence: first + 4,
     count: 2,
   });
@@ -79,7 +79,7 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
 test('delivers a duplicate result only once', () => {
   const { proposals, caller } = setUp();
   const first = proposals.add(commands(1), caller, 100);
-  proposals.takeSegment(ballot(1), 1, 1_000);
+  proposals.takeSubBatch(ballot(1), 1, 1_000);
   proposals.resolve(first, noBytes);
   proposals.resolve(first, noBytes);
   expect(caller.results).toEqual([0]);
@@ -90,7 +90,7 @@ test('a deadline error says whether the command was sent', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2), caller, 100);
   proposals.add(commands(1), caller, 200);
-  proposals.takeSegment(ballot(1), 1, 1_000);
+  proposals.takeSubBatch(ballot(1), 1, 1_000);
   proposals.expire(99);
   expect(caller.errors).toEqual([]);
   proposals.expire(100);
@@ -114,7 +114,7 @@ test('lets a listener cancel another expired command', () => {
 test('fails sent and unsent commands with different outcomes on close', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2), caller, 100);
-  proposals.takeSegment(ballot(1), 1, 1_000);
+  proposals.takeSubBatch(ballot(1), 1, 1_000);
   proposals.onReplicaStopped(undefined);
   expect(caller.errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_CLOSED not-executed']);
   expect(proposals.pendingCount).toBe(0);
@@ -133,11 +133,11 @@ test('preserves pending commands when the ring grows', () => {
   let sequence = 1;
   for (let round = 0; round < 50; round += 1) {
     proposals.add(commands(100), caller, 1e9);
-    proposals.takeSegment(ballot(1), 60, 1e6);
+    proposals.takeSubBatch(ballot(1), 60, 1e6);
     for (let i = 0; i < 40; i += 1) proposals.resolve(sequence + i, noBytes);
     sequence += 40;
   }
-  while (proposals.takeSegment(ballot(1), 1_000, 1e6) !== undefined);
+  while (proposals.takeSubBatch(ballot(1), 1_000, 1e6) !== undefined);
   for (; sequence <= 5_000; sequence += 1) proposals.resolve(sequence, noBytes);
   expect(caller.results).toHaveLength(5_000);
   expect(proposals.pendingCount).toBe(0);
@@ -155,19 +155,19 @@ test('lets a listener propose from its result callback', () => {
   };
   proposals.add(commands(1), listener, 1e9);
   for (let sequence = 1; remaining > 0; sequence += 1) {
-    proposals.takeSegment(ballot(1), 1, 1e6);
+    proposals.takeSubBatch(ballot(1), 1, 1e6);
     proposals.resolve(sequence, noBytes);
   }
   expect(remaining).toBe(0);
 });
 
-test("keeps segments small enough for any member until the group's size limit is known", () => {
+test("keeps sub-batches small enough for any member until the group's size limit is known", () => {
   const options = { self: 3, runId: 7, limits: defaultLimits, awaitsCommandSizeLimit: true };
   const proposals = new ProposalQueue(options);
   proposals.add(commands(100, 1_000), new Caller(), 1_000);
-  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(31);
+  expect(headerOf(proposals.takeSubBatch(ballot(1), 100, 1_000_000)).count).toBe(31);
   proposals.setGroupSizeLimit(1_000_000);
-  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(69);
+  expect(headerOf(proposals.takeSubBatch(ballot(1), 100, 1_000_000)).count).toBe(69);
 });
 
 test('refuses a command that is not a Uint8Array', () => {
@@ -189,7 +189,7 @@ test('a range of results spans calls, and skips the commands that have already e
     };
     proposals.add(commands(3), listener, 100);
   }
-  proposals.takeSegment(ballot(1), 6, 10_000);
+  proposals.takeSubBatch(ballot(1), 6, 10_000);
   proposals.cancel(5, 'aborted');
   const bytes = Uint8Array.of(9, 1, 2, 3, 4, 5, 6);
   proposals.resolveRange(1, 6, { bytes, offsets: Uint32Array.of(0, 1, 2, 3, 4, 5, 6, 7) }, 1);

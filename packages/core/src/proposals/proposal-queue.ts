@@ -1,7 +1,7 @@
 /**
  * Holds each local command until its result arrives, with no object, promise or closure per
  * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
- * some ballot in a *segment* (an encoded run of commands). Commands added together form a *call*.
+ * some ballot in a *sub-batch* (an encoded run of commands). Commands added together form a *call*.
  *
  * A command without a session is not deduplicated. After a leader change, it is queued again only
  * when its first copy can no longer execute. That is the case once a batch created in a higher
@@ -15,13 +15,13 @@ import { copyBytes } from '@rsl/bytes';
 import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import {
-  segmentHeaderBytesOf,
+  subBatchHeaderBytesOf,
   encodedCommandBytesOf,
-  segmentHeaderBytesMax,
+  subBatchHeaderBytesMax,
   type Placement,
-  type SegmentFields,
-  type SegmentSession,
-} from '../codec/segment.ts';
+  type SubBatchFields,
+  type SubBatchSession,
+} from '../codec/sub-batch.ts';
 import { abortedError, commandTooLargeError, OverloadedError, RslError } from '../errors/errors.ts';
 import { alwaysFitsBytes, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
@@ -106,7 +106,7 @@ export class ProposalQueue {
     return this.#tail;
   }
 
-  /** The sequence that `takeSegment` starts with, or `nextSequence` if no command is queued. */
+  /** The sequence that `takeSubBatch` starts with, or `nextSequence` if no command is queued. */
   get firstQueued(): number {
     if (this.#queuedCount === 0) return this.#tail;
     this.#seekQueued();
@@ -195,7 +195,7 @@ export class ProposalQueue {
   }
 
   /**
-   * Requests a separate slot for an unsent command. The command is sent in its own segment, whose
+   * Requests a separate slot for an unsent command. The command is sent in its own sub-batch, whose
    * header carries `placement` to the leader.
    */
   setPlacement(sequence: number, placement: Placement): void {
@@ -231,8 +231,8 @@ export class ProposalQueue {
     return commandTooLargeError(bytes, this.#groupBytesMax ?? 0, limit);
   }
 
-  /** Encodes the next queued commands as a segment, and marks them as sent in `ballot`. */
-  takeSegment(
+  /** Encodes the next queued commands as a sub-batch, and marks them as sent in `ballot`. */
+  takeSubBatch(
     ballot: Ballot,
     commandsMax: number,
     bytesMax: number,
@@ -243,20 +243,20 @@ export class ProposalQueue {
     const from = this.#cursor;
     const header = this.#headerAt(from);
     const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsCommandSizeLimit;
-    const segmentBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
+    const subBatchBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
     this.#cursor = this.#markSent(
       from,
       commandsMax,
-      segmentBytesMax - segmentHeaderBytesOf(header),
+      subBatchBytesMax - subBatchHeaderBytesOf(header),
     );
     this.#queuedCount -= this.#cursor - from;
     this.#addSentRange(ballot, from, this.#cursor);
-    ensures(() => this.#cursor > from, 'proposals-1: a segment has at least one command');
-    return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
+    ensures(() => this.#cursor > from, 'proposals-1: a sub-batch has at least one command');
+    return this.#ring.encodeSubBatch(header, from, this.#cursor, scratch);
   }
 
   /**
-   * Marks as sent the queued commands that fit in one segment, starting at `from`. Returns the
+   * Marks as sent the queued commands that fit in one sub-batch, starting at `from`. Returns the
    * sequence after the last marked command.
    */
   #markSent(from: number, commandsMax: number, bytesMax: number): number {
@@ -270,7 +270,7 @@ export class ProposalQueue {
       const index = ring.indexOf(s);
       if (!isQueued(states[index]) || versions[index] !== version) return s;
       if (s === call.to) {
-        if (!canShareSegment(call, ring.callOf(s))) return s;
+        if (!canShareSubBatch(call, ring.callOf(s))) return s;
         call = ring.callOf(s);
       }
       bytes += encodedCommandBytesOf(ring.byteLengthAt(index));
@@ -281,39 +281,42 @@ export class ProposalQueue {
   }
 
   /**
-   * Encodes queued commands until `commandsMax` or `bytesMax` is reached. Returns several segments
-   * if the commands cannot share one, for example because their sessions differ.
+   * Encodes queued commands until `commandsMax` or `bytesMax` is reached. Returns several
+   * sub-batches if the commands cannot share one, for example because their sessions differ.
    */
-  takeSegments(
+  takeSubBatches(
     ballot: Ballot,
     commandsMax: number,
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[] {
-    const segments: Uint8Array[] = [];
+    const subBatches: Uint8Array[] = [];
     const queuedBefore = this.#queuedCount;
-    for (let bytes = 0; bytes < bytesMax || segments.length === 0; ) {
+    for (let bytes = 0; bytes < bytesMax || subBatches.length === 0; ) {
       const commandsLeft = commandsMax - (queuedBefore - this.#queuedCount);
-      if (commandsLeft <= 0 || (segments.length > 0 && this.#nextSegmentBytes > bytesMax - bytes))
+      if (
+        commandsLeft <= 0 ||
+        (subBatches.length > 0 && this.#nextSubBatchBytes > bytesMax - bytes)
+      )
         break;
-      const segment = this.takeSegment(ballot, commandsLeft, bytesMax - bytes, scratch);
-      if (segment === undefined) break;
-      segments.push(segment);
-      bytes += segment.length;
+      const subBatch = this.takeSubBatch(ballot, commandsLeft, bytesMax - bytes, scratch);
+      if (subBatch === undefined) break;
+      subBatches.push(subBatch);
+      bytes += subBatch.length;
     }
-    return segments;
+    return subBatches;
   }
 
   #seekQueued(): void {
     while (!isQueued(this.#ring.states[this.#ring.indexOf(this.#cursor)])) this.#cursor += 1;
   }
 
-  /** An upper bound on the size of a segment with only the next queued command; 0 if none. */
-  get #nextSegmentBytes(): number {
+  /** An upper bound on the size of a sub-batch with only the next queued command; 0 if none. */
+  get #nextSubBatchBytes(): number {
     if (this.#queuedCount === 0) return 0;
     this.#seekQueued();
     const bytes = this.#ring.byteLengthAt(this.#ring.indexOf(this.#cursor));
-    return segmentHeaderBytesMax + encodedCommandBytesOf(bytes);
+    return subBatchHeaderBytesMax + encodedCommandBytesOf(bytes);
   }
 
   #addSentRange(ballot: Ballot, from: number, to: number): void {
@@ -325,13 +328,13 @@ export class ProposalQueue {
     }
   }
 
-  #headerAt(firstSequence: number): SegmentFields {
+  #headerAt(firstSequence: number): SubBatchFields {
     const { self: origin, runId } = this.#options;
     const call = this.#ring.callOf(firstSequence);
     const version = this.#ring.versions[this.#ring.indexOf(firstSequence)] as number;
     const placement = this.#placements.get(firstSequence) ?? 'shared';
     const isControl = call.session === controlMarker;
-    const session = segmentSessionOf(call, firstSequence);
+    const session = subBatchSessionOf(call, firstSequence);
     return { origin, runId, firstSequence, version, placement, isControl, session };
   }
 
@@ -594,13 +597,13 @@ export class ProposalQueue {
 }
 
 /** True if both calls have the same session (or none), with no gap in the session's numbering. */
-function canShareSegment({ session, sessionSequenceDelta }: Call, next: Call): boolean {
+function canShareSubBatch({ session, sessionSequenceDelta }: Call, next: Call): boolean {
   if (session !== next.session) return false;
   if (session === undefined || session === controlMarker) return true;
   return sessionSequenceDelta === next.sessionSequenceDelta;
 }
 
-function segmentSessionOf(call: Call, sequence: number): SegmentSession | undefined {
+function subBatchSessionOf(call: Call, sequence: number): SubBatchSession | undefined {
   if (call.session === undefined || call.session === controlMarker) return undefined;
   const { slot, offset, acknowledged } = call.session;
   return { slot, offset, firstSequence: sequence + call.sessionSequenceDelta, acknowledged };

@@ -4,7 +4,7 @@
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
-import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
+import { type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
 import { isPacked } from './command-list.ts';
 
 /** A client session. `slot` and `offset` locate the command that opened the session. */
@@ -131,25 +131,25 @@ export class ProposalRing {
     return (this.#ends[index] as number) - (this.#starts[index] as number);
   }
 
-  /** Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. */
-  encodeSegment(
-    header: SegmentFields,
+  /** Encodes the commands numbered [from, to) as a sub-batch, the unit sent to a leader. */
+  encodeSubBatch(
+    header: SubBatchFields,
     from: number,
     to: number,
     scratch?: ScratchBuffer,
   ): Uint8Array {
     let size = 0;
     for (let s = from; s < to; s += 1) size += this.byteLengthAt(this.indexOf(s));
-    const segment = new SegmentWriter(header, to - from, size, scratch);
+    const subBatch = new SubBatchWriter(header, to - from, size, scratch);
     for (let s = from; s < to; ) {
       const call = this.callOf(s);
       for (const end = Math.min(to, call.to); s < end; s += 1) {
         const i = this.indexOf(s);
         const bytes = call.packed ?? (this.#buffers[i] as Uint8Array);
-        segment.add(bytes, this.#starts[i] as number, this.#ends[i] as number);
+        subBatch.add(bytes, this.#starts[i] as number, this.#ends[i] as number);
       }
     }
-    return segment.end();
+    return subBatch.end();
   }
 
   get #arrays(): Record<number, unknown>[] {

@@ -1,5 +1,5 @@
 /** Converts the identity of a client session between its object form and its string form. */
-import type { SessionKey } from '../codec/segment.ts';
+import type { SessionKey } from '../codec/sub-batch.ts';
 
 export type { SessionKey };
 

@@ -17,20 +17,20 @@ import type { Value } from '../paxos/value.ts';
 import {
   decodeNumber,
   decodeProgress,
-  decodeSegmentRecord,
+  decodeSubBatchRecord,
   type ProgressRecord,
 } from './ring-records.ts';
 import type { RingReader } from './ring.ts';
 import { serializeError } from './serialized-error.ts';
 import type { SlotFeed } from './slot-feed.ts';
-import { StagedSegments } from './staged-segments.ts';
+import { StagedSubBatches } from './staged-sub-batches.ts';
 import {
   cancelReadRecordKind,
   checksumsRecordKind,
   type EngineEvent,
   progressRecordKind,
   readRecordKind,
-  segmentRecordKind,
+  subBatchRecordKind,
 } from './messages.ts';
 
 export interface ApplicationProxyOptions {
@@ -54,8 +54,8 @@ export interface ApplicationProxyOptions {
 
 export class ApplicationProxy implements Application {
   readonly #options: ApplicationProxyOptions;
-  /** The encoded commands that are waiting to be proposed, grouped into *segments*. */
-  readonly commands: StagedSegments;
+  /** The encoded commands that are waiting to be proposed, grouped into *sub-batches*. */
+  readonly commands: StagedSubBatches;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,
     timeMs: 0,
@@ -80,7 +80,7 @@ export class ApplicationProxy implements Application {
 
   constructor(options: ApplicationProxyOptions) {
     this.#options = options;
-    this.commands = new StagedSegments(options.runId, options.releasedBytes);
+    this.commands = new StagedSubBatches(options.runId, options.releasedBytes);
   }
 
   readonly leadership = {
@@ -164,9 +164,9 @@ export class ApplicationProxy implements Application {
 
   #onRecord(kind: number, bytes: Uint8Array): void {
     switch (kind) {
-      case segmentRecordKind: {
-        const { ballot, segment } = decodeSegmentRecord(bytes);
-        return this.commands.add(ballot, segment);
+      case subBatchRecordKind: {
+        const { ballot, subBatch } = decodeSubBatchRecord(bytes);
+        return this.commands.add(ballot, subBatch);
       }
       case progressRecordKind:
         return this.#onProgress(decodeProgress(bytes));

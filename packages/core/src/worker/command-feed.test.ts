@@ -10,14 +10,14 @@ import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { SharedStatusReader, allocateSharedStatus, SharedStatusWriter } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
-import { decodeNumber, decodeProgress, decodeSegmentRecord } from './ring-records.ts';
+import { decodeNumber, decodeProgress, decodeSubBatchRecord } from './ring-records.ts';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
-import { StagedSegments, StagingCredit } from './staged-segments.ts';
+import { StagedSubBatches, StagingCredit } from './staged-sub-batches.ts';
 import {
   cancelReadRecordKind,
   progressRecordKind,
   readRecordKind,
-  segmentRecordKind,
+  subBatchRecordKind,
 } from './messages.ts';
 
 const clock: Clock = { nowMs: () => 0, wallMs: () => 0, everyMs: () => () => {}, defer() {} };
@@ -57,7 +57,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     limits,
   };
   const feed = new CommandFeed(options, 0);
-  const staged = new StagedSegments(7, creditMemory);
+  const staged = new StagedSubBatches(7, creditMemory);
   const reader = new RingReader(memory);
   const statusWriter = new SharedStatusWriter(statusMemory);
   return {
@@ -72,10 +72,10 @@ function createFixture(overrides: Partial<Limits> = {}) {
       const records: string[] = [];
       while (
         reader.read((kind, bytes) => {
-          if (kind === segmentRecordKind) {
-            const { ballot: segmentBallot, segment } = decodeSegmentRecord(bytes);
-            staged.add(segmentBallot, segment);
-            records.push(`commands in ${segmentBallot.round}`);
+          if (kind === subBatchRecordKind) {
+            const { ballot: subBatchBallot, subBatch } = decodeSubBatchRecord(bytes);
+            staged.add(subBatchBallot, subBatch);
+            records.push(`commands in ${subBatchBallot.round}`);
           } else if (kind === progressRecordKind)
             records.push(`executed ${decodeProgress(bytes).executedThrough}`);
           else if (kind === readRecordKind) records.push(`read ${decodeNumber(bytes)}`);
@@ -137,12 +137,12 @@ test('sends no more than the staging limit and keeps the rest queued', () => {
   expect(application.commands.queuedCount).toBe(7);
   feed.pump();
   expect(drain()).toEqual([]);
-  staged.takeSegments(ballot(1), 1, 1);
+  staged.takeSubBatches(ballot(1), 1, 1);
   feed.pump();
   expect(drain()).toHaveLength(1);
 });
 
-test('does not lose segments that do not fit in the ring', () => {
+test('does not lose sub-batches that do not fit in the ring', () => {
   const { feed, setLeader, propose, drain } = createFixture();
   setLeader(1);
   for (let i = 0; i < 10; i += 1) propose(1_000);

@@ -10,15 +10,15 @@ import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SharedStatusReader } from './shared-status.ts';
-import { encodeNumber, encodeProgress, encodeSegmentRecord } from './ring-records.ts';
+import { encodeNumber, encodeProgress, encodeSubBatchRecord } from './ring-records.ts';
 import type { RingWriter } from './ring.ts';
-import type { StagingCredit } from './staged-segments.ts';
+import type { StagingCredit } from './staged-sub-batches.ts';
 import {
   cancelReadRecordKind,
   checksumsRecordKind,
   progressRecordKind,
   readRecordKind,
-  segmentRecordKind,
+  subBatchRecordKind,
 } from './messages.ts';
 
 export interface CommandFeedOptions {
@@ -40,8 +40,8 @@ export class CommandFeed {
   #areChecksumsDue = false;
   #unsentRead: ReadId | undefined;
   #canceledReads: ReadId[] = [];
-  /** Segments (encoded runs of commands) taken from the queue and waiting for space in the ring. */
-  #unsentSegments: (readonly Uint8Array[])[] = [];
+  /** Sub-batches (encoded runs of commands) taken from the queue, waiting for space in the ring. */
+  #unsentSubBatches: (readonly Uint8Array[])[] = [];
 
   /** `executedThrough` is the last slot executed so far, or 0 if there is none. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
@@ -112,25 +112,29 @@ export class CommandFeed {
     const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
     commands.abandonOlderBallots(progress.highestBatchBallot);
-    while (this.#flushSegments() && commands.queuedCount > 0 && credit.availableBytes > 0) {
+    while (this.#flushSubBatches() && commands.queuedCount > 0 && credit.availableBytes > 0) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;
       const { payloadBytesMax } = progress.settings;
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes, payloadBytesMax);
-      const segments = commands.takeSegments(ballot, this.#commandsMax, bytesMax);
-      if (segments.length === 0) return;
-      for (const segment of segments) {
-        credit.consume(segment.length);
-        this.#unsentSegments.push(encodeSegmentRecord(ballot, segment));
+      const subBatches = commands.takeSubBatches(ballot, this.#commandsMax, bytesMax);
+      if (subBatches.length === 0) return;
+      for (const subBatch of subBatches) {
+        credit.consume(subBatch.length);
+        this.#unsentSubBatches.push(encodeSubBatchRecord(ballot, subBatch));
       }
     }
   }
 
-  /** Returns true once all buffered segments are in the ring. */
-  #flushSegments(): boolean {
-    for (let next = this.#unsentSegments[0]; next !== undefined; next = this.#unsentSegments[0]) {
-      if (!this.#options.ring.tryWrite(segmentRecordKind, next)) return false;
-      this.#unsentSegments.shift();
+  /** Returns true once all buffered sub-batches are in the ring. */
+  #flushSubBatches(): boolean {
+    for (
+      let next = this.#unsentSubBatches[0];
+      next !== undefined;
+      next = this.#unsentSubBatches[0]
+    ) {
+      if (!this.#options.ring.tryWrite(subBatchRecordKind, next)) return false;
+      this.#unsentSubBatches.shift();
     }
     return true;
   }

@@ -28,7 +28,7 @@ import { deserializeError } from './serialized-error.ts';
 import { decodeSlotRecord } from './ring-records.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
 import { RingReader, RingWriter } from './ring.ts';
-import { StagingCredit } from './staged-segments.ts';
+import { StagingCredit } from './staged-sub-batches.ts';
 import {
   wakeMessage,
   type EngineEvent,

@@ -297,7 +297,7 @@ export class EngineWorker {
     const counters = {
       ...status.counters,
       slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
-      segmentsDropped: this.#application.commands.droppedCount, // Commands sent to an old leader.
+      subBatchesDropped: this.#application.commands.droppedCount, // Commands sent to an old leader.
       logLinesDropped: this.#events.logLinesDropped,
     };
     const resetCount = this.#metricsResetCount;

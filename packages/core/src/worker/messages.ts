@@ -24,8 +24,8 @@ import type { EventPayload } from '../api/events.ts';
 
 /** The only record kind in the `slots` ring buffer: a decided slot. */
 export const slotRecordKind = 1;
-/** The record kinds in the `commands` ring buffer. A segment is a sequence of encoded commands. */
-export const segmentRecordKind = 1;
+/** The record kinds in the `commands` ring buffer. A sub-batch is a run of encoded commands. */
+export const subBatchRecordKind = 1;
 export const progressRecordKind = 2;
 export const readRecordKind = 3;
 export const cancelReadRecordKind = 4;

@@ -34,16 +34,16 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
   proposer,
 ];
 
-/** Encodes `segment`, a sequence of commands, with the ballot of the leader it is meant for. */
-export const encodeSegmentRecord = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
-  encodeNumbers(ballotNumbers(ballot)),
-  segment,
-];
+/** Encodes `subBatch`, a sequence of commands, with the ballot of the leader it is meant for. */
+export const encodeSubBatchRecord = (
+  ballot: Ballot,
+  subBatch: Uint8Array,
+): readonly Uint8Array[] => [encodeNumbers(ballotNumbers(ballot)), subBatch];
 
-export function decodeSegmentRecord(bytes: Uint8Array): { ballot: Ballot; segment: Uint8Array } {
+export function decodeSubBatchRecord(bytes: Uint8Array): { ballot: Ballot; subBatch: Uint8Array } {
   const [configuration = 0, round = 0, proposer = 0] = decodeNumbers(bytes, 3);
-  const segment = copyBytes(bytes, 3 * bytesPerNumber);
-  return { ballot: { configuration, round, proposer }, segment };
+  const subBatch = copyBytes(bytes, 3 * bytesPerNumber);
+  return { ballot: { configuration, round, proposer }, subBatch };
 }
 
 /** Stands for an undefined `wakeAtMs` or `nextExpiryInMs`. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment } from '../../src/codec/segment.ts';
+import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
@@ -28,13 +28,13 @@ function createFixture(skip: readonly number[]) {
   return { executed, runner, proposals, listener, outcomes };
 }
 
-const remoteSegment = (text: string): Uint8Array =>
-  encodeSegment({ origin: 2, runId: 3, firstSequence: 1 }, [command(text)]);
+const remoteSubBatch = (text: string): Uint8Array =>
+  encodeSubBatch({ origin: 2, runId: 3, firstSequence: 1 }, [command(text)]);
 
 test('executes every slot except the skipped one', () => {
   const { executed, runner } = createFixture([2]);
   for (const [i, text] of ['a', 'poison', 'b'].entries()) {
-    runner.execute(i + 1, sealBatch(10 * i, ballot(1, 2), [remoteSegment(text)]), true);
+    runner.execute(i + 1, sealBatch(10 * i, ballot(1, 2), [remoteSubBatch(text)]), true);
   }
   expect(executed).toEqual(['1 a', '3 b']);
   const { executedThrough, skippedBatches, commandsExecuted } = runner;
@@ -44,9 +44,9 @@ test('executes every slot except the skipped one', () => {
 test('a skipped slot still advances replicated time and the highest batch ballot', () => {
   // Otherwise, skipping a slot would change which of the later batches are void.
   const { executed, runner } = createFixture([1]);
-  runner.execute(1, sealBatch(50, ballot(3, 2), [remoteSegment('poison')]), true);
-  runner.execute(2, sealBatch(10, ballot(2, 1), [remoteSegment('void')]), true);
-  runner.execute(3, sealBatch(20, ballot(3, 2), [remoteSegment('b')]), true);
+  runner.execute(1, sealBatch(50, ballot(3, 2), [remoteSubBatch('poison')]), true);
+  runner.execute(2, sealBatch(10, ballot(2, 1), [remoteSubBatch('void')]), true);
+  runner.execute(3, sealBatch(20, ballot(3, 2), [remoteSubBatch('b')]), true);
   expect(executed).toEqual(['3 b']);
   expect([runner.timeMs, runner.voidBatches]).toEqual([50, 1]);
 });
@@ -54,8 +54,8 @@ test('a skipped slot still advances replicated time and the highest batch ballot
 test('rejects a pending command in a skipped slot as not executed', () => {
   const { runner, proposals, listener, outcomes } = createFixture([1]);
   proposals.add([command('a'), command('b')], listener, Infinity);
-  const localSegment = proposals.takeSegment(ballot(1, 1), 1, 100) as Uint8Array;
-  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSegment('x'), localSegment]), true);
+  const localSubBatch = proposals.takeSubBatch(ballot(1, 1), 1, 100) as Uint8Array;
+  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSubBatch('x'), localSubBatch]), true);
   expect(outcomes).toEqual(['0 RSL_SLOT_SKIPPED not-executed']);
   expect([proposals.pendingCount, proposals.queuedCount]).toEqual([1, 1]);
 });
@@ -65,12 +65,12 @@ test('reports an unknown outcome for a resent session command from a skipped slo
   const { executed, runner, proposals, listener, outcomes } = createFixture([2]);
   const open = encodeControl({ kind: 'open', ttlMs: 60_000 });
   const openHeader = { origin: 2, runId: 3, firstSequence: 1, isControl: true };
-  runner.execute(1, sealBatch(0, ballot(1, 2), [encodeSegment(openHeader, [open])]), false);
+  runner.execute(1, sealBatch(0, ballot(1, 2), [encodeSubBatch(openHeader, [open])]), false);
   const session = { slot: 1, offset: 0, firstSequence: 1, acknowledged: 0 };
   const header = { origin: 2, runId: 3, firstSequence: 2, session };
-  runner.execute(2, sealBatch(0, ballot(1, 2), [encodeSegment(header, [command('a')])]), false);
+  runner.execute(2, sealBatch(0, ballot(1, 2), [encodeSubBatch(header, [command('a')])]), false);
   proposals.add([command('a')], listener, Infinity, session, 1);
-  const resent = proposals.takeSegment(ballot(1, 2), 1, 100) as Uint8Array;
+  const resent = proposals.takeSubBatch(ballot(1, 2), 1, 100) as Uint8Array;
   runner.execute(3, sealBatch(0, ballot(1, 2), [resent]), true);
   expect(executed.filter((text) => text.includes('a'))).toEqual([]);
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown']);
@@ -79,6 +79,6 @@ test('reports an unknown outcome for a resent session command from a skipped slo
 test('does not count a slot as skipped if the state machine has already applied it', () => {
   const { runner } = createFixture([1]);
   runner.stored = trustedThrough(1);
-  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSegment('a')]), false);
+  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSubBatch('a')]), false);
   expect(runner.skippedBatches).toBe(0);
 });

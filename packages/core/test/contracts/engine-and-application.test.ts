@@ -59,10 +59,10 @@ const createQueue = (): ProposalQueue =>
   new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
 const ignoreResults: ResultListener = { result: () => undefined, error: () => undefined };
 
-testViolation('proposals-1: a segment has at least one command', () => {
+testViolation('proposals-1: a sub-batch has at least one command', () => {
   const queue = createQueue();
   queue.add([new Uint8Array(8)], ignoreResults, 100);
-  queue.takeSegment(ballot(1, 1), 0, 1_000);
+  queue.takeSubBatch(ballot(1, 1), 0, 1_000);
 });
 
 testViolation('proposals-2: only a sent command has a result', () => {

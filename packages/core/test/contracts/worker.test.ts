@@ -9,7 +9,7 @@ import { encodeProgress } from '../../src/worker/ring-records.ts';
 import { ApplicationProxy } from '../../src/worker/application-proxy.ts';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
 import { SlotFeed } from '../../src/worker/slot-feed.ts';
-import { StagedSegments } from '../../src/worker/staged-segments.ts';
+import { StagedSubBatches } from '../../src/worker/staged-sub-batches.ts';
 import { progressRecordKind } from '../../src/worker/messages.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
 import { noOp } from '../../src/paxos/value.ts';
@@ -34,11 +34,11 @@ testViolation('shared-status-1: a status fits its buffer', () => {
 });
 
 testViolation('staged-1: commands go only to the leader that they were staged for', () => {
-  const staged = new StagedSegments(7, new SharedArrayBuffer(4));
+  const staged = new StagedSubBatches(7, new SharedArrayBuffer(4));
   staged.add({ configuration: 1, round: 1, proposer: 1 }, new Uint8Array(8));
   let roundReads = 0;
-  // The leader's ballot changes while the segments are being taken.
-  staged.takeSegments(
+  // The leader's ballot changes while the sub-batches are being taken.
+  staged.takeSubBatches(
     {
       configuration: 1,
       get round() {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
-import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
+import { checkSubBatches, encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import type { EngineMessage, ForwardMessage } from '../../src/codec/engine-codec.ts';
 import { Batcher, type GroupView } from '../../src/engine/batcher.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
@@ -103,7 +103,7 @@ test.each([1, 500, 4_000])(
       follow(leaderBallot);
       expect(sent.length).toBeGreaterThan(received);
       for (const { message } of sent.slice(received)) {
-        for (const header of checkSegments((message as ForwardMessage).segments)) {
+        for (const header of checkSubBatches((message as ForwardMessage).subBatches)) {
           // Let a single command exceed the room, or a large one could never be sent.
           if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(roomBytes);
           for (let i = 0; i < header.count; i += 1) sequences.push(header.firstSequence + i);
@@ -143,7 +143,7 @@ function createLeaderFixture() {
   fixture.lead(ballot(1, 1), 1);
   const controls = [encodeControl({ kind: 'open', ttlMs: 1_000 })];
   const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
-  const openBatch = sealBatch(0, ballot(1, 1), [encodeSegment(header, controls)]);
+  const openBatch = sealBatch(0, ballot(1, 1), [encodeSubBatch(header, controls)]);
   fixture.execution.execute(1, openBatch, true);
   expect(fixture.execution.sessions.count).toBe(1);
   const nextLeaderTimeMs = (): number => {

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter } from '../../src/codec/bytes.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { engineMessageKinds } from '../../src/codec/engine-codec.ts';
 import { type GroupSettings, initialGroupSettings } from '../../src/codec/group-settings.ts';
-import { encodeSegment } from '../../src/codec/segment.ts';
+import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import * as codec from '../../src/codec/status-codec.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { Compatibility } from '../../src/engine/members/compatibility.ts';
@@ -184,8 +184,8 @@ describe('a change of settings', () => {
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
     const execute = (change: Partial<GroupSettings>): void => {
       const settings = { ...initialGroupSettings, ...change };
-      const segment = encodeSegment(header, [encodeControl({ kind: 'settings', settings })]);
-      runner.execute(runner.executedThrough + 1, sealBatch(1, zeroBallot, [segment]), true);
+      const subBatch = encodeSubBatch(header, [encodeControl({ kind: 'settings', settings })]);
+      runner.execute(runner.executedThrough + 1, sealBatch(1, zeroBallot, [subBatch]), true);
     };
     return [runner, execute];
   }

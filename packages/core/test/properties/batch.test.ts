@@ -2,18 +2,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment, type SegmentSession } from '../../src/codec/segment.ts';
+import { encodeSubBatch, type SubBatchSession } from '../../src/codec/sub-batch.ts';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { isRslError } from '../../src/errors/errors.ts';
 import { ballot } from './arbitrary-messages.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
-interface Segment {
+interface SubBatch {
   readonly origin: number;
   readonly runId: number;
   readonly firstSequence: number;
   readonly isControl: boolean;
-  readonly session: SegmentSession | undefined;
+  readonly session: SubBatchSession | undefined;
   readonly commands: readonly string[];
 }
 
@@ -25,7 +25,7 @@ const session = fc.record({
   firstSequence: u48.map((n) => n + 1),
   acknowledged: u48,
 });
-const segment = fc
+const subBatch = fc
   .record({
     origin: fc.integer({ min: 1, max: 65_535 }),
     runId: u48,
@@ -38,16 +38,16 @@ const segment = fc
 const batch = fc.record({
   stampMs: u48,
   ballot,
-  segments: fc.array(segment, { maxLength: 4 }),
+  subBatches: fc.array(subBatch, { maxLength: 4 }),
   leaderTimeMs: fc.nat({ max: 2 ** 32 - 1 }),
 });
 
 const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 /** Parses a batch as specified in docs/reference/wire-format.md. Returns undefined if invalid. */
-function parseReference(bytes: Buffer): readonly Segment[] | undefined {
+function parseReference(bytes: Buffer): readonly SubBatch[] | undefined {
   if (bytes.length < 32 || bytes[0] !== 1 || bytes[1] !== 1) return undefined;
-  const segments: Segment[] = [];
+  const subBatches: SubBatch[] = [];
   let position = 32;
   while (position < bytes.length) {
     if (position + 32 > bytes.length) return undefined;
@@ -68,18 +68,19 @@ function parseReference(bytes: Buffer): readonly Segment[] | undefined {
     if (start + from !== position + length) return undefined;
     const [origin, runId] = [bytes.readUInt16LE(position), bytes.readBigUInt64LE(position + 8)];
     const firstSequence = Number(bytes.readBigUInt64LE(position + 16));
-    const segmentSession = kind === 1 ? parseSession(bytes, position) : undefined;
-    if (segmentSession !== undefined && !isValidSession(segmentSession, count)) return undefined;
+    const subBatchSession = kind === 1 ? parseSession(bytes, position) : undefined;
+    if (subBatchSession !== undefined && !isValidSession(subBatchSession, count)) return undefined;
     const head = { origin, runId: Number(runId), firstSequence, isControl: kind === 2 };
-    segments.push({ ...head, session: segmentSession, commands: hexCommands });
+    subBatches.push({ ...head, session: subBatchSession, commands: hexCommands });
     position += length;
   }
-  const total = segments.reduce((sum, s) => sum + s.commands.length, 0);
-  const countsMatch = segments.length === bytes.readUInt16LE(2) && total === bytes.readUInt32LE(4);
-  return countsMatch ? segments : undefined;
+  const total = subBatches.reduce((sum, s) => sum + s.commands.length, 0);
+  const countsMatch =
+    subBatches.length === bytes.readUInt16LE(2) && total === bytes.readUInt32LE(4);
+  return countsMatch ? subBatches : undefined;
 }
 
-function parseSession(bytes: Buffer, position: number): SegmentSession {
+function parseSession(bytes: Buffer, position: number): SubBatchSession {
   const u64 = (offset: number): number => Number(bytes.readBigUInt64LE(position + offset));
   const offset = bytes.readUInt32LE(position + 56);
   return { slot: u64(32), offset, firstSequence: u64(40), acknowledged: u64(48) };
@@ -87,7 +88,7 @@ function parseSession(bytes: Buffer, position: number): SegmentSession {
 
 /** The reader also requires safe integers and a first sequence of at least 1. */
 const isValidSession = (
-  { slot, firstSequence, acknowledged }: SegmentSession,
+  { slot, firstSequence, acknowledged }: SubBatchSession,
   count: number,
 ): boolean =>
   [slot, acknowledged, firstSequence + count].every(Number.isSafeInteger) && firstSequence > 0;
@@ -95,7 +96,7 @@ const isValidSession = (
 const reader = new BatchReader();
 
 /** Parses a batch with `BatchReader`. Returns undefined if it is rejected. */
-function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
+function parseWithReader(bytes: Buffer): readonly SubBatch[] | undefined {
   try {
     reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
@@ -103,7 +104,7 @@ function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
     throw error;
   }
   let next = 0;
-  const segments = reader.segments.map(({ count, ...rest }) => {
+  const subBatches = reader.subBatches.map(({ count, ...rest }) => {
     const hexCommands = Array.from({ length: count }, (_, i) =>
       toHex(reader.bytes.subarray(reader.start(next + i), reader.end(next + i))),
     );
@@ -119,16 +120,16 @@ function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
     };
   });
   expect(next).toBe(reader.count);
-  return segments;
+  return subBatches;
 }
 
 const encodeBatch = (
   input: { stampMs: number; leaderTimeMs: number; ballot: Parameters<typeof sealBatch>[1] } & {
-    segments: readonly (Omit<Segment, 'commands'> & { commands: Uint8Array[] })[];
+    subBatches: readonly (Omit<SubBatch, 'commands'> & { commands: Uint8Array[] })[];
   },
 ): Buffer => {
-  const segments = input.segments.map((s) => encodeSegment(s, s.commands));
-  return Buffer.from(sealBatch(input.stampMs, input.ballot, segments, input.leaderTimeMs).bytes);
+  const subBatches = input.subBatches.map((s) => encodeSubBatch(s, s.commands));
+  return Buffer.from(sealBatch(input.stampMs, input.ballot, subBatches, input.leaderTimeMs).bytes);
 };
 
 test(
@@ -137,7 +138,7 @@ test(
     fc.assert(
       fc.property(batch, (input) => {
         const bytes = encodeBatch(input);
-        const expected = input.segments.map((s) => ({ ...s, commands: s.commands.map(toHex) }));
+        const expected = input.subBatches.map((s) => ({ ...s, commands: s.commands.map(toHex) }));
         expect(parseReference(bytes)).toEqual(expected);
         expect(parseWithReader(bytes)).toEqual(expected);
         expect(Number(bytes.readBigUInt64LE(8))).toBe(input.stampMs);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { ExecutedSlot } from '../../src/api/api.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment } from '../../src/codec/segment.ts';
+import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
@@ -106,13 +106,13 @@ class StreamTester {
     const slot = this.#model.length + 1;
     const commands = commandSizes.map((size, i) => `${slot}.${i}`.padEnd(size, '.'));
     const header = { origin: 9, runId: 1, firstSequence: 1 };
-    const segments =
-      commandSizes.length === 0 ? [] : [encodeSegment(header, commands.map(bytesOf))];
+    const subBatches =
+      commandSizes.length === 0 ? [] : [encodeSubBatch(header, commands.map(bytesOf))];
     const isVoid = round < this.#round;
     if (!isVoid) this.#timeMs += 10;
     this.#round = Math.max(this.#round, round);
     const executed = isVoid || this.#skippedSlots.has(slot) ? [] : commands;
-    this.#execute(sealBatch(this.#timeMs, ballot(round, 1), segments), executed);
+    this.#execute(sealBatch(this.#timeMs, ballot(round, 1), subBatches), executed);
   }
 
   #execute(value: Value, commands: string[]): void {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkSegment } from '../../src/codec/segment.ts';
+import { checkSubBatch } from '../../src/codec/sub-batch.ts';
 import type { ForwardMessage, ForwardAck } from '../../src/codec/engine-codec.ts';
 import { Forwarder, ForwardQueue } from '../../src/engine/forwarding.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
@@ -104,10 +104,10 @@ class ForwardingFixture {
     const round = this.#round;
     const sequences = this.taken.get(round) ?? [];
     this.taken.set(round, sequences);
-    const segments = this.leaderQueue.take(commandsMax, 1e6).map((bytes) => checkSegment(bytes));
-    const total = segments.reduce((sum, s) => sum + s.count, 0);
-    assert.equal(total <= commandsMax || segments.length === 1, true);
-    for (const { origin, firstSequence, count: n, ...header } of segments) {
+    const subBatches = this.leaderQueue.take(commandsMax, 1e6).map((bytes) => checkSubBatch(bytes));
+    const total = subBatches.reduce((sum, s) => sum + s.count, 0);
+    assert.equal(total <= commandsMax || subBatches.length === 1, true);
+    for (const { origin, firstSequence, count: n, ...header } of subBatches) {
       assert.deepEqual([origin, header.runId], [self, runId]);
       for (let i = 0; i < n; i += 1) sequences.push(firstSequence + i);
     }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api/api.ts';
-import { checkSegment } from '../../src/codec/segment.ts';
+import { checkSubBatch } from '../../src/codec/sub-batch.ts';
 import type { RslError } from '../../src/errors/errors.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
@@ -163,17 +163,17 @@ class QueueTester {
     bytes: bytesMax,
   }: Extract<Action, { kind: 'take' }>): void {
     this.#highestRound = Math.max(this.#highestRound, round);
-    const segment = this.#proposals.takeSegment(
+    const subBatch = this.#proposals.takeSubBatch(
       ballot(this.#highestRound, 1),
       commandsMax,
       bytesMax,
     );
     const queued = this.#commands.filter((c) => c.state === 'queued');
-    if (segment === undefined) {
+    if (subBatch === undefined) {
       assert.deepEqual(queued, []);
       return;
     }
-    const header = checkSegment(segment);
+    const header = checkSubBatch(subBatch);
     expect(header).toMatchObject({ origin: 3, runId, firstSequence: queued[0]?.sequence });
     expect(header.count).toBeGreaterThan(0);
     expect(header.count).toBeLessThanOrEqual(commandsMax);

@@ -1,7 +1,7 @@
-/** Round-trips and fuzzes the encodings of session tables, control commands and segments. */
+/** Round-trips and fuzzes the encodings of session tables, control commands and sub-batches. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
+import { checkSubBatches, encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { isRslError } from '../../src/errors/errors.ts';
 import { decodeControl, encodeControl } from '../../src/sessions/control.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
@@ -135,7 +135,7 @@ test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes to the sa
 });
 
 const commands = fc.array(fc.uint8Array({ maxLength: 20 }), { minLength: 1, maxLength: 4 });
-const segment = fc
+const subBatch = fc
   .record({
     origin: fc.integer({ min: 1, max: 65_535 }),
     runId: fc.nat({ max: 2 ** 47 }),
@@ -159,20 +159,20 @@ const segment = fc
   }));
 
 test(
-  'segments round-trip, and corrupt ones either throw RSL_FRAME_INVALID or parse completely',
+  'sub-batches round-trip, and corrupt ones either throw RSL_FRAME_INVALID or parse completely',
   () => {
     const counts = { decoded: 0, rejected: 0 };
-    const segments = fc.array(segment, { minLength: 1, maxLength: 4 });
+    const subBatches = fc.array(subBatch, { minLength: 1, maxLength: 4 });
     fc.assert(
-      fc.property(segments, arbitraryEdits, fc.nat({ max: 30 }), (inputs, edits, truncation) => {
-        const bytes = Buffer.concat(inputs.map((s) => encodeSegment(s, s.commands)));
-        const headers = checkSegments(bytes);
+      fc.property(subBatches, arbitraryEdits, fc.nat({ max: 30 }), (inputs, edits, truncation) => {
+        const bytes = Buffer.concat(inputs.map((s) => encodeSubBatch(s, s.commands)));
+        const headers = checkSubBatches(bytes);
         expect(headers).toMatchObject(
           inputs.map(({ commands: { length: count }, ...rest }) => ({ ...rest, count })),
         );
         const corrupted = corrupt(bytes, edits, truncation);
         try {
-          const parsed = checkSegments(corrupted);
+          const parsed = checkSubBatches(corrupted);
           expect(parsed.reduce((sum, h) => sum + h.bytes, 0)).toBe(corrupted.length);
           counts.decoded += 1;
         } catch (error) {

@@ -26,9 +26,9 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
 const { sessionTtlMsMax, sessionWindowMax } = sessionLimits;
 
 /** Consecutive commands of one session within a slot. */
-interface SessionSegment {
+interface SessionSubBatch {
   readonly sessionIndex: number;
-  /** How many more sequences the client acknowledges with this segment. */
+  /** How many more sequences the client acknowledges with this sub-batch. */
   readonly acknowledge: number;
   /** The first sequence, relative to the acknowledged one. */
   readonly from: number;
@@ -38,7 +38,7 @@ interface SessionSegment {
 type Action =
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'keep-alive'; readonly sessionIndex: number; readonly acknowledge: number }
-  | { readonly kind: 'slot'; readonly segments: readonly SessionSegment[] }
+  | { readonly kind: 'slot'; readonly subBatches: readonly SessionSubBatch[] }
   | { readonly kind: 'close'; readonly sessionIndex: number }
   | { readonly kind: 'time'; readonly ms: number }
   | { readonly kind: 'save' };
@@ -55,7 +55,7 @@ const size = fc.oneof(
   { weight: 1, arbitrary: fc.nat({ max: 1_500 }) },
   { weight: 1, arbitrary: fc.constant(undefined) },
 );
-const arbitrarySegment: fc.Arbitrary<SessionSegment> = fc.record({
+const arbitrarySubBatch: fc.Arbitrary<SessionSubBatch> = fc.record({
   sessionIndex,
   acknowledge,
   from: fc.oneof(
@@ -70,7 +70,7 @@ const commonActions = [
   weighted(2, fc.record({ kind: literal('keep-alive'), sessionIndex, acknowledge })),
   weighted(
     8,
-    fc.record({ kind: literal('slot'), segments: fc.array(arbitrarySegment, { maxLength: 4 }) }),
+    fc.record({ kind: literal('slot'), subBatches: fc.array(arbitrarySubBatch, { maxLength: 4 }) }),
   ),
   weighted(1, fc.record({ kind: literal('close'), sessionIndex })),
   weighted(3, fc.record({ kind: literal('time'), ms: fc.nat({ max: sessionTtlMsMax }) })),
@@ -97,8 +97,8 @@ class TableTester {
 
   run(action: Action): void {
     if (action.kind === 'open') this.#open(action.ttlMs);
-    if (action.kind === 'keep-alive') this.#beginSegment({ ...action, from: 1, sizes: [] }, []);
-    if (action.kind === 'slot') this.#executeSlot(action.segments);
+    if (action.kind === 'keep-alive') this.#beginSubBatch({ ...action, from: 1, sizes: [] }, []);
+    if (action.kind === 'slot') this.#executeSlot(action.subBatches);
     if (action.kind === 'close') {
       const id = this.#pickSessionId(action.sessionIndex);
       if (id === undefined) return;
@@ -118,14 +118,14 @@ class TableTester {
     else coverage.tooMany += 1;
   }
 
-  #executeSlot(segments: readonly SessionSegment[]): void {
+  #executeSlot(subBatches: readonly SessionSubBatch[]): void {
     const finishers: (() => void)[] = [];
-    for (const segment of segments) this.#beginSegment(segment, finishers);
+    for (const subBatch of subBatches) this.#beginSubBatch(subBatch, finishers);
     for (const finish of finishers) finish();
   }
 
-  #beginSegment(
-    { sessionIndex, acknowledge, from, sizes }: SessionSegment,
+  #beginSubBatch(
+    { sessionIndex, acknowledge, from, sizes }: SessionSubBatch,
     finishers: (() => void)[],
   ): void {
     const id = this.#pickSessionId(sessionIndex);

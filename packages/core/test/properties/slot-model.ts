@@ -7,8 +7,8 @@ export type ModelControlCommand =
   | { readonly kind: 'close'; readonly id: string }
   | { readonly kind: 'keep-alive'; readonly id: string; readonly acknowledged: number };
 
-/** A segment whose commands are plain strings. */
-export type ModelSegment =
+/** A sub-batch whose commands are plain strings. */
+export type ModelSubBatch =
   | { readonly kind: 'plain'; readonly commands: readonly string[] }
   | { readonly kind: 'control'; readonly controls: readonly ModelControlCommand[] }
   | {
@@ -24,7 +24,7 @@ export interface ModelSlot {
   readonly ballot: Ballot;
   readonly stampMs: number;
   readonly leaderTimeMs: number;
-  readonly segments: readonly ModelSegment[];
+  readonly subBatches: readonly ModelSubBatch[];
 }
 
 /** A duplicate command, whose outcome is known only once the whole slot has executed. */
@@ -51,14 +51,20 @@ export class SlotModel {
   }
 
   /** Returns the outcome of each command in the slot, or undefined if the batch is void. */
-  run({ slot, ballot, leaderTimeMs, stampMs, segments }: ModelSlot): readonly string[] | undefined {
+  run({
+    slot,
+    ballot,
+    leaderTimeMs,
+    stampMs,
+    subBatches,
+  }: ModelSlot): readonly string[] | undefined {
     if (compareBallots(ballot, this.#highestBallot) < 0) return undefined;
     const timeMs = Math.max(this.timeMs, stampMs);
     this.sessions.advanceTime(leaderTimeMs);
     this.#highestBallot = ballot;
     this.timeMs = timeMs;
     const execution = new SlotExecution(this.sessions, slot, this.#resultOf);
-    for (const segment of segments) execution.plan(segment);
+    for (const subBatch of subBatches) execution.plan(subBatch);
     this.executed.push(...execution.executed);
     this.ids.push(...execution.opened);
     const outcomes = execution.finish();
@@ -85,19 +91,19 @@ class SlotExecution {
     this.#resultOf = resultOf;
   }
 
-  plan(segment: ModelSegment): void {
-    if (segment.kind === 'plain') {
-      this.executed.push(...segment.commands);
-      this.#outcomes.push(...segment.commands.map(this.#resultOf));
-    } else if (segment.kind === 'control') {
-      for (const control of segment.controls) this.#outcomes.push(this.#applyControl(control));
-    } else if (this.#sessions.touch(segment.id)) {
-      this.#sessions.acknowledge(segment.id, segment.acknowledged);
-      for (const [i, command] of segment.commands.entries()) {
-        this.#outcomes.push(this.#planCommand(segment.id, segment.first + i, command));
+  plan(subBatch: ModelSubBatch): void {
+    if (subBatch.kind === 'plain') {
+      this.executed.push(...subBatch.commands);
+      this.#outcomes.push(...subBatch.commands.map(this.#resultOf));
+    } else if (subBatch.kind === 'control') {
+      for (const control of subBatch.controls) this.#outcomes.push(this.#applyControl(control));
+    } else if (this.#sessions.touch(subBatch.id)) {
+      this.#sessions.acknowledge(subBatch.id, subBatch.acknowledged);
+      for (const [i, command] of subBatch.commands.entries()) {
+        this.#outcomes.push(this.#planCommand(subBatch.id, subBatch.first + i, command));
       }
     } else {
-      this.#outcomes.push(...segment.commands.map(() => 'RSL_SESSION_EXPIRED'));
+      this.#outcomes.push(...subBatch.commands.map(() => 'RSL_SESSION_EXPIRED'));
     }
   }
 

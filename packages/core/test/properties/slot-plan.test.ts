@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment } from '../../src/codec/segment.ts';
+import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { controlMarker } from '../../src/proposals/proposal-ring.ts';
@@ -24,7 +24,7 @@ import { encodeSessions } from '../../src/sessions/session-table-codec.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import {
-  type ModelSegment,
+  type ModelSubBatch,
   SlotModel,
   type ModelSlot,
   type ModelControlCommand,
@@ -46,8 +46,8 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
 
 /** Selects one of the last five sessions opened. 6 selects a session that never existed. */
 type SessionIndex = number;
-/** `acknowledge` is how many more sequences the client acknowledges with the segment. */
-type SegmentSpec =
+/** `acknowledge` is how many more sequences the client acknowledges with the sub-batch. */
+type SubBatchSpec =
   | { readonly kind: 'plain'; readonly count: number }
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'close'; readonly sessionIndex: SessionIndex }
@@ -70,8 +70,8 @@ interface SlotSpec {
   readonly ms: number;
   readonly leaderTimeMs: number;
   readonly isNoOp: boolean;
-  /** A local segment is proposed through replica 1, so its outcomes are reported there. */
-  readonly segmentSpecs: readonly { readonly isLocal: boolean; readonly spec: SegmentSpec }[];
+  /** A local sub-batch is proposed through replica 1, so its outcomes are reported there. */
+  readonly subBatchSpecs: readonly { readonly isLocal: boolean; readonly spec: SubBatchSpec }[];
 }
 
 const literal = <K extends string>(kind: K) => fc.constant(kind);
@@ -84,15 +84,15 @@ const size = fc.oneof(
   { weight: 8, arbitrary: fc.nat({ max: 40 }) },
   { weight: 1, arbitrary: fc.nat({ max: 800 }) },
 );
-const sessionSegment = fc.record({
+const sessionSubBatch = fc.record({
   kind: literal('session'),
   sessionIndex,
   acknowledge,
   from: fc.integer({ min: -2, max: 24 }),
   sizes: fc.array(size, { minLength: 1, maxLength: 4 }),
 });
-const segmentSpec = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<SegmentSpec> }[]>(
-  { weight: 9, arbitrary: sessionSegment },
+const subBatchSpec = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<SubBatchSpec> }[]>(
+  { weight: 9, arbitrary: sessionSubBatch },
   { weight: 2, arbitrary: fc.record({ kind: literal('plain'), count: fc.nat({ max: 3 }) }) },
   { weight: 3, arbitrary: fc.record({ kind: literal('open'), ttlMs: fc.nat({ max: 300 }) }) },
   { weight: 1, arbitrary: fc.record({ kind: literal('close'), sessionIndex }) },
@@ -106,7 +106,9 @@ const slotSpec: fc.Arbitrary<SlotSpec> = fc.record({
   ms: fc.integer({ min: -10, max: 80 }),
   leaderTimeMs: fc.nat({ max: 80 }),
   isNoOp: fc.nat({ max: 9 }).map((n) => n === 0),
-  segmentSpecs: fc.array(fc.record({ isLocal: fc.boolean(), spec: segmentSpec }), { maxLength: 6 }),
+  subBatchSpecs: fc.array(fc.record({ isLocal: fc.boolean(), spec: subBatchSpec }), {
+    maxLength: 6,
+  }),
 });
 const slotSpecs = fc.array(slotSpec, { maxLength: 40, size: 'max' });
 
@@ -159,7 +161,7 @@ const coverage = { reported: 0, resultGone: 0, void: 0, ended: 0 };
 /** Builds a log slot by slot and executes it on two replicas and on the model. */
 class History {
   readonly model = new SlotModel(sessionLimits, resultOf);
-  /** The replica through which local segments are proposed. */
+  /** The replica through which local sub-batches are proposed. */
   readonly local = createReplica(1);
   readonly remote = createReplica(2);
   readonly values: Value[] = [];
@@ -168,27 +170,35 @@ class History {
   #remoteSequence = 0;
   #reported: (string | undefined)[] = [];
 
-  run({ round, ms, leaderTimeMs, isNoOp, segmentSpecs }: SlotSpec): void {
+  run({ round, ms, leaderTimeMs, isNoOp, subBatchSpecs }: SlotSpec): void {
     const slot = this.values.length + 1;
     const batchBallot = ballot(Math.max(1, this.#round + round), 1);
     this.#round = Math.max(this.#round, batchBallot.round);
     const stampMs = Math.max(0, this.model.timeMs + ms);
-    const modelSegments = isNoOp ? [] : segmentSpecs.map(({ spec }) => this.#toModelSegment(spec));
+    const modelSubBatches = isNoOp
+      ? []
+      : subBatchSpecs.map(({ spec }) => this.#toModelSubBatch(spec));
     this.#reported = [];
-    const segments: Uint8Array[] = [];
-    for (const [i, modelSegment] of modelSegments.entries()) {
-      if (lengthOf(modelSegment) > 0)
-        segments.push(
-          this.#encodeSegment(modelSegment, segmentSpecs[i]?.isLocal === true, batchBallot),
+    const subBatches: Uint8Array[] = [];
+    for (const [i, modelSubBatch] of modelSubBatches.entries()) {
+      if (lengthOf(modelSubBatch) > 0)
+        subBatches.push(
+          this.#encodeSubBatch(modelSubBatch, subBatchSpecs[i]?.isLocal === true, batchBallot),
         );
     }
-    const value = isNoOp ? noOp : sealBatch(stampMs, batchBallot, segments, leaderTimeMs);
+    const value = isNoOp ? noOp : sealBatch(stampMs, batchBallot, subBatches, leaderTimeMs);
     this.values.push(value);
     for (const { runner } of [this.local, this.remote]) runner.execute(slot, value, true);
-    const isLocalCommand = modelSegments.flatMap((modelSegment, i) =>
-      new Array<boolean>(lengthOf(modelSegment)).fill(segmentSpecs[i]?.isLocal === true),
+    const isLocalCommand = modelSubBatches.flatMap((modelSubBatch, i) =>
+      new Array<boolean>(lengthOf(modelSubBatch)).fill(subBatchSpecs[i]?.isLocal === true),
     );
-    const modelSlot = { slot, ballot: batchBallot, leaderTimeMs, stampMs, segments: modelSegments };
+    const modelSlot = {
+      slot,
+      ballot: batchBallot,
+      leaderTimeMs,
+      stampMs,
+      subBatches: modelSubBatches,
+    };
     const outcomes = isNoOp ? undefined : this.model.run(modelSlot);
     if (outcomes === undefined && !isNoOp) coverage.void += 1;
     // A void batch reports no outcomes.
@@ -213,7 +223,7 @@ class History {
     assert.equal(this.local.runner.sessions.bytes, this.model.sessions.bytes);
   }
 
-  #toModelSegment(spec: SegmentSpec): ModelSegment {
+  #toModelSubBatch(spec: SubBatchSpec): ModelSubBatch {
     if (spec.kind === 'plain') {
       return {
         kind: 'plain',
@@ -244,23 +254,23 @@ class History {
     return ids[ids.length - 1 - (index % Math.min(5, ids.length))] as string;
   }
 
-  #encodeSegment(
-    modelSegment: ModelSegment,
+  #encodeSubBatch(
+    modelSubBatch: ModelSubBatch,
     isLocal: boolean,
     batchBallot: ModelSlot['ballot'],
   ): Uint8Array {
     const commands =
-      modelSegment.kind === 'control'
-        ? modelSegment.controls.map((control) => encodeControl(controlOf(control)))
-        : modelSegment.commands.map((text) => Buffer.from(text));
+      modelSubBatch.kind === 'control'
+        ? modelSubBatch.controls.map((control) => encodeControl(controlOf(control)))
+        : modelSubBatch.commands.map((text) => Buffer.from(text));
     if (!isLocal) {
       this.#remoteSequence += 100;
-      return encodeSegment(
+      return encodeSubBatch(
         {
           origin: 9,
           runId: 7,
           firstSequence: this.#remoteSequence,
-          ...headerFieldsOf(modelSegment),
+          ...headerFieldsOf(modelSubBatch),
         },
         commands,
       );
@@ -272,29 +282,29 @@ class History {
       assert.equal(reported[from + i], undefined, 'an outcome was reported twice');
       reported[from + i] = text;
     };
-    const isOpen = modelSegment.kind === 'control' && modelSegment.controls[0]?.kind === 'open';
+    const isOpen = modelSubBatch.kind === 'control' && modelSubBatch.controls[0]?.kind === 'open';
     const textOf = (bytes: Uint8Array): string =>
       isOpen ? sessionIdOf(decodeSessionKey(bytes)) : Buffer.from(bytes).toString();
     const sink = {
       result: (i: number, bytes: Uint8Array): void => report(i, textOf(bytes)),
       error: (i: number, { code }: { code: string }): void => report(i, code),
     };
-    const { session } = headerFieldsOf(modelSegment);
-    const sessionOrMarker = modelSegment.kind === 'control' ? controlMarker : session;
+    const { session } = headerFieldsOf(modelSubBatch);
+    const sessionOrMarker = modelSubBatch.kind === 'control' ? controlMarker : session;
     const { proposals } = this.local;
     proposals.add(commands, sink, 1e9, sessionOrMarker, session?.firstSequence);
-    return proposals.takeSegment(batchBallot, commands.length, 1e6) as Uint8Array;
+    return proposals.takeSubBatch(batchBallot, commands.length, 1e6) as Uint8Array;
   }
 }
 
-const lengthOf = (modelSegment: ModelSegment): number =>
-  modelSegment.kind === 'control' ? modelSegment.controls.length : modelSegment.commands.length;
+const lengthOf = (modelSubBatch: ModelSubBatch): number =>
+  modelSubBatch.kind === 'control' ? modelSubBatch.controls.length : modelSubBatch.commands.length;
 const keyOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
-function headerFieldsOf(modelSegment: ModelSegment) {
-  if (modelSegment.kind === 'plain') return {};
-  if (modelSegment.kind === 'control') return { isControl: true };
-  const { acknowledged, first, id } = modelSegment;
+function headerFieldsOf(modelSubBatch: ModelSubBatch) {
+  if (modelSubBatch.kind === 'plain') return {};
+  if (modelSubBatch.kind === 'control') return { isControl: true };
+  const { acknowledged, first, id } = modelSubBatch;
   return { session: { ...keyOf(id), firstSequence: first, acknowledged } };
 }
 

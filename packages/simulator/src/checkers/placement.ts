@@ -46,5 +46,5 @@ export class PlacementChecker {
 function isOriginalLastCommand({ ballot, value }: Vote): boolean {
   if (valueKindOf(value) !== 'batch') return false;
   batch.open(value);
-  return batch.segments[0]?.placement === 'last' && sameBallot(ballot, batch.ballot);
+  return batch.subBatches[0]?.placement === 'last' && sameBallot(ballot, batch.ballot);
 }

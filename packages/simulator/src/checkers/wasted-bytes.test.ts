@@ -20,7 +20,7 @@ const reply = (fromSlot: number): Uint8Array =>
   encode({ kind: 'learn-reply', fromSlot, firstSlot: 1, decidedThrough: 20, values: [value] });
 
 const forward = (number: number): Uint8Array =>
-  encode({ kind: 'forward', ballot, number, segments: bytes });
+  encode({ kind: 'forward', ballot, number, subBatches: bytes });
 
 test.each([
   ['2a messages', phase2a, phase2a],

@@ -244,7 +244,7 @@ describe('operator control', () => {
       keep: 9,
     });
     await byBytes.run(100, () => 'x'.repeat(32));
-    // Per slot: batch header (32), segment header (32), command end offset (4), command (32).
+    // Per slot: batch header (32), sub-batch header (32), command end offset (4), command (32).
     const slotsPerSnapshot = 1_000 / (32 + 32 + 4 + 32);
     await byBytes.until('saved', () => byBytes.slots.length === 9);
     expect(byBytes.slots).toEqual(

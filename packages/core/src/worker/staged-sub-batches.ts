@@ -1,8 +1,8 @@
 /**
- * Buffers ("stages") segments, which are runs of encoded commands, on the protocol's worker thread
- * until they can be proposed.
+ * Buffers ("stages") sub-batches, which are runs of encoded commands, on the protocol's worker
+ * thread until they can be proposed.
  *
- * Each segment is addressed to the leader of one ballot, and is either sent to that leader or
+ * Each sub-batch is addressed to the leader of one ballot, and is either sent to that leader or
  * dropped. Sending it to a later leader could execute its commands twice, because the application
  * thread itself resends them once it has executed a batch from a later leader.
  */
@@ -11,23 +11,23 @@ import { u32At } from '@rsl/bytes';
 import type { CommandSource } from '../boundary.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 
-/** The offset of the command count in a segment's header. */
+/** The offset of the command count in a sub-batch's header. */
 const commandCountOffset = 4;
 
-interface StagedSegment {
+interface StagedSubBatch {
   readonly ballot: Ballot;
   readonly bytes: Uint8Array;
 }
 
-export class StagedSegments implements CommandSource {
+export class StagedSubBatches implements CommandSource {
   readonly runId: number;
   /** The bytes taken or dropped so far, modulo 2^32. `StagingCredit` reads this shared counter. */
   readonly #releasedBytes: Int32Array;
-  #segments: StagedSegment[] = [];
+  #subBatches: StagedSubBatch[] = [];
   #bytes = 0;
-  /** True if the segments may have different ballots. If false, checking one ballot is enough. */
+  /** True if the sub-batches may have different ballots. If false, checking one is enough. */
   #hasMixedBallots = false;
-  /** The number of segments dropped because their ballot was superseded. */
+  /** The number of sub-batches dropped because their ballot was superseded. */
   droppedCount = 0;
 
   constructor(runId: number, memory: SharedArrayBuffer) {
@@ -40,56 +40,56 @@ export class StagedSegments implements CommandSource {
   }
 
   add(ballot: Ballot, bytes: Uint8Array): void {
-    const [first] = this.#segments;
+    const [first] = this.#subBatches;
     this.#hasMixedBallots =
       first !== undefined && (this.#hasMixedBallots || !sameBallot(first.ballot, ballot));
-    this.#segments.push({ ballot, bytes });
+    this.#subBatches.push({ ballot, bytes });
     this.#bytes += bytes.length;
   }
 
-  takeSegments(ballot: Ballot, commandsMax: number, bytesMax: number): Uint8Array[] {
-    this.#retainOnly((segment) => sameBallot(segment.ballot, ballot));
+  takeSubBatches(ballot: Ballot, commandsMax: number, bytesMax: number): Uint8Array[] {
+    this.#retainOnly((subBatch) => sameBallot(subBatch.ballot, ballot));
     let count = 0;
     let bytes = 0;
     let commands = 0;
-    for (const segment of this.#segments) {
-      bytes += segment.bytes.length;
-      commands += u32At(segment.bytes, commandCountOffset);
+    for (const subBatch of this.#subBatches) {
+      bytes += subBatch.bytes.length;
+      commands += u32At(subBatch.bytes, commandCountOffset);
       if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
       count += 1;
     }
-    const taken = this.#segments.splice(0, count);
+    const taken = this.#subBatches.splice(0, count);
     ensures(
-      () => taken.every((segment) => sameBallot(segment.ballot, ballot)),
+      () => taken.every((subBatch) => sameBallot(subBatch.ballot, ballot)),
       'staged-1: commands go only to the leader that they were staged for',
     );
     this.#release(taken);
-    return taken.map((segment) => segment.bytes);
+    return taken.map((subBatch) => subBatch.bytes);
   }
 
-  /** Drops the segments of lower ballots. The application thread resends their commands. */
+  /** Drops the sub-batches of lower ballots. The application thread resends their commands. */
   abandonOlderBallots(ballot: Ballot): void {
-    this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
+    this.#retainOnly((subBatch) => compareBallots(subBatch.ballot, ballot) >= 0);
   }
 
-  #retainOnly(shouldRetain: (segment: StagedSegment) => boolean): void {
-    const [first] = this.#segments;
+  #retainOnly(shouldRetain: (subBatch: StagedSubBatch) => boolean): void {
+    const [first] = this.#subBatches;
     if (first === undefined || (!this.#hasMixedBallots && shouldRetain(first))) return;
-    const dropped = this.#segments.filter((segment) => !shouldRetain(segment));
-    this.#segments = this.#segments.filter(shouldRetain);
-    this.#hasMixedBallots = hasMixedBallots(this.#segments);
+    const dropped = this.#subBatches.filter((subBatch) => !shouldRetain(subBatch));
+    this.#subBatches = this.#subBatches.filter(shouldRetain);
+    this.#hasMixedBallots = hasMixedBallots(this.#subBatches);
     this.droppedCount += dropped.length;
     this.#release(dropped);
   }
 
-  #release(segments: readonly StagedSegment[]): void {
-    const bytes = segments.reduce((sum, segment) => sum + segment.bytes.length, 0);
+  #release(subBatches: readonly StagedSubBatch[]): void {
+    const bytes = subBatches.reduce((sum, subBatch) => sum + subBatch.bytes.length, 0);
     this.#bytes -= bytes;
     Atomics.add(this.#releasedBytes, 0, bytes);
   }
 }
 
-const hasMixedBallots = ([first, ...others]: readonly StagedSegment[]): boolean =>
+const hasMixedBallots = ([first, ...others]: readonly StagedSubBatch[]): boolean =>
   first !== undefined && others.some(({ ballot }) => !sameBallot(ballot, first.ballot));
 
 /** Flow control on the application thread: tracks how many more bytes may be staged. */
@@ -103,7 +103,7 @@ export class StagingCredit {
     this.#bytesMax = bytesMax;
   }
 
-  /** The bytes that may still be staged. Negative if the last segment overshot the limit. */
+  /** The bytes that may still be staged. Negative if the last sub-batch overshot the limit. */
   get availableBytes(): number {
     return this.#bytesMax - ((this.#sentBytes - Atomics.load(this.#releasedBytes, 0)) >>> 0);
   }

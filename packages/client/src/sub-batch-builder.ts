@@ -1,11 +1,11 @@
-/** Collects command or query results, and encodes them as a segment (a list of byte strings). */
+/** Collects command or query results, and encodes them as a sub-batch (a list of byte strings). */
 import { copyTo } from '@rsl/bytes';
-import { type SegmentFields, SegmentWriter } from '@rsl/core/internal';
+import { type SubBatchFields, SubBatchWriter } from '@rsl/core/internal';
 
 /** The size of the largest typed array that V8 allocates cheaply on its heap. */
 const initialBytes = 64;
 
-export class SegmentBuilder {
+export class SubBatchBuilder {
   count = 0;
   usedBytes = 0;
   #endOffsets = new Uint32Array(initialBytes / Uint32Array.BYTES_PER_ELEMENT);
@@ -25,7 +25,7 @@ export class SegmentBuilder {
   }
 
   /** Appends the results with indexes `[from, to)` to `target`. */
-  copyInto(target: Pick<SegmentBuilder, 'add'>, from: number, to: number): void {
+  copyInto(target: Pick<SubBatchBuilder, 'add'>, from: number, to: number): void {
     let start = from === 0 ? 0 : (this.#endOffsets[from - 1] as number);
     for (let i = from; i < to; i += 1) {
       const end = this.#endOffsets[i] as number;
@@ -35,8 +35,8 @@ export class SegmentBuilder {
   }
 
   /** For command results, `headerFields` gives the session and the first sequence number. */
-  encode(headerFields: SegmentFields): Uint8Array {
-    const writer = new SegmentWriter(headerFields, this.count, this.usedBytes);
+  encode(headerFields: SubBatchFields): Uint8Array {
+    const writer = new SubBatchWriter(headerFields, this.count, this.usedBytes);
     this.copyInto(writer, 0, this.count);
     return writer.end();
   }

@@ -1,6 +1,6 @@
 /**
- * Encodes command segments: runs of consecutive commands that one replica (the origin) submitted.
- * A segment is copied into a batch exactly as the origin encoded it. All fields are little-endian.
+ * Encodes sub-batches: runs of consecutive commands that one replica (the origin) submitted.
+ * A sub-batch is copied into a batch exactly as the origin encoded it. Fields are little-endian.
  *
  *    0  u16  origin replica ID
  *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
@@ -8,7 +8,7 @@
  *    4  u32  command count; always 1 unless the placement is shared
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
- *   24  u32  segment length
+ *   24  u32  sub-batch length
  *   28  u32  the application version that the commands require; 0 for any
  *
  * Only for kind 1:
@@ -32,17 +32,17 @@ const kinds = ['commands', 'session', 'control'] as const;
 const placements = ['shared', 'exclusive', 'last'] as const;
 
 /**
- * How the leader places a segment in a batch. Callers choose this through `ProposeOptions`.
+ * How the leader places a sub-batch in a batch. Callers choose this through `ProposeOptions`.
  *
- * - `shared`: the batch may contain other segments.
- * - `exclusive`: the segment is alone in its batch.
+ * - `shared`: the batch may contain other sub-batches.
+ * - `exclusive`: the sub-batch is alone in its batch.
  * - `last`: like `exclusive`, and the leader proposes nothing more in its ballot.
  */
 export type Placement = (typeof placements)[number];
 
-/** Reads the placement of a valid segment, without parsing the rest of its header. */
-export const placementOf = (segment: Uint8Array): Placement =>
-  placements[segment[3] as number] as Placement;
+/** Reads the placement of a valid sub-batch, without parsing the rest of its header. */
+export const placementOf = (subBatch: Uint8Array): Placement =>
+  placements[subBatch[3] as number] as Placement;
 
 /** Identifies a session by the log position of the command that opened it. */
 export interface SessionKey {
@@ -50,13 +50,13 @@ export interface SessionKey {
   readonly offset: number; // The command's index within the slot.
 }
 
-export interface SegmentSession extends SessionKey {
+export interface SubBatchSession extends SessionKey {
   readonly firstSequence: number;
   /** The client has received all results up to this sequence number. */
   readonly acknowledged: number;
 }
 
-export interface SegmentFields {
+export interface SubBatchFields {
   readonly origin: ReplicaId;
   /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
   readonly runId: number;
@@ -66,39 +66,42 @@ export interface SegmentFields {
    * settings. The state machine never sees them.
    */
   readonly isControl?: boolean;
-  readonly session?: SegmentSession | undefined;
+  readonly session?: SubBatchSession | undefined;
   /** The commands are refused if the group runs a lower application version. Defaults to 0. */
   readonly version?: number;
   /** Defaults to `shared`. */
   readonly placement?: Placement;
 }
 
-export interface SegmentHeader extends Required<SegmentFields> {
+export interface SubBatchHeader extends Required<SubBatchFields> {
   readonly count: number;
-  /** The length of the whole segment, including its header. */
+  /** The length of the whole sub-batch, including its header. */
   readonly bytes: number;
 }
 
 const emptyBytes = new Uint8Array(0);
 const plainHeaderBytes = 32;
 const sessionPartBytes = 32;
-export const segmentHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
+export const subBatchHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
 
-/** The space that a command takes in a segment, including its end offset. */
+/** The space that a command takes in a sub-batch, including its end offset. */
 export const encodedCommandBytesOf = (commandBytes: number): number => commandBytes + 4;
 
-export const segmentHeaderBytesOf = ({ session }: Pick<SegmentFields, 'session'>): number =>
-  session === undefined ? plainHeaderBytes : segmentHeaderBytesMax;
+export const subBatchHeaderBytesOf = ({ session }: Pick<SubBatchFields, 'session'>): number =>
+  session === undefined ? plainHeaderBytes : subBatchHeaderBytesMax;
 
-export function encodeSegment(header: SegmentFields, commands: readonly Uint8Array[]): Uint8Array {
+export function encodeSubBatch(
+  header: SubBatchFields,
+  commands: readonly Uint8Array[],
+): Uint8Array {
   const commandBytes = commands.reduce((sum, { length }) => sum + length, 0);
-  const segment = new SegmentWriter(header, commands.length, commandBytes);
-  for (const command of commands) segment.add(command, 0, command.length);
-  return segment.end();
+  const subBatch = new SubBatchWriter(header, commands.length, commandBytes);
+  for (const command of commands) subBatch.add(command, 0, command.length);
+  return subBatch.end();
 }
 
-/** Writes a segment. Commands that are adjacent in their source buffer are copied in one call. */
-export class SegmentWriter {
+/** Writes a sub-batch. Commands that are adjacent in their source buffer are copied in one call. */
+export class SubBatchWriter {
   readonly #bytes: Uint8Array;
   readonly #commandsStart: number;
   /** Where to write the next end offset. */
@@ -110,8 +113,13 @@ export class SegmentWriter {
   #sourceEnd = 0;
 
   /** If `scratch` is given, `end` returns a view into it. */
-  constructor(header: SegmentFields, count: number, commandBytes: number, scratch?: ScratchBuffer) {
-    this.#endOffsetPosition = segmentHeaderBytesOf(header);
+  constructor(
+    header: SubBatchFields,
+    count: number,
+    commandBytes: number,
+    scratch?: ScratchBuffer,
+  ) {
+    this.#endOffsetPosition = subBatchHeaderBytesOf(header);
     this.#commandsStart = this.#endOffsetPosition + 4 * count;
     const bytes = this.#commandsStart + commandBytes;
     this.#bytes = scratch?.allocate(bytes) ?? allocateFromSlab(bytes);
@@ -143,7 +151,7 @@ export class SegmentWriter {
   }
 }
 
-function writeHeader(bytes: Uint8Array, header: SegmentFields, count: number): void {
+function writeHeader(bytes: Uint8Array, header: SubBatchFields, count: number): void {
   const { session, isControl = false } = header;
   put16(bytes, 0, header.origin);
   bytes[2] = kinds.indexOf(kindOf(session, isControl));
@@ -161,28 +169,28 @@ function writeHeader(bytes: Uint8Array, header: SegmentFields, count: number): v
   put32(bytes, 60, 0);
 }
 
-function kindOf(session: SegmentSession | undefined, isControl: boolean): (typeof kinds)[number] {
+function kindOf(session: SubBatchSession | undefined, isControl: boolean): (typeof kinds)[number] {
   if (session !== undefined) return 'session';
   return isControl ? 'control' : 'commands';
 }
 
-/** Validates the segment at `offset` and returns its header. Throws RSL_FRAME_INVALID. */
-export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
+/** Validates the sub-batch at `offset` and returns its header. Throws RSL_FRAME_INVALID. */
+export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
   const reader = new ByteReader(bytes, offset);
   const origin = reader.u16();
   const kind = kinds[reader.u8()];
-  if (kind === undefined) throw frameError('unknown segment kind');
+  if (kind === undefined) throw frameError('unknown sub-batch kind');
   const placement = placements[reader.u8()];
-  if (placement === undefined) throw frameError('unknown segment placement');
+  if (placement === undefined) throw frameError('unknown sub-batch placement');
   const count = reader.u32();
   if (placement !== 'shared' && count !== 1)
-    throw frameError(`a segment that is alone in its batch has ${count} commands`);
+    throw frameError(`a sub-batch that is alone in its batch has ${count} commands`);
   const runId = reader.u64();
   const firstSequence = reader.u64();
   const length = reader.u32();
   const version = reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
-  checkCommands(reader, bytes.length - offset, length, count, segmentHeaderBytesOf({ session }));
+  checkCommands(reader, bytes.length - offset, length, count, subBatchHeaderBytesOf({ session }));
   const isControl = kind === 'control';
   return {
     origin,
@@ -197,41 +205,44 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   };
 }
 
-/** Validates concatenated segments and returns their headers. Throws RSL_FRAME_INVALID. */
-export function checkSegments(bytes: Uint8Array): SegmentHeader[] {
-  const headers: SegmentHeader[] = [];
+/** Validates concatenated sub-batches and returns their headers. Throws RSL_FRAME_INVALID. */
+export function checkSubBatches(bytes: Uint8Array): SubBatchHeader[] {
+  const headers: SubBatchHeader[] = [];
   for (let offset = 0; offset < bytes.length; ) {
-    const header = checkSegment(bytes, offset);
+    const header = checkSubBatch(bytes, offset);
     headers.push(header);
     offset += header.bytes;
   }
   return headers;
 }
 
-/** Yields the commands of a segment that has passed `checkSegment`. */
-export function* iterateCommands(segment: Uint8Array, header: SegmentHeader): Iterable<Uint8Array> {
-  const endOffsetsStart = segmentHeaderBytesOf(header);
+/** Yields the commands of a sub-batch that has passed `checkSubBatch`. */
+export function* iterateCommands(
+  subBatch: Uint8Array,
+  header: SubBatchHeader,
+): Iterable<Uint8Array> {
+  const endOffsetsStart = subBatchHeaderBytesOf(header);
   const commandsStart = endOffsetsStart + 4 * header.count;
   let previousEnd = commandsStart;
   for (let i = 0; i < header.count; i += 1) {
-    const end = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
-    yield segment.subarray(previousEnd, end);
+    const end = commandsStart + u32At(subBatch, endOffsetsStart + 4 * i);
+    yield subBatch.subarray(previousEnd, end);
     previousEnd = end;
   }
 }
 
 /** Returns the start offset of each command, followed by the end offset of the last. */
-export function commandOffsetsOf(segment: Uint8Array, header: SegmentHeader): Uint32Array {
+export function commandOffsetsOf(subBatch: Uint8Array, header: SubBatchHeader): Uint32Array {
   const offsets = new Uint32Array(header.count + 1);
-  const endOffsetsStart = segmentHeaderBytesOf(header);
+  const endOffsetsStart = subBatchHeaderBytesOf(header);
   const commandsStart = endOffsetsStart + 4 * header.count;
   offsets[0] = commandsStart;
   for (let i = 0; i < header.count; i += 1)
-    offsets[i + 1] = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
+    offsets[i + 1] = commandsStart + u32At(subBatch, endOffsetsStart + 4 * i);
   return offsets;
 }
 
-function readSession(reader: ByteReader, count: number): SegmentSession {
+function readSession(reader: ByteReader, count: number): SubBatchSession {
   const slot = reader.slot();
   const firstSequence = reader.u64();
   const acknowledged = reader.u64();
@@ -251,16 +262,16 @@ function checkCommands(
   headerBytes: number,
 ): void {
   if (length > availableBytes || length < headerBytes + 4 * count) {
-    throw frameError(`invalid segment length ${length}`);
+    throw frameError(`invalid sub-batch length ${length}`);
   }
   const commandBytes = length - headerBytes - 4 * count;
   let previousEnd = 0;
   for (let i = 0; i < count; i += 1) {
     const end = reader.u32();
     if (end < previousEnd || end > commandBytes)
-      throw frameError('invalid command offset in segment');
+      throw frameError('invalid command offset in sub-batch');
     previousEnd = end;
   }
   if (previousEnd !== commandBytes)
-    throw frameError('trailing bytes after the last command of a segment');
+    throw frameError('trailing bytes after the last command of a sub-batch');
 }
