@@ -7,7 +7,7 @@ import { serve, startSingleNode } from './fixture.ts';
 
 const labels = 'group="default",replica="1"';
 
-test('counts each call of a bundle, and the snapshots', async () => {
+test('counts each call of a multicall, and the snapshots', async () => {
   const node = await startSingleNode();
   const { get } = await serve(adminHandler(node));
   await Promise.all(Array.from({ length: 500 }, () => node.commands.increment()));

@@ -303,7 +303,7 @@ describe('roles', () => {
     expect(await connect('root').queries.dump()).toEqual({ total: 7 });
   });
 
-  test('another encoding of an admin-only name, or a bundle, is refused too', async () => {
+  test('another encoding of an admin-only name, or a multicall, is refused too', async () => {
     const { connect, dial } = await startGroup();
     const ann = connect('ann');
     await ann.commands.add(1);

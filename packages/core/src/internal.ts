@@ -3,7 +3,7 @@
  * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
  * packages are released independently.
  */
-export type { BundleTarget } from './api/bundle-target.ts';
+export type { MulticallTarget } from './api/multicall-target.ts';
 export { nameOfCall, readChannel, trace } from './api/diagnostics.ts';
 export { ReplicaEventQueue } from './api/events.ts';
 export { ImageStream } from './application/image-stream.ts';

@@ -3,7 +3,7 @@
  * *tokens*: the primitive values and byte arrays into which a value is flattened.
  * - A call is its name, followed by the tokens of its argument.
  * - A result is one of `resultKinds`, followed by the tokens of a value.
- * - A bundle holds many calls, and its result holds their results; see bundles/call-bundler.ts.
+ * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
 import {
   ApplicationError,
@@ -17,7 +17,7 @@ import { ClassTable, type Classes, UnknownClassError } from './values/class-tabl
 import { propertyPath } from './values/contents.ts';
 import { firstTokenAt, packTokens, packTokensIntoScratch, unpackTokens } from './values/tokens.ts';
 import { readValue, tokensOf } from './values/value-codec.ts';
-import { type LabeledValues, readValueList } from './bundles/value-lists.ts';
+import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
@@ -38,17 +38,17 @@ export const resultKinds = {
   unsupportedResult: 4, // The value says why the result could not be encoded.
 } as const;
 
-/** The first token of a bundle, in place of a call's name. */
-export const bundleHeader = true;
-const bundleHeaderByte = 0xc3; // `true` in MessagePack.
+/** The first token of a multicall, in place of a call's name. */
+export const multicallHeader = true;
+const multicallHeaderByte = 0xc3; // `true` in MessagePack.
 
-/** The arguments of the calls in a bundle, in order, labeled with their command names. */
-export type BundledCalls = LabeledValues<string>[];
+/** The arguments of the calls in a multicall, in order, labeled with their command names. */
+export type CoalescedCalls = LabeledValues<string>[];
 
-/** Returns whether the encoded command is a bundle. Throws if it is not an array of tokens. */
-export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean => {
+/** Returns whether the encoded command is a multicall. Throws if it is not an array of tokens. */
+export const isMulticall = (bytes: Uint8Array, start: number, end: number): boolean => {
   const position = firstTokenAt(bytes, start);
-  return position < end && bytes[position] === bundleHeaderByte;
+  return position < end && bytes[position] === multicallHeaderByte;
 };
 
 /**
@@ -108,17 +108,21 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
-    const decoded = this.decodeCallOrBundle(bytes, 0, bytes.length);
+    const decoded = this.decodeCallOrMulticall(bytes, 0, bytes.length);
     if (!Array.isArray(decoded)) return [decoded];
     return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
   }
 
-  decodeCallOrBundle(bytes: Uint8Array, start: number, end: number): Invocation | BundledCalls {
+  decodeCallOrMulticall(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): Invocation | CoalescedCalls {
     const tokens = unpackTokens(bytes, start, end);
-    if (tokens[0] !== bundleHeader) return this.#readCall(tokens);
+    if (tokens[0] !== multicallHeader) return this.#readCall(tokens);
     const calls = readValueList(tokens, this.#classes, argumentDepthMax);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
-    return calls as BundledCalls;
+    return calls as CoalescedCalls;
   }
 
   #readCall(tokens: readonly unknown[]): Invocation {
@@ -146,7 +150,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
    * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
    * index within its slot.
    */
-  decodeBundleResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
+  decodeMulticallResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
     const tokens = unpackTokens(bytes, 0, bytes.length);
     return { firstIndex: tokens[0] as number, results: readValueList(tokens, this.#classes) };
   }

@@ -1,6 +1,6 @@
 /**
  * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
- * batch is either a single call of a handler or a *bundle* of many calls.
+ * batch is either a single call of a handler or a *multicall*, which holds many calls.
  */
 import {
   ApplicationError,
@@ -16,14 +16,14 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { type BundleTarget, checkInteger } from '@rsl/core/internal';
+import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from './values/state-codec.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
-import { BundleResults } from './bundles/bundle-results.ts';
-import { CallBundler } from './bundles/call-bundler.ts';
+import { MulticallResults } from './multicalls/multicall-results.ts';
+import { CallCoalescer } from './multicalls/call-coalescer.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
@@ -36,11 +36,11 @@ import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
-  type BundledCalls,
+  type CoalescedCalls,
   callNameOf,
   type ErrorFields,
   type Invocation,
-  isBundle,
+  isMulticall,
   MachineCodec,
   resultKinds,
   withoutErrorData,
@@ -73,7 +73,7 @@ export class RunningMachine implements StateMachine {
   readonly #checks: MachineChecks | undefined;
   /** The few checks that run while the development checks are off. */
   readonly #sampledChecks: SampledChecks | undefined;
-  readonly #bundler: CallBundler;
+  readonly #coalescer: CallCoalescer;
   #state: object;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
@@ -107,7 +107,7 @@ export class RunningMachine implements StateMachine {
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
-    this.#bundler = new CallBundler(this.codec, this.#commands);
+    this.#coalescer = new CallCoalescer(this.codec, this.#commands);
     // If the state is on disk, run `state()` without the determinism check. Opening a database may
     // read the clock without affecting the replicated data.
     const create =
@@ -143,16 +143,16 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    // Calls are bundled only if `proposer` is a replica, recognized by `remainingCapacity`. A
-    // session cannot use bundles, because it numbers each command and caches each result.
+    // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
+    // session cannot use multicalls, because it numbers each command and caches each result.
     const target =
-      'remainingCapacity' in proposer ? (proposer as unknown as BundleTarget) : undefined;
+      'remainingCapacity' in proposer ? (proposer as unknown as MulticallTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
         else if (target !== undefined) {
-          const bundled = this.#bundler.add(call, target, this.#stateVersion);
-          if (bundled !== undefined) return bundled;
+          const coalesced = this.#coalescer.add(call, target, this.#stateVersion);
+          if (coalesced !== undefined) return coalesced;
         }
       } catch (error) {
         return Promise.reject(error);
@@ -162,8 +162,8 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // A bundle needs no version check, because each call was checked before it was bundled.
-    if (isBundle(bytes, start, end)) return 1;
+    // A multicall needs no version check, because each call was checked before it was coalesced.
+    if (isMulticall(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
 
@@ -175,7 +175,7 @@ export class RunningMachine implements StateMachine {
     this.#isMutatingState = true;
     const { count } = batch;
     this.#callCount = 0;
-    if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
+    if (this.#coalescer.failures.size > 0) this.#coalescer.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
@@ -212,16 +212,16 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let decoded: Invocation | BundledCalls;
+    let decoded: Invocation | CoalescedCalls;
     try {
-      decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
+      decoded = this.codec.decodeCallOrMulticall(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw unknownCommandError(exception.message, { cause: exception });
       this.#callCount += 1;
       return pushDecodeError(exception, this.codec, results);
     }
-    if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
+    if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
     const result = this.#executeCall(
       this.#handlerOf(decoded.name),
       decoded.args,
@@ -234,8 +234,13 @@ export class RunningMachine implements StateMachine {
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
-  #executeBundle(calls: BundledCalls, batch: Batch, i: number, batchResults: BatchResults): void {
-    const results = new BundleResults(this.#bundler, batchResults, i, this.#callCount);
+  #executeMulticall(
+    calls: CoalescedCalls,
+    batch: Batch,
+    i: number,
+    batchResults: BatchResults,
+  ): void {
+    const results = new MulticallResults(this.#coalescer, batchResults, i, this.#callCount);
     for (const { label, values } of calls) {
       const handler = this.#handlerOf(label);
       for (const args of values) {

@@ -1,7 +1,7 @@
-/** Tests that the compact encoding of a bundle's values neither changes nor drops anything. */
+/** Tests that the compact encoding of a multicall's values neither changes nor drops anything. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readValueList, ValueListWriter } from '../src/bundles/value-lists.ts';
+import { readValueList, ValueListWriter } from '../src/multicalls/value-lists.ts';
 import { packTokens, tags, unpackTokens } from '../src/values/tokens.ts';
 import { tokensOf } from '../src/values/value-codec.ts';
 import { classes, describeValue } from './values/fixture.ts';

@@ -11,7 +11,7 @@ export interface StreamOptions<C> {
   readonly from: Slot;
   readonly signal: AbortSignal | undefined;
   readonly decode: (command: Uint8Array) => C;
-  /** Used instead of `decode` if the codec can bundle several commands into one. */
+  /** Used instead of `decode` if the codec can pack several commands into one. */
   readonly decodeMany?: ((command: Uint8Array) => C[]) | undefined;
   readonly clock: Clock;
 }

@@ -34,7 +34,7 @@ import { LocalSessionRelay } from '../application/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
 import type { Limits, Timings } from '../limits.ts';
-import type { BundleTarget } from '../api/bundle-target.ts';
+import type { MulticallTarget } from '../api/multicall-target.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
   callOptionNames,
@@ -82,7 +82,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaParts {
   readonly source: DiagnosticSource;
 }
 
-export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
+export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, MulticallTarget {
   readonly coreModuleUrl = coreModuleUrl; // Used to detect a second installed copy of @rsl/core.
   readonly id: number;
   readonly limits: Limits;

@@ -99,7 +99,7 @@ export interface StateMachine {
   readonly version?: number;
   /**
    * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
-   * it if one command can bundle several, so that the metric counts each of them.
+   * it if one command can hold several, so that the metric counts each of them.
    */
   readonly lastBatchCommands?: number;
   /**
@@ -213,7 +213,7 @@ export interface CommandCodec<C, R> {
    * some replicas but not on others.
    */
   decodeCommand?(bytes: Uint8Array): C;
-  /** Used in place of `decodeCommand` by `Replica.executed`, if one command can bundle several. */
+  /** Used in place of `decodeCommand` by `Replica.executed`, if one command can hold several. */
   decodeCommands?(bytes: Uint8Array): C[];
   /**
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to

@@ -41,7 +41,7 @@ const { value } = fc.letrec((tie) => {
   return {
     value: fc.oneof(
       { maxDepth: 3 },
-      // Tags, counts, result kinds and the markers of a bundle are small integers, null or true.
+      // Tags, counts, result kinds and the markers of a multicall are small integers, null or true.
       fc.oneof(text, fc.integer({ min: -3, max: 18 }), fc.constantFrom(null, undefined, true, -0)),
       bytes.map((array) => array.slice()),
       fc.array(tie('value'), { maxLength: 4 }),
@@ -98,10 +98,10 @@ test('a state cannot pass for the output of a save function', async () => {
   await expect(new Solo(withSave.create()).restoreFrom(source)).rejects.toThrow('without `save`');
 });
 
-test('any argument, result and error reaches its caller, alone, bundled or remotely', async () => {
+test('any argument, result and error reaches its caller, alone, in a burst or remote', async () => {
   const group = await new MachineGroup(plain).bootstrap();
   const callers = [group.commands(), group.connect({ Derived }).commands];
-  // A burst of this many calls is partly bundled.
+  // A burst of this many calls is partly coalesced.
   const burst = fc.array(fc.tuple(text, value, fc.boolean()), { minLength: 40, maxLength: 40 });
   const property = fc.asyncProperty(burst, async (calls) => {
     for (const { echo, fail } of callers) {

@@ -1,7 +1,7 @@
 /**
- * Encodes the many values of a bundle as one array of tokens (see values/tokens.ts). Each value has
- * a label: the command name for an argument, or the result kind for a result. Consecutive values
- * tend to have the same label and property names, so these are not repeated.
+ * Encodes the many values of a multicall as one array of tokens (see values/tokens.ts). Each value
+ * has a label: the command name for an argument, or the result kind for a result. Consecutive
+ * values tend to have the same label and property names, so these are not repeated.
  *
  * The array consists of a header token and a sequence of entries. There are three kinds of entry:
  * - Full: a negative integer -n, then n tokens, which are the label and the encoded value.
@@ -207,4 +207,4 @@ function checkScalar(token: unknown): unknown {
 const isInt32 = (token: unknown): token is number =>
   typeof token === 'number' && (token | 0) === token;
 
-const malformed = (): Error => new Error('the bundle of calls is malformed');
+const malformed = (): Error => new Error('the multicall is malformed');

@@ -1,8 +1,8 @@
 /**
- * Collects the results of a *bundle*: one command that holds many calls. The encoded result marks
- * which calls failed, but omits their errors: the result must be identical on all replicas, and
- * error messages may not be. The errors are passed in memory instead, which works because all
- * callers are on the replica that proposed the bundle.
+ * Collects the results of a *multicall*: one command that holds many calls. The encoded result
+ * marks which calls failed, but omits their errors: the result must be identical on all replicas,
+ * and error messages may not be. The errors are passed in memory instead, which works because all
+ * callers are on the replica that proposed the multicall.
  */
 import type { BatchResults, RslError } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
@@ -15,7 +15,7 @@ export type CallFailures = Map<number, RslError | Uint8Array>;
 const failedCallTokens = [resultKinds.exception, 0];
 const emptyBytes = new Uint8Array(0);
 
-export class BundleResults implements BatchResults {
+export class MulticallResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
@@ -25,8 +25,8 @@ export class BundleResults implements BatchResults {
   #offset: number;
 
   /**
-   * `i` is the bundle's index in its batch. `offset` is the index of the bundle's first call among
-   * all calls in the slot.
+   * `i` is the multicall's index in its batch. `offset` is the index of the multicall's first call
+   * among all calls in the slot.
    */
   constructor(
     { codec, failures }: { readonly codec: MachineCodec; readonly failures: CallFailures },
@@ -73,7 +73,7 @@ export class BundleResults implements BatchResults {
     this.#results.recordError(code, exception, this.#offset);
   }
 
-  /** Pushes the result of the whole bundle. */
+  /** Pushes the result of the whole multicall. */
   end(): void {
     this.#results.push(this.#writer?.end() ?? emptyBytes);
   }

@@ -1,63 +1,63 @@
 /**
- * Proposes a burst of calls as *bundles*: commands that hold many calls. The overhead of
- * MessagePack encoding and of the proposal queue is then paid once per bundle. Each call still has
- * its own validation, context, result and error. See docs/decisions/0046.
+ * Proposes a burst of calls as *multicalls*: commands that hold many calls. The overhead of
+ * MessagePack encoding and of the proposal queue is then paid once per multicall. Each call still
+ * has its own validation, context, result and error. See docs/decisions/0046.
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
 import { tracingChannel } from 'node:diagnostics_channel';
 import { OverloadedError, RslError } from '@rsl/core';
-import { alwaysFitsBytes, type BundleTarget } from '@rsl/core/internal';
+import { alwaysFitsBytes, type MulticallTarget } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import {
-  bundleHeader,
+  multicallHeader,
   type MachineCodec,
   resultKinds,
   ValidatedCall,
   validateArgument,
 } from '../machine-codec.ts';
-import type { CallFailures } from './bundle-results.ts';
+import type { CallFailures } from './multicall-results.ts';
 import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 
 /**
  * A *burst* lasts from its first call until a microtask that the call schedules. This many calls of
- * each burst are proposed individually, so that bundles form only under heavy load.
+ * each burst are proposed individually, so that multicalls form only under heavy load.
  */
 export const singleCallsPerBurst = 16;
-/** After a burst of this many calls, the next burst is bundled from its first call. */
+/** After a burst of this many calls, the next burst is coalesced from its first call. */
 const largeBurstCalls = 128;
 /**
- * The maximum size of a bundle. Every replica can handle a command of this size, so a queued bundle
- * stays valid even if the group's size limit is lowered.
+ * The maximum size of a multicall. Every replica can handle a command of this size, so a queued
+ * multicall stays valid even if the group's size limit is lowered.
  */
-const bundleBytesMax = alwaysFitsBytes;
+const multicallBytesMax = alwaysFitsBytes;
 
 const commandChannel = tracingChannel('rsl:command');
 
 type Settle = (outcome: unknown) => void;
 
-interface Bundle {
-  readonly target: BundleTarget;
+interface Multicall {
+  readonly target: MulticallTarget;
   readonly writer: ValueListWriter;
   readonly resolves: Settle[];
   readonly rejects: Settle[];
 }
 
-export class CallBundler {
+export class CallCoalescer {
   readonly codec: MachineCodec;
-  /** The errors of bundled calls in the slot being executed. Cleared before the next slot. */
+  /** The errors of coalesced calls in the slot being executed. Cleared before the next slot. */
   readonly failures: CallFailures = new Map();
   readonly #commands: HandlerTable;
-  #openBundle: Bundle | undefined;
+  #openMulticall: Multicall | undefined;
   #callsInBurst = 0;
   /** How many calls at the start of the current burst are proposed individually. */
   #singleCallsMax = singleCallsPerBurst;
-  /** The number of bundled calls that await their results. */
+  /** The number of coalesced calls that await their results. */
   #pendingCalls = 0;
-  /** The number of proposed bundles that await their results. */
-  #pendingBundles = 0;
-  /** The limit on `#pendingCalls`, computed each time that a bundle is opened. */
+  /** The number of proposed multicalls that await their results. */
+  #pendingMulticalls = 0;
+  /** The limit on `#pendingCalls`, computed each time that a multicall is opened. */
   #pendingCallsMax = 0;
 
   constructor(codec: MachineCodec, commands: HandlerTable) {
@@ -66,63 +66,63 @@ export class CallBundler {
   }
 
   /**
-   * Adds the call to a bundle, or proposes it alone if it is too large, and returns a promise of
+   * Adds the call to a multicall, or proposes it alone if it is too large, and returns a promise of
    * its result. Returns undefined if the caller must propose the call. Throws if the call is
    * invalid. `version` is an application version that the group is known to have reached.
    */
-  add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
+  add(call: Invocation, target: MulticallTarget, version: number): Promise<unknown> | undefined {
     if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
     this.#callsInBurst += 1;
-    // Calls are not bundled while they are traced through the diagnostics channel.
+    // Calls are not coalesced while they are traced through the diagnostics channel.
     if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
       return undefined;
     const handler = this.#commands.get(call.name);
-    // Do not bundle a call that needs a later version. The group may have to reject that call, and
-    // it cannot reject only part of a bundle.
+    // Do not coalesce a call that needs a later version. The group may have to reject that call,
+    // and it cannot reject only part of a multicall.
     if (handler.version > version) return undefined;
-    if (this.#openBundle?.target !== target && !this.#measureRoom(target)) return undefined;
+    if (this.#openMulticall?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);
     const args = validateArgument(handler, call.args);
-    const open = this.#openBundle;
+    const open = this.#openMulticall;
     const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
     if (!isAdded && !this.#addEntry(this.codec.tokenizeCall(call.name, args), target))
       return target.propose(new ValidatedCall(call.name, args));
     this.#pendingCalls += 1;
-    return new Promise(this.#addPromiseToBundle);
+    return new Promise(this.#addPromiseToMulticall);
   }
 
-  /** Adds the tokens of a call to a bundle. Returns false if no bundle can take them. */
-  #addEntry(tokens: readonly unknown[], target: BundleTarget): boolean {
+  /** Adds the tokens of a call to a multicall. Returns false if no multicall can take them. */
+  #addEntry(tokens: readonly unknown[], target: MulticallTarget): boolean {
     const bytes = bytesMaxOfEntry(tokens);
-    if (bytes > bundleBytesMax / 2) return false;
-    const bundle = this.#bundleFor(target, bytes);
-    bundle?.writer.add(tokens);
-    return bundle !== undefined;
+    if (bytes > multicallBytesMax / 2) return false;
+    const multicall = this.#multicallFor(target, bytes);
+    multicall?.writer.add(tokens);
+    return multicall !== undefined;
   }
 
-  readonly #addPromiseToBundle = (resolve: Settle, reject: Settle): void => {
-    this.#openBundle?.resolves.push(resolve);
-    this.#openBundle?.rejects.push(reject);
+  readonly #addPromiseToMulticall = (resolve: Settle, reject: Settle): void => {
+    this.#openMulticall?.resolves.push(resolve);
+    this.#openMulticall?.rejects.push(reject);
   };
 
-  /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full-size bundle. */
-  #measureRoom(target: BundleTarget): boolean {
+  /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full multicall. */
+  #measureRoom(target: MulticallTarget): boolean {
     const { bytes, commands } = target.remainingCapacity();
-    // The replica has subtracted one from `commands` for each pending bundle. Undo that, because
-    // `#pendingCalls` already includes the calls in those bundles.
-    this.#pendingCallsMax = commands + this.#pendingBundles;
-    return bytes >= bundleBytesMax;
+    // The replica has subtracted one from `commands` for each pending multicall. Undo that, because
+    // `#pendingCalls` already includes the calls in those multicalls.
+    this.#pendingCallsMax = commands + this.#pendingMulticalls;
+    return bytes >= multicallBytesMax;
   }
 
-  #bundleFor(target: BundleTarget, bytes: number): Bundle | undefined {
-    const open = this.#openBundle;
+  #multicallFor(target: MulticallTarget, bytes: number): Multicall | undefined {
+    const open = this.#openMulticall;
     if (open?.target === target && bytes <= open.writer.freeBytes) return open;
     this.#flush();
     target.beforeNextProposal(this.#flush);
     if (!this.#measureRoom(target)) return undefined;
-    const writer = new ValueListWriter(bundleHeader, bundleBytesMax);
-    return (this.#openBundle = { target, writer, resolves: [], rejects: [] });
+    const writer = new ValueListWriter(multicallHeader, multicallBytesMax);
+    return (this.#openMulticall = { target, writer, resolves: [], rejects: [] });
   }
 
   readonly #endBurst = (): void => {
@@ -131,22 +131,22 @@ export class CallBundler {
     this.#flush();
   };
 
-  /** Proposes the open bundle, so that its calls execute before any command proposed later. */
+  /** Proposes the open multicall, so that its calls execute before any command proposed later. */
   readonly #flush = (): void => {
-    const bundle = this.#openBundle;
-    if (bundle === undefined) return;
-    this.#openBundle = undefined;
-    this.#pendingBundles += 1;
+    const multicall = this.#openMulticall;
+    if (multicall === undefined) return;
+    this.#openMulticall = undefined;
+    this.#pendingMulticalls += 1;
     const fail = (error: unknown): void => {
-      this.#pendingBundles -= 1;
-      this.#pendingCalls -= bundle.rejects.length;
-      for (const reject of bundle.rejects) reject(error);
+      this.#pendingMulticalls -= 1;
+      this.#pendingCalls -= multicall.rejects.length;
+      for (const reject of multicall.rejects) reject(error);
     };
     try {
-      bundle.target.proposeMany([bundle.writer.end()], {
+      multicall.target.proposeMany([multicall.writer.end()], {
         result: (_, bytes) => {
           try {
-            this.#settle(bundle, bytes);
+            this.#settle(multicall, bytes);
           } catch (cause) {
             fail(
               new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', {
@@ -162,9 +162,9 @@ export class CallBundler {
     }
   };
 
-  #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
-    const { firstIndex, results } = this.codec.decodeBundleResult(bytes);
-    this.#pendingBundles -= 1;
+  #settle({ rejects, resolves }: Multicall, bytes: Uint8Array): void {
+    const { firstIndex, results } = this.codec.decodeMulticallResult(bytes);
+    this.#pendingMulticalls -= 1;
     this.#pendingCalls -= resolves.length;
     let i = 0;
     for (const { label, values } of results) {

@@ -1,8 +1,8 @@
-/** Tests that a call in a burst, which travels in a bundle, behaves like a call on its own. */
+/** Tests that a call in a burst, which travels in a multicall, behaves like a call on its own. */
 import { ApplicationError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { singleCallsPerBurst } from '../src/bundles/call-bundler.ts';
+import { singleCallsPerBurst } from '../src/multicalls/call-coalescer.ts';
 import { packTokens } from '../src/values/tokens.ts';
 import { clusterMode, until } from '../../core/test/cluster.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
@@ -35,7 +35,7 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
     (i: number) => (i % 100 === 0 ? 'large'.repeat(3_000) : undefined),
   ];
   const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
-  // A call with options is not bundled, and must not overtake the calls before it.
+  // A call with options is not coalesced, and must not overtake the calls before it.
   const calls = values.map((value, i) =>
     commands.echo(value, i === 333 ? { timeoutMs: 10_000 } : undefined),
   );
@@ -50,17 +50,17 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
   expect(streamed).toStrictEqual(values);
 });
 
-test('a burst of similar calls is split into bundles that every replica accepts', async () => {
+test('a burst of similar calls is split into multicalls that every replica accepts', async () => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands();
-  // Each call takes 3 KB, and a bundle holds at most 31 KiB.
+  // Each call takes 3 KB, and a multicall holds at most 31 KiB.
   const values = times(singleCallsPerBurst + 100, (n) => ({ n, text: '€'.repeat(1_000) }));
   const calls = values.map((value) => commands.echo(value));
   expect(group.replica(1).status().pendingCommands).toBeGreaterThanOrEqual(singleCallsPerBurst + 9);
   expect(await Promise.all(calls)).toStrictEqual(values);
 });
 
-test('only the burst after a large burst is bundled from its first call', async () => {
+test('only the burst after a large burst is coalesced from its first call', async () => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands();
   const commandCounts = [];
@@ -76,7 +76,7 @@ test('only the burst after a large burst is bundled from its first call', async 
 test.each([
   ['a similar call', { n: -1 }, undefined],
   ['a different call', 'inner', undefined],
-  ['an unbundled call', 'inner', {}],
+  ['an individual call', 'inner', {}],
 ])('a Proxy argument can make %s while it is read', async (_, inner, options) => {
   const commands = (await new MachineGroup(recorder).bootstrap()).commands();
   let innerCall: Promise<unknown> | undefined;
@@ -88,7 +88,7 @@ test.each([
   expect(await Promise.all([...calls, innerCall])).toEqual([...times(40, (n) => ({ n })), inner]);
 });
 
-test('a schema runs once for a call that is too large for a bundle', async () => {
+test('a schema runs once for a call that is too large for a multicall', async () => {
   const validate = vi.fn((value: unknown) => ({ value }));
   const machine = defineMachine({
     state: () => ({}),
@@ -153,14 +153,14 @@ test('each call fails alone, with the error that it would get on its own', async
 });
 
 test.each([false, true])(
-  'bundles execute once across a leader change and a replay (worker: %s)',
+  'multicalls execute once across a leader change and a replay (worker: %s)',
   async (useWorker) => {
     clusterMode.useWorker = useWorker;
     onTestFinished(() => void (clusterMode.useWorker = false));
     const group = await new MachineGroup(recorder).bootstrap();
     const { id: leader } = await group.cluster.leader();
     const commands = group.commands((leader % 3) + 1);
-    // The bundle is forwarded to a leader that never receives it.
+    // The multicall is forwarded to a leader that never receives it.
     group.cluster.shouldDeliver = (from, to) => from !== leader && to !== leader;
     const calls = times(100, (i) => (i === 50 ? commands.fail('application') : commands.echo(i)));
     const outcomes = await Promise.all(calls.map((call) => call.catch(({ code }) => code)));
@@ -190,7 +190,7 @@ test('a call of a version that is not active fails alone', async () => {
   );
 });
 
-test('bundled calls count towards pendingCommandsMax, until they have ended', async () => {
+test('coalesced calls count towards pendingCommandsMax, until they have ended', async () => {
   const limits = { pendingCommandsMax: 50 };
   const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
   for (let round = 0; round < 2; round += 1) {
@@ -199,7 +199,7 @@ test('bundled calls count towards pendingCommandsMax, until they have ended', as
   }
 });
 
-test('single calls leave less room for bundled calls', async () => {
+test('single calls leave less room for coalesced calls', async () => {
   const limits = { pendingCommandsMax: 50 };
   const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
   const calls = times(60, (i) =>
@@ -231,7 +231,7 @@ test('a burst of small calls succeeds if another member has a low size limit', a
   expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
 });
 
-test('the calls of a queued bundle succeed if the size limit drops below the bundle', async () => {
+test('the calls of a queued multicall succeed if the size limit drops below it', async () => {
   const limits = {};
   const group = await new MachineGroup(recorder, { limits }).bootstrap();
   const commands = group.commands();
@@ -245,7 +245,7 @@ test('the calls of a queued bundle succeed if the size limit drops below the bun
   expect(await results).toEqual(values);
 });
 
-test('a command proposed on the replica does not overtake an open bundle', async () => {
+test('a command proposed on the replica does not overtake an open multicall', async () => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands();
   const propose = (args: number) => group.replica(1).propose({ name: 'echo', args });
@@ -253,7 +253,7 @@ test('a command proposed on the replica does not overtake an open bundle', async
   for (const { log } of await group.states()) expect(log).toEqual(times(40, (i) => i));
 });
 
-test('closing the replica rejects the calls of an open bundle', async () => {
+test('closing the replica rejects the calls of an open multicall', async () => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands();
   const calls = times(30, (i) => commands.echo(i).catch((error: unknown) => error));
@@ -262,7 +262,7 @@ test('closing the replica rejects the calls of an open bundle', async () => {
 });
 
 test.each([[[true, 5]], [[true, -9, 'echo']], [[true, -2, 'echo', 1, 'x']], [[true, 0]]])(
-  'the malformed bundle %j executes nothing',
+  'the malformed multicall %j executes nothing',
   async (tokens) => {
     const group = await new MachineGroup(recorder).bootstrap();
     const error = await new Promise((resolve) => {
@@ -274,9 +274,9 @@ test.each([[[true, 5]], [[true, -9, 'echo']], [[true, -2, 'echo', 1, 'x']], [[tr
   },
 );
 
-test('a remote client cannot send a bundle, which would bypass the schemas', () => {
-  const bundle = packTokens([true, -2, 'echo', 1]);
-  expect(() => recorder.create().codec.admitCommand?.(bundle)).toThrow('the call has no name');
+test('a remote client cannot send a multicall, which would bypass the schemas', () => {
+  const multicall = packTokens([true, -2, 'echo', 1]);
+  expect(() => recorder.create().codec.admitCommand?.(multicall)).toThrow('the call has no name');
 });
 
 test.each(['result', 'error'])('a different %s beside a failed call is detected', async (kind) => {
