@@ -3,23 +3,21 @@
  * *tokens*: the primitive values and byte arrays into which a value is flattened.
  * - A call is its name, followed by the tokens of its argument.
  * - A result is one of `resultKinds`, followed by the tokens of a value.
- * - A bundle holds many calls, and its result holds their results; see bundles/call-bundler.ts.
+ * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
 import {
   ApplicationError,
   type CommandCodec,
-  CommandExceptionError,
-  CommandUnreadableError,
-  InvalidArgumentError,
   InvalidOptionError,
-  ResultGoneError,
-  UnsupportedValueError,
+  isRslError,
+  RslError,
 } from '@rsl/core';
+import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import { propertyPath } from './values/contents.ts';
 import { firstTokenAt, packTokens, packTokensIntoScratch, unpackTokens } from './values/tokens.ts';
 import { readValue, tokensOf } from './values/value-codec.ts';
-import { type LabeledValues, readValueList } from './bundles/value-lists.ts';
+import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
@@ -40,17 +38,17 @@ export const resultKinds = {
   unsupportedResult: 4, // The value says why the result could not be encoded.
 } as const;
 
-/** The first token of a bundle, in place of a call's name. */
-export const bundleHeader = true;
-const bundleHeaderByte = 0xc3; // `true` in MessagePack.
+/** The first token of a multicall, in place of a call's name. */
+export const multicallHeader = true;
+const multicallHeaderByte = 0xc3; // `true` in MessagePack.
 
-/** The arguments of the calls in a bundle, in order, labeled with their command names. */
-export type BundledCalls = LabeledValues<string>[];
+/** The arguments of the calls in a multicall, in order, labeled with their command names. */
+export type CoalescedCalls = LabeledValues<string>[];
 
-/** Returns whether the encoded command is a bundle. Throws if it is not an array of tokens. */
-export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean => {
+/** Returns whether the encoded command is a multicall. Throws if it is not an array of tokens. */
+export const isMulticall = (bytes: Uint8Array, start: number, end: number): boolean => {
   const position = firstTokenAt(bytes, start);
-  return position < end && bytes[position] === bundleHeaderByte;
+  return position < end && bytes[position] === multicallHeaderByte;
 };
 
 /**
@@ -97,7 +95,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     try {
       command = this.decodeCommand(bytes);
     } catch (cause) {
-      throw new CommandUnreadableError(cause);
+      throw commandUnreadableError(cause);
     }
     const handler = this.#commands?.get(command.name);
     if (handler !== undefined) checkArgument(handler, command.args);
@@ -110,17 +108,21 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
-    const decoded = this.decodeCallOrBundle(bytes, 0, bytes.length);
+    const decoded = this.decodeCallOrMulticall(bytes, 0, bytes.length);
     if (!Array.isArray(decoded)) return [decoded];
     return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
   }
 
-  decodeCallOrBundle(bytes: Uint8Array, start: number, end: number): Invocation | BundledCalls {
+  decodeCallOrMulticall(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): Invocation | CoalescedCalls {
     const tokens = unpackTokens(bytes, start, end);
-    if (tokens[0] !== bundleHeader) return this.#readCall(tokens);
+    if (tokens[0] !== multicallHeader) return this.#readCall(tokens);
     const calls = readValueList(tokens, this.#classes, argumentDepthMax);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
-    return calls as BundledCalls;
+    return calls as CoalescedCalls;
   }
 
   #readCall(tokens: readonly unknown[]): Invocation {
@@ -148,7 +150,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
    * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
    * index within its slot.
    */
-  decodeBundleResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
+  decodeMulticallResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
     const tokens = unpackTokens(bytes, 0, bytes.length);
     return { firstIndex: tokens[0] as number, results: readValueList(tokens, this.#classes) };
   }
@@ -162,7 +164,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       const name = kind === resultKinds.value ? 'result' : 'error';
       return packTokensIntoScratch(tokensOf(kind, value, name, this.#classes));
     } catch (error) {
-      const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
+      const reason = isRslError(error, 'RSL_UNSUPPORTED_VALUE')
+        ? error.message
+        : 'reading it failed';
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
         return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
       return this.encodeResult(resultKinds.unsupportedResult, reason);
@@ -202,8 +206,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       value = withoutErrorData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
     if (kind === resultKinds.value) return value;
-    if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
-    if (kind === resultKinds.unreadable) throw new CommandUnreadableError();
+    if (kind === resultKinds.exception) throw commandExceptionError(value as number);
+    if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind !== resultKinds.applicationError) throw createError(String(value));
     const { code, message, data } = value as ErrorFields;
     throw new ApplicationError(code, message, data);
@@ -211,10 +215,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 }
 
 const lostResultError = (reason: string, options?: ErrorOptions): Error =>
-  new ResultGoneError(`the command executed, but its result is unusable: ${reason}`, options);
+  new RslError(
+    'RSL_RESULT_GONE',
+    `the command executed, but its result is unusable: ${reason}`,
+    options,
+  );
 
 const unsupportedResultError = (reason: string, options?: ErrorOptions): Error =>
-  new UnsupportedValueError(reason, options);
+  new RslError('RSL_UNSUPPORTED_VALUE', reason, options);
 
 /** The codec for `connectClient`. `classes` must list the classes in arguments and results. */
 export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknown> =>
@@ -265,7 +273,9 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
   try {
     result = schema?.['~standard'].validate(args) ?? { value: args };
   } catch (cause) {
-    throw new InvalidArgumentError(`the schema of ${name} threw ${String(cause)}`, { cause });
+    throw new RslError('RSL_INVALID_ARGUMENT', `the schema of ${name} threw ${String(cause)}`, {
+      cause,
+    });
   }
   if (discardIfPromise(result)) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
@@ -282,5 +292,5 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
     );
     return `args${steps.join('')}: ${message.slice(0, 200)}`;
   });
-  throw new InvalidArgumentError(`invalid argument for ${name}: ${issues.join('; ')}`);
+  throw new RslError('RSL_INVALID_ARGUMENT', `invalid argument for ${name}: ${issues.join('; ')}`);
 }

@@ -1,30 +1,29 @@
 /**
  * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
- * batch is either a single call of a handler or a *bundle* of many calls.
+ * batch is either a single call of a handler or a *multicall*, which holds many calls.
  */
 import {
   ApplicationError,
   type Batch,
   type BatchResults,
   InvalidOptionError,
-  QueryFailedError,
   type Replica,
   type Role,
+  RslError,
   type SessionId,
   type Slot,
   type SlotContext,
   type StateMachine,
   type StoredPosition,
-  VersionNotActiveError,
 } from '@rsl/core';
-import { type BundleTarget, checkInteger } from '@rsl/core/internal';
+import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { workBetweenPauses, saveState, StateLoader } from './values/state-codec.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
-import { BundleResults } from './bundles/bundle-results.ts';
-import { CallBundler } from './bundles/call-bundler.ts';
+import { MulticallResults } from './multicalls/multicall-results.ts';
+import { CallCoalescer } from './multicalls/call-coalescer.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
@@ -37,11 +36,11 @@ import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
-  type BundledCalls,
+  type CoalescedCalls,
   callNameOf,
   type ErrorFields,
   type Invocation,
-  isBundle,
+  isMulticall,
   MachineCodec,
   resultKinds,
   withoutErrorData,
@@ -74,7 +73,7 @@ export class RunningMachine implements StateMachine {
   readonly #checks: MachineChecks | undefined;
   /** The few checks that run while the development checks are off. */
   readonly #sampledChecks: SampledChecks | undefined;
-  readonly #bundler: CallBundler;
+  readonly #coalescer: CallCoalescer;
   #state: object;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
@@ -108,7 +107,7 @@ export class RunningMachine implements StateMachine {
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
-    this.#bundler = new CallBundler(this.codec, this.#commands);
+    this.#coalescer = new CallCoalescer(this.codec, this.#commands);
     // If the state is on disk, run `state()` without the determinism check. Opening a database may
     // read the clock without affecting the replicated data.
     const create =
@@ -144,16 +143,16 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    // Calls are bundled only if `proposer` is a replica, recognized by `remainingCapacity`. A
-    // session cannot use bundles, because it numbers each command and caches each result.
+    // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
+    // session cannot use multicalls, because it numbers each command and caches each result.
     const target =
-      'remainingCapacity' in proposer ? (proposer as unknown as BundleTarget) : undefined;
+      'remainingCapacity' in proposer ? (proposer as unknown as MulticallTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
         else if (target !== undefined) {
-          const bundled = this.#bundler.add(call, target, this.#stateVersion);
-          if (bundled !== undefined) return bundled;
+          const coalesced = this.#coalescer.add(call, target, this.#stateVersion);
+          if (coalesced !== undefined) return coalesced;
         }
       } catch (error) {
         return Promise.reject(error);
@@ -163,8 +162,8 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // A bundle needs no version check, because each call was checked before it was bundled.
-    if (isBundle(bytes, start, end)) return 1;
+    // A multicall needs no version check, because each call was checked before it was coalesced.
+    if (isMulticall(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
 
@@ -176,7 +175,7 @@ export class RunningMachine implements StateMachine {
     this.#isMutatingState = true;
     const { count } = batch;
     this.#callCount = 0;
-    if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
+    if (this.#coalescer.failures.size > 0) this.#coalescer.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
@@ -213,16 +212,16 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let decoded: Invocation | BundledCalls;
+    let decoded: Invocation | CoalescedCalls;
     try {
-      decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
+      decoded = this.codec.decodeCallOrMulticall(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw unknownCommandError(exception.message, { cause: exception });
       this.#callCount += 1;
       return pushDecodeError(exception, this.codec, results);
     }
-    if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
+    if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
     const result = this.#executeCall(
       this.#handlerOf(decoded.name),
       decoded.args,
@@ -235,8 +234,13 @@ export class RunningMachine implements StateMachine {
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
-  #executeBundle(calls: BundledCalls, batch: Batch, i: number, batchResults: BatchResults): void {
-    const results = new BundleResults(this.#bundler, batchResults, i, this.#callCount);
+  #executeMulticall(
+    calls: CoalescedCalls,
+    batch: Batch,
+    i: number,
+    batchResults: BatchResults,
+  ): void {
+    const results = new MulticallResults(this.#coalescer, batchResults, i, this.#callCount);
     for (const { label, values } of calls) {
       const handler = this.#handlerOf(label);
       for (const args of values) {
@@ -362,9 +366,13 @@ export class RunningMachine implements StateMachine {
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
-      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
+      throw new RslError(
+        'RSL_QUERY_FAILED',
+        'the replica has stopped in the middle of a slot; use another',
+      );
     if (version > this.#stateVersion) {
-      throw new VersionNotActiveError(
+      throw new RslError(
+        'RSL_VERSION_NOT_ACTIVE',
         `the query ${name} needs application version ${version}, but the group runs version ` +
           `${this.#stateVersion}; retry once every voter has been upgraded`,
       );
@@ -375,7 +383,9 @@ export class RunningMachine implements StateMachine {
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause });
+        throw new RslError('RSL_QUERY_FAILED', `the query ${name} threw ${textOf(cause)}`, {
+          cause,
+        });
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }

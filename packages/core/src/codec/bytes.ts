@@ -1,6 +1,6 @@
 /** Writes and reads a sequence of little-endian fields. */
 import { copyBytes, copyTo, put64, u16At, u32At } from '@rsl/bytes';
-import { FrameError } from '../errors/errors.ts';
+import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
@@ -90,7 +90,9 @@ export class ByteWriter {
 
 const scratchView = new DataView(new ArrayBuffer(8));
 
-/** Reads little-endian fields from untrusted bytes. Reading past the end throws FrameError. */
+/**
+ * Reads little-endian fields from untrusted bytes. Reading past the end throws RSL_FRAME_INVALID.
+ */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #offset: number;
@@ -129,7 +131,7 @@ export class ByteReader {
   u64(): number {
     const offset = this.skip(8);
     const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * twoPow32;
-    if (!Number.isSafeInteger(value)) throw new FrameError('integer exceeds 53 bits');
+    if (!Number.isSafeInteger(value)) throw frameError('integer exceeds 53 bits');
     return value;
   }
 
@@ -142,7 +144,7 @@ export class ByteReader {
 
   slot(): Slot {
     const slot = this.u64();
-    if (!isSlot(slot)) throw new FrameError('invalid slot number');
+    if (!isSlot(slot)) throw frameError('invalid slot number');
     return slot;
   }
 
@@ -163,15 +165,15 @@ export class ByteReader {
     return this.#bytes.subarray(offset, offset + count);
   }
 
-  /** Throws FrameError if unread bytes remain. */
+  /** Throws RSL_FRAME_INVALID if unread bytes remain. */
   end(): void {
-    if (this.#offset !== this.#end) throw new FrameError(`${this.remaining} trailing bytes`);
+    if (this.#offset !== this.#end) throw frameError(`${this.remaining} trailing bytes`);
   }
 
   /** Skips `count` bytes and returns the offset at which they start. */
   skip(count: number): number {
     const offset = this.#offset;
-    if (count > this.#end - offset) throw new FrameError('unexpected end of data');
+    if (count > this.#end - offset) throw frameError('unexpected end of data');
     this.#offset = offset + count;
     return offset;
   }
