@@ -403,6 +403,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../../packages/contracts
+      '@rsl/peering':
+        specifier: workspace:*
+        version: link:../../packages/peering
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `rsl-server`. README.md describes the command line. */
+import { enableLookupProcess } from '@rsl/transport-tcp';
 import { backupActions } from './backup/backup-actions.ts';
 import { joinGroup } from './cli/join.ts';
 import { printFailure } from './cli/logger.ts';
@@ -13,6 +14,7 @@ import { membersActions } from './members/members-actions.ts';
 import { snapshotActions } from './snapshots/snapshot-actions.ts';
 import { printStatus } from './status/print-status.ts';
 
+enableLookupProcess();
 try {
   await createProgram({
     start: startServer,

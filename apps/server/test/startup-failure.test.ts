@@ -1,7 +1,7 @@
 /** A replica failure that happens while the server is still starting. */
 import { RslError } from '@rsl/core';
-import { LogSink } from '@rsl/core/internal';
 import { expect, test, vi } from 'vitest';
+import { LogSink } from '../src/cli/log-sink.ts';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { leaderActions } from '../src/leader/leader-actions.ts';

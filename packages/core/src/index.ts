@@ -78,8 +78,9 @@ export type {
   Role,
 } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
-export { type Logger, silentLogger } from './ports/logger.ts';
-export { stderrLogger } from './ports/stderr-logger.ts';
+export type { Logger } from './ports/logger.ts';
+export { silentLogger } from './system/silent-logger.ts';
+export { stderrLogger } from './system/stderr-logger.ts';
 export type { Factory, OpenContext, ProcessContext } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
 export type {

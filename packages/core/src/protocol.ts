@@ -92,7 +92,7 @@ export type {
 export type { Clock } from './ports/clock.ts';
 export type { DecidedLog } from './ports/decided-log.ts';
 export type { ProcessContext, OpenContext, Factory } from './ports/factory.ts';
-export { LayerOutbox } from './ports/layer-outbox.ts';
+export { LayerOutbox } from './api/layer-outbox.ts';
 export type {
   Layer,
   EngineLayer,
@@ -108,7 +108,8 @@ export type {
   ReplicatedState,
 } from './ports/layer.ts';
 export type { VoteBounds, LogInfo, StoredValue, LogStore } from './ports/log-store.ts';
-export { type Logger, silentLogger } from './ports/logger.ts';
+export type { Logger } from './ports/logger.ts';
+export { silentLogger } from './system/silent-logger.ts';
 export type { Random } from './ports/random.ts';
 export type {
   SnapshotDescriptor,
@@ -138,4 +139,4 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
-export { roles } from './ports/roles.ts';
+export { roles } from './api/roles.ts';

@@ -1,13 +1,19 @@
 /**
- * Resolves host names in a helper process, because `dns.lookup` cannot be cancelled. If a name
- * server does not respond, the lookup occupies the thread pool that the log and snapshots need, and
- * keeps the process from exiting. The helper itself calls `dns.lookup`, so /etc/hosts, search
- * domains and NSS apply as usual.
+ * Resolves host names. `dns.lookup` cannot be cancelled: if a name server does not respond, the
+ * lookup occupies a thread of the pool that the log and snapshots use, and keeps the process from
+ * exiting. An application can therefore ask for lookups to run in a helper process. The helper
+ * itself calls `dns.lookup`, so /etc/hosts, search domains and NSS apply as usual.
  */
 import type { ChildProcess } from 'node:child_process';
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import type { LookupFunction, Socket } from 'node:net';
-import { startHelperProcess } from '@rsl/core/internal';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { startHelperProcess } from './helper-process.ts';
+
+/** Unlike a variable, environment data reaches worker threads and each copy of this module. */
+const helperEnabledKey = 'rsl-dns';
+
+export const enableLookupProcess = (): void => setEnvironmentData(helperEnabledKey, true);
 
 /** The helper is killed after this long without any answer, whether it is idle or stuck. */
 const silenceMsMax = 30_000;
@@ -145,19 +151,42 @@ export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.cl
  */
 const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 
+type LookupCallback = Parameters<LookupFunction>[2];
+
+/** The lookups in this process. Callers share them, so that retries do not pile up in the pool. */
+const directLookups = new Map<string, Set<LookupCallback>>();
+
+function lookUpDirectly(
+  host: string,
+  options: LookupOptions,
+  callback: LookupCallback,
+): () => void {
+  const key = JSON.stringify([host, options]);
+  const callbacks = directLookups.get(key) ?? new Set();
+  if (!directLookups.has(key)) {
+    dns.lookup(host, options, (...answer) => {
+      directLookups.delete(key);
+      for (const waiting of callbacks) waiting(...answer);
+    });
+    directLookups.set(key, callbacks);
+  }
+  callbacks.add(callback);
+  return () => void callbacks.delete(callback);
+}
+
 /** Like `dns.lookup`, but returns a function that cancels the call. */
 export function lookUpHost(
   host: string,
   options: LookupOptions,
-  callback: Parameters<LookupFunction>[2],
+  callback: LookupCallback,
 ): () => void {
   // Skip the helper for `localhost`, which needs no name server.
-  const skipsHelper = host.toLowerCase() === 'localhost' || isLookupReplaced();
-  const activeResolver = skipsHelper ? undefined : openResolver();
-  if (activeResolver === undefined) {
+  if (host.toLowerCase() === 'localhost' || isLookupReplaced()) {
     dns.lookup(host, options, callback);
     return () => {};
   }
+  const activeResolver = getEnvironmentData(helperEnabledKey) === true ? openResolver() : undefined;
+  if (activeResolver === undefined) return lookUpDirectly(host, options, callback);
   const { all, family, hints } = options;
   const key = JSON.stringify([host, { family, hints, order: dns.getDefaultResultOrder() }]);
   return activeResolver.resolve(key, (answer) => {

@@ -7,7 +7,12 @@
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export { PauseTolerantClock, tickMs } from './connection/pause-tolerant-clock.ts';
 export { RateLimitedLog } from './connection/rate-limited-log.ts';
-export { closeUnusedResolver, lookUpHost, withHostLookup } from './host-lookup.ts';
+export {
+  closeUnusedResolver,
+  enableLookupProcess,
+  lookUpHost,
+  withHostLookup,
+} from './host-lookup.ts';
 export { Backoff } from './backoff.ts';
 export type {
   TransportBackend,

@@ -1,5 +1,5 @@
 /**
- * Building blocks for durable storage: in-memory log state, binary encoding and damage reports.
+ * Building blocks for durable storage: the acceptor's state, binary encoding and damage reports.
  * This private package is bundled into the log stores, @rsl/snapshot and @rsl/testing.
  *
  * The separate entry points `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a

@@ -17,7 +17,13 @@ export const isLoopback: (host: string) => boolean = peering.isLoopback;
 /**
  * Calls `connect` and returns the socket that it creates. `connect` receives a DNS lookup function
  * to use as the socket's `lookup` option. Unlike Node's default lookup, it is canceled when the
- * socket closes, so an unresponsive name server cannot delay the process's exit.
+ * socket closes. After `enableLookupProcess`, the lookup runs in a child process.
  */
 export const withHostLookup: <S extends Socket>(connect: (lookup: LookupFunction) => S) => S =
   peering.withHostLookup;
+/**
+ * Makes the TCP and RDMA transports resolve host names in a child process named `rsl-dns`, so that
+ * an unresponsive name server neither occupies Node's thread pool nor delays the process's exit.
+ * Applies to this thread and to the threads that it starts later, so call it before opening a node.
+ */
+export const enableLookupProcess: () => void = peering.enableLookupProcess;

@@ -15,6 +15,7 @@ export {
   tcpConnector,
 } from './factories.ts';
 export {
+  enableLookupProcess,
   formatAddress,
   type HostPort,
   isLoopback,

@@ -6,9 +6,8 @@ import {
   type ClientTransportLimits,
   type Clock,
   InvalidOptionError,
-  stderrLogger,
 } from '@rsl/core';
-import { guardLogger } from '@rsl/core/internal';
+import { resolveLogger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
@@ -47,7 +46,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     const settings = parseConnectorOptions(options);
     this.limits = settings;
     this.#clock = options.clock ?? systemClock;
-    const logger = guardLogger(options.logger ?? stderrLogger);
+    const logger = resolveLogger(options.logger);
     this.context = createClientConnectionContext(settings, this.#clock, logger);
     const securityOptions = new SecurityOptions(options, 'client');
     this.reloadTls = securityOptions.control.reloadTls;

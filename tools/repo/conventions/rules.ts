@@ -80,6 +80,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/log-nvm',
     '@rsl/machine',
     '@rsl/node',
+    '@rsl/peering', // Only for starting a helper process.
     '@rsl/snapshot',
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
@@ -122,7 +123,17 @@ export const impureNames: readonly string[] = [
 ];
 
 /** The foundations of packages/core, which every folder above `ports` may import. */
-const coreBase = ['api', 'codec', 'errors', 'limits.ts', 'options', 'paxos', 'ports', 'sessions'];
+const coreBase = [
+  'api',
+  'codec',
+  'errors',
+  'limits.ts',
+  'options',
+  'paxos',
+  'ports',
+  'sessions',
+  'system',
+];
 
 /**
  * For each folder under a package's src/, the other folders and top-level files that it may import,
@@ -137,7 +148,8 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     codec: ['errors', 'paxos'],
     sessions: ['codec', 'errors', 'paxos'],
     ports: ['codec', 'errors', 'limits.ts', 'paxos', 'sessions'],
-    api: ['codec', 'errors', 'limits.ts', 'paxos', 'ports', 'sessions'],
+    system: ['errors', 'ports'],
+    api: ['codec', 'errors', 'limits.ts', 'paxos', 'ports', 'sessions', 'system'],
     options: coreBase,
     'boundary.ts': coreBase,
     metrics: coreBase,

@@ -4,8 +4,8 @@
  * server if the output is blocked or broken.
  */
 import { inspect } from 'node:util';
-import { LogSink } from '@rsl/core/internal';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import { LogSink } from './log-sink.ts';
 import type { LogFormat } from './start-settings.ts';
 
 export interface LoggingOptions {

@@ -3,8 +3,8 @@ import { errorMonitor, once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { RetiredError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
-import { silentLogger } from '../ports/logger.ts';
-import { systemClock } from '../ports/system-clock.ts';
+import { silentLogger } from '../system/silent-logger.ts';
+import { systemClock } from '../system/system-clock.ts';
 
 const up = { id: 2, up: true };
 const error = new RslError('RSL_STORAGE_FAILED', 'the disk is gone');

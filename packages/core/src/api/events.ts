@@ -6,7 +6,7 @@ import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm, ReplicaEvents } from './api.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import { callListener } from '../ports/guarded-logger.ts';
+import { callListener } from '../system/guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Tests the cleanup of application layers. */
 import { expect, test } from 'vitest';
 import type { Layer } from '../ports/layer.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import { ApplicationLayers, type ApplicationLayersOptions } from './application-layers.ts';
 

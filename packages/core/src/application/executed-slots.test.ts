@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { noOp, type Value } from '../paxos/value.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { streamExecutedSlots } from './executed-stream.ts';
-import { systemClock } from '../ports/system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 
 const MiB = 1024 * 1024;
 

@@ -4,7 +4,7 @@ import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../codec/batch.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { LocalApplication } from './local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ResultListener, SessionRelay } from '../api/api.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { ProposalApi, type ProposalSink } from '../proposals/proposal-api.ts';
 import { LocalSession } from './local-session.ts';

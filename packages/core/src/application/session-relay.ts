@@ -16,7 +16,7 @@ import {
 } from '../errors/errors.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import type { Role } from '../ports/client-transport.ts';
-import { checkRole } from '../ports/roles.ts';
+import { checkRole } from '../api/roles.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import {
   type SessionControl,

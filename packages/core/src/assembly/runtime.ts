@@ -2,15 +2,14 @@
 import { checkNoDuplicateCore, coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { CloseOptions, Replica, ReplicaOptions } from '../api/api.ts';
 import { InvalidOptionError, RslError } from '../errors/errors.ts';
-import { systemClock } from '../ports/system-clock.ts';
-import { systemRandom } from '../ports/system-random.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemRandom } from '../system/system-random.ts';
 import type { PrimaryLimits } from '../limits.ts';
 import { resolveLimits } from '../options/options.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import { guardLogger } from '../ports/guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
-import { stderrLogger } from '../ports/stderr-logger.ts';
+import { resolveLogger } from '../system/stderr-logger.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
@@ -86,8 +85,8 @@ export class Runtime<T extends Transport = Transport> {
       throw new InvalidOptionError('transport', 'is required');
     }
     const limits = resolveLimits(options.limits);
-    const logger = options.logger ?? stderrLogger;
-    const context: ProcessContext = { limits, clock, random, logger: guardLogger(logger) };
+    const logger = resolveLogger(options.logger);
+    const context: ProcessContext = { limits, clock, random, logger };
     return new Runtime(options, context, await transport.open(context));
   }
 

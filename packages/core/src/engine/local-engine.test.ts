@@ -14,7 +14,7 @@ import type { LogRecord } from '../paxos/log-record.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/protocol.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
 import { resolveElectionPolicy } from '../options/election-options.ts';

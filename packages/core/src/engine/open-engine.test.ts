@@ -1,7 +1,7 @@
 /** Tests the cleanup of an engine's ports. */
 import { expect, test } from 'vitest';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { Transport } from '../ports/transport.ts';
 import { openEngineResources } from './open-engine.ts';

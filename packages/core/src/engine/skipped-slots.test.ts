@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { defaultLimits } from '../limits.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { RecoveredState } from './recovery.ts';
 import { planSkips } from './skipped-slots.ts';
 

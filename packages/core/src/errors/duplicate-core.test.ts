@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineMachine } from '@rsl/machine';
 import { lanes } from '../lanes/lanes.ts';
-import { factoryFromSpec } from '../ports/factory-spec.ts';
+import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import { openRuntime } from '../assembly/runtime.ts';
 import { startReplica } from '../assembly/start-replica.ts';

@@ -4,7 +4,7 @@ import { MemoryNetwork, memoryTransport, SeededRandom } from '@rsl/testing';
 import { InvalidOptionError, listenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { Endpoint, Lane, Transport } from '../ports/transport.ts';
 import { lanes } from './lanes.ts';
 

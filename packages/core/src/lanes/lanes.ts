@@ -6,7 +6,7 @@ import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 import { checkOptionNames } from '../options/suggest.ts';
-import { resolveWorkerModule } from '../ports/worker-entry.ts';
+import { resolveWorkerModule } from '../system/worker-entry.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {

@@ -3,7 +3,7 @@
  * small messages, and the `bulk` transport for large ones.
  */
 import type { Factory, ProcessContext } from '../ports/factory.ts';
-import { factoryFromSpec, type FactorySpec } from '../ports/factory-spec.ts';
+import { factoryFromSpec, type FactorySpec } from '../system/factory-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';
 import { lanes, type LanesTransport } from './lanes.ts';
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import type { Batch, StateMachine } from '../ports/state-machine.ts';
 import { Counters } from './counters.ts';
 import { commandsPerSample, InstrumentedStateMachine, Metrics } from './metrics.ts';

@@ -1,7 +1,8 @@
 /** Tests the thresholds and rate limiting of `SlowWarnings`. */
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
-import { type Logger, silentLogger } from '../ports/logger.ts';
+import type { Logger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { Counters } from './counters.ts';
 import { SlowWarnings } from './slow-warnings.ts';
 

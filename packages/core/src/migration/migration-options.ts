@@ -10,9 +10,9 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
-import { resolveLogger } from '../ports/stderr-logger.ts';
-import { systemClock } from '../ports/system-clock.ts';
-import { systemRandom } from '../ports/system-random.ts';
+import { resolveLogger } from '../system/stderr-logger.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemRandom } from '../system/system-random.ts';
 import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
 /** Options for `migrateLog`. */

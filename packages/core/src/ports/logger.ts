@@ -16,6 +16,3 @@ export interface Logger {
   /** How many lines this logger has lost. Added to `status().counters.logLinesDropped`. */
   readonly droppedLines?: number;
 }
-
-/** A logger that discards everything. */
-export const silentLogger: Logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -7,7 +7,7 @@ import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings, type Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { SharedStatusReader, allocateSharedStatus, SharedStatusWriter } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { decodeNumber, decodeProgress, decodeSubBatchRecord } from './ring-records.ts';

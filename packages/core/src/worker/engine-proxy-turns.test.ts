@@ -8,7 +8,7 @@ import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.ts';
 import { noOp } from '../paxos/value.ts';
 import { sealBatch } from '../codec/batch.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
 import { serializeError } from './serialized-error.ts';
 import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';

@@ -1,10 +1,10 @@
 /** The entry point of the worker thread that runs the engine: the protocol, log and transport. */
 import { workerData } from 'node:worker_threads';
-import { systemClock } from '../ports/system-clock.ts';
-import { systemRandom } from '../ports/system-random.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemRandom } from '../system/system-random.ts';
 import type { EngineLayer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import { factoryFromSpec } from '../ports/factory-spec.ts';
+import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { Transport } from '../ports/transport.ts';
 import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';

@@ -16,7 +16,7 @@ import type { RecordedDivergence } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { FactorySpec } from '../ports/factory-spec.ts';
+import type { FactorySpec } from '../system/factory-spec.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';

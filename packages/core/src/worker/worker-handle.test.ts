@@ -1,6 +1,6 @@
 /** Tests how WorkerHandle reports startup failures, crashes and clean exits. */
 import { expect, test } from 'vitest';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { serializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';

@@ -13,7 +13,7 @@ import { LeadershipTracker } from '../../src/application/leadership-tracker.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { LocalReplicatedState } from '../../src/application/replicated-state.ts';
 import { DiskSpaceMonitor } from '../../src/engine/space/disk-space-monitor.ts';
-import { systemClock } from '../../src/ports/system-clock.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { Quiescence } from '../../src/engine/quiescence.ts';
 import type { Protocol } from '../../src/paxos/protocol.ts';
 import { noOp } from '../../src/paxos/value.ts';

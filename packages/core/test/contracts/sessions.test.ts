@@ -2,7 +2,7 @@
 import type { ResultListener, SessionRelay } from '../../src/api/api.ts';
 import type { ProposalApi } from '../../src/proposals/proposal-api.ts';
 import { LocalSession } from '../../src/application/local-session.ts';
-import { systemClock } from '../../src/ports/system-clock.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { SessionState } from '../../src/sessions/session-state.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { testViolation } from './test-violation.ts';

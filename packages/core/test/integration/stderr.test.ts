@@ -1,27 +1,14 @@
-/** The default logger shares stderr with an application, and must not disturb it. */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** A failure of stderr must cost the default logger only its lines. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
-const program = fileURLToPath(new URL('../stderr-process.ts', import.meta.url));
-const command = [process.execPath, ...process.execArgv, program];
-const run = (script: string) =>
-  spawnSync('sh', ['-c', script, 'sh', ...command], { encoding: 'utf8' });
-
-test('a stderr that the application has made blocking stays so', ({ skip }) => {
-  if (process.platform !== 'linux') skip('needs Linux');
-  const { stderr, stdout } = run('exec "$@" blocking');
-  expect([stdout, stderr]).toEqual(['unchanged\n', expect.stringMatching(/first\n$/)]);
-});
-
-test('a helper that lacked descriptors starts later', async ({ onTestFinished, skip }) => {
-  if (!existsSync(`/proc/self/task/${process.pid}/children`)) skip('needs /proc with children');
-  const directory = mkdtempSync(join(tmpdir(), 'rsl-stderr-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'stderr');
-  expect(run(`ulimit -n 256 && exec "$@" no-descriptors 2>"${file}"`).stdout).toBe('helper\n');
-  await expect.poll(() => readFileSync(file, 'utf8')).toMatch(/first\n.*second\n$/);
+test('a process survives logging to a closed pipe', async () => {
+  const program = fileURLToPath(new URL('../stderr-process.ts', import.meta.url));
+  const child = spawn(process.execPath, [...process.execArgv, program]);
+  await once(child.stderr.destroy(), 'close');
+  child.stdin.end();
+  expect(await Promise.all([text(child.stdout), once(child, 'exit')])).toEqual(['4\n', [0, null]]);
 });

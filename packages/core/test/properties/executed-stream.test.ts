@@ -8,7 +8,7 @@ import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
-import { systemClock } from '../../src/ports/system-clock.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
 import { ballot } from '../paxos/fixture.ts';

@@ -8,7 +8,7 @@ import { StateMachineRunner } from '../../src/application/state-machine-runner.t
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { controlMarker } from '../../src/proposals/proposal-ring.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
-import { systemClock as clock } from '../../src/ports/system-clock.ts';
+import { systemClock as clock } from '../../src/system/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
 import type {

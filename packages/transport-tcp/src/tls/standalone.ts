@@ -1,7 +1,7 @@
 /** Applies RSL's TLS certificates and checks to other protocols, such as the Redis protocol. */
 import type { Socket } from 'node:net';
-import { type ClientIdentity, ConnectError, type Logger, stderrLogger } from '@rsl/core';
-import { guardLogger } from '@rsl/core/internal';
+import { type ClientIdentity, ConnectError, type Logger } from '@rsl/core';
+import { resolveLogger } from '@rsl/core/internal';
 import {
   describeDialError,
   describeDialTimeout,
@@ -84,7 +84,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
   const nonNumericOptions = ['tls', 'group', 'id', 'logger', 'formatRefusal', 'acceptsMembers'];
   const limits = parseNumericOptions(acceptorRanges, options, nonNumericOptions);
   const { formatRefusal = (text) => `${text}\r\n`, group } = options;
-  const logger = guardLogger(options.logger ?? stderrLogger);
+  const logger = resolveLogger(options.logger);
   const acceptsMembers = options.acceptsMembers === true;
   const security = new SecurityOptions({ tls: options.tls }, 'member');
   const tls = security.openTls({ clock: systemClock, logger });
@@ -153,7 +153,7 @@ export interface DialTlsOptions {
  */
 export async function dialTls(target: HostPort, options: DialTlsOptions): Promise<Socket> {
   const { group, handshakeTimeoutMs = 5_000 } = options;
-  const logger = guardLogger(options.logger ?? stderrLogger);
+  const logger = resolveLogger(options.logger);
   const security = new SecurityOptions({ tls: options.tls }, 'client');
   const tls = security.openTls({ clock: systemClock, logger });
   const remote = formatAddress(target);

@@ -1,4 +1,5 @@
 /** A lookup that never finishes must delay neither the closing of its socket nor the exit. */
+import { createHook } from 'node:async_hooks';
 import { execFileSync, spawn } from 'node:child_process';
 import dns from 'node:dns';
 import { once } from 'node:events';
@@ -6,13 +7,26 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { closeUnusedResolver, lookUpHost } from '@rsl/peering';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { setEnvironmentData } from 'node:worker_threads';
+import { closeUnusedResolver, enableLookupProcess, lookUpHost } from '@rsl/peering';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+
+afterEach(() => setEnvironmentData('rsl-dns', false));
 
 const lookUp = (host: string, call = lookUpHost) =>
   new Promise((resolve) => void call(host, {}, (...answer) => resolve(answer)));
 
+test('by default, starts no process, and concurrent callers share one lookup', async () => {
+  const started: string[] = [];
+  const hook = createHook({ init: (_, type) => void started.push(type) }).enable();
+  const answers = Promise.all([lookUp('127.1'), lookUp('127.1')]);
+  hook.disable();
+  expect(started.filter((type) => type !== 'PROMISE')).toEqual(['GETADDRINFOREQWRAP']);
+  expect(await answers).toEqual(Array.from({ length: 2 }, () => [null, '127.0.0.1', 4]));
+});
+
 test('the helper answers like dns.lookup', async () => {
+  enableLookupProcess();
   expect(await lookUp('127.1')).toEqual([null, '127.0.0.1', 4]);
   expect(await lookUp('a..b')).toMatchObject([{ syscall: 'getaddrinfo' }, '']);
 });
@@ -28,6 +42,7 @@ test('uses a dns.lookup that was replaced before the library was loaded', async 
 });
 
 test('looks names up directly if the helper crashes as it starts', async () => {
+  enableLookupProcess();
   await closeUnusedResolver();
   const directory = mkdtempSync(join(tmpdir(), 'rsl-dns-'));
   const { execPath } = process;

@@ -1,7 +1,7 @@
 /** Tests which address is dialed if the stored one and the listed one differ. */
 import { expect, test } from 'vitest';
 import type { Member } from '../../paxos/membership.ts';
-import { silentLogger } from '../../ports/logger.ts';
+import { silentLogger } from '../../system/silent-logger.ts';
 import { AddressChooser } from './address-chooser.ts';
 
 test('tries both addresses in turn, stays with one that works, and follows a move', () => {

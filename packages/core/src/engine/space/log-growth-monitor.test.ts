@@ -1,6 +1,6 @@
 /** Tests when a replica without snapshots warns about the size of its log. */
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../ports/logger.ts';
+import { silentLogger } from '../../system/silent-logger.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 
 const MiB = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Recreates the factory for a store, transport or middleware on a worker thread. */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
-import type { Factory, OpenContext, ProcessContext } from './factory.ts';
+import type { Factory, OpenContext, ProcessContext } from '../ports/factory.ts';
 
 /** Describes a factory as plain data: the function that creates it, and that function's options. */
 export type FactorySpec = NonNullable<Factory<unknown>['remote']>;

@@ -1,6 +1,6 @@
 /** The default `Random`, backed by the operating system's secure generator. */
 import { randomInt } from 'node:crypto';
-import type { Random } from './random.ts';
+import type { Random } from '../ports/random.ts';
 
 export const systemRandom: Random = {
   // Node's `randomInt` requires a range below 2^48.

@@ -1,6 +1,6 @@
 /** The order of the roles that a client can have. */
 import { RslError } from '../errors/errors.ts';
-import type { Role } from './client-transport.ts';
+import type { Role } from '../ports/client-transport.ts';
 
 /** Every role. Each one includes the rights of those before it. */
 export const roles: readonly Role[] = ['read-only', 'read-write', 'admin'];

@@ -1,5 +1,5 @@
 /** Prevents exceptions in the user's logger and event listeners from affecting the replica. */
-import type { Logger } from './logger.ts';
+import type { Logger } from '../ports/logger.ts';
 
 /** Calls `run`. If it throws or rejects, calls `onFailure`. Otherwise calls `onSuccess`. */
 export function callGuarded(

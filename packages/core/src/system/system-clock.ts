@@ -1,6 +1,6 @@
 /** The default `Clock`. */
 import { performance } from 'node:perf_hooks';
-import type { Clock } from './clock.ts';
+import type { Clock } from '../ports/clock.ts';
 
 /** Real time. Its timers keep the process alive until the replica is closed. */
 export const systemClock: Clock = {

@@ -2,21 +2,15 @@
 import { inspect } from 'node:util';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { guardLogger } from './guarded-logger.ts';
-import { LogSink } from './log-sink.ts';
-import type { Logger } from './logger.ts';
+import type { Logger } from '../ports/logger.ts';
 
 /** The rate limit. It applies per log level, so that a flood of warnings cannot hide an error. */
 const linesPerWindowMax = 50;
 const windowMs = 10_000;
 const lineLengthMax = 2_000;
 const causesMax = 4;
-
-const sink = new LogSink({
-  destination: 2, // The file descriptor of stderr.
-  formatNotice: (count) =>
-    `${new Date().toISOString()} rsl warning: ${count} log lines were dropped, because stderr ` +
-    'was blocked or failed',
-});
+/** Lines are dropped while `process.stderr` has this much output that it could not write yet. */
+const queuedBytesMax = 1024 * 1024;
 
 class LevelWriter {
   droppedLines = 0;
@@ -35,20 +29,39 @@ class LevelWriter {
       this.#windowStartMs = nowMs;
       this.#linesInWindow = 0;
     }
-    if (this.#linesInWindow >= linesPerWindowMax) {
-      this.#unreportedDrops += 1;
-      this.droppedLines += 1;
-      return;
-    }
+    if (this.#linesInWindow >= linesPerWindowMax) return this.#countDropped();
     this.#linesInWindow += 1;
-    const dropped =
-      this.#unreportedDrops > 0 ? ` (${this.#unreportedDrops} earlier lines were dropped)` : '';
+    const reportedDrops = this.#unreportedDrops;
+    const dropped = reportedDrops > 0 ? ` (${reportedDrops} earlier lines were dropped)` : '';
     this.#unreportedDrops = 0;
     const text = `rsl ${this.#level}${source}: ${message}${describeFields(fields, message)}`;
     // Replace control characters. Some of the text comes from peers and clients, which must not be
     // able to forge log lines or send terminal escape sequences.
     const line = text.slice(0, lineLengthMax).replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
-    sink.write(`${new Date().toISOString()} ${line}${dropped}`);
+    writeToStderr(`${new Date().toISOString()} ${line}${dropped}\n`, () => {
+      this.#unreportedDrops += reportedDrops;
+      this.#countDropped();
+    });
+  }
+
+  #countDropped(): void {
+    this.#unreportedDrops += 1;
+    this.droppedLines += 1;
+  }
+}
+
+function writeToStderr(text: string, onDropped: () => void): void {
+  try {
+    const { stderr } = process;
+    if (stderr.writableLength >= queuedBytesMax) return onDropped();
+    stderr.write(text, (error) => {
+      if (!error) return;
+      onDropped();
+      // The stream emits the error next. Without a listener, that would end the process.
+      if (stderr.listenerCount('error') === 0) stderr.once('error', () => {});
+    });
+  } catch {
+    onDropped();
   }
 }
 
@@ -90,17 +103,17 @@ const createLogger = (source: string): Logger => ({
   warn: (fields, message) => warnings.write(source, fields, message),
   error: (fields, message) => errors.write(source, fields, message),
   get droppedLines() {
-    return sink.droppedLines + warnings.droppedLines + errors.droppedLines;
+    return warnings.droppedLines + errors.droppedLines;
   },
 });
 
 /**
  * The default logger. It writes each warning and error to stderr as one line, and discards the
- * other levels. It writes directly to file descriptor 2, bypassing `process.stderr`, and never
- * blocks or throws.
+ * other levels. It never throws. Like `console.error`, it writes to `process.stderr`, which blocks
+ * while a terminal is paused or a file system hangs.
  *
- * Lines are dropped if stderr is blocked or fails, or if the process logs more than 50 warnings or
- * 50 errors in 10 seconds. A later line says how many were dropped.
+ * Lines are dropped if stderr fails or has 1 MiB of output queued, or if the process logs more than
+ * 50 warnings or 50 errors in 10 seconds. A later line says how many were dropped.
  */
 export const stderrLogger: Logger = createLogger('');
 
@@ -108,16 +121,17 @@ const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 /**
  * Returns a wrapper around `logger` that never throws. Without `logger`, returns a stderr logger
- * that labels each line with `group` and `member`. Throws RSL_INVALID_OPTION if `logger` lacks a
- * method.
+ * that labels each line with `group` and `member`, if given. Throws RSL_INVALID_OPTION if `logger`
+ * lacks a method.
  */
 export function resolveLogger(
   logger: Logger | undefined,
-  group: string,
-  member: number | 'client',
+  group?: string,
+  member?: number | 'client',
 ): Logger {
   if (logger !== undefined && levels.some((level) => typeof logger?.[level] !== 'function'))
     throw new InvalidOptionError('logger', `expected the methods ${levels.join(', ')}`);
   if (logger !== undefined && logger !== stderrLogger) return guardLogger(logger);
+  if (group === undefined) return stderrLogger;
   return createLogger(` [group ${group}, ${member === 'client' ? member : `replica ${member}`}]`);
 }

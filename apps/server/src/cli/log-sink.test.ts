@@ -1,8 +1,6 @@
 /** Tests that a blocked or failing log destination costs only lines, and that they are counted. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { guardLogger } from './guarded-logger.ts';
 import { LogSink, queuedLogBytesMax } from './log-sink.ts';
-import { silentLogger } from './logger.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -59,25 +57,4 @@ test('starts a new line after a torn line, even if the next line was already que
   Object.assign(destination, { room: Infinity, failsOnce: true });
   vi.advanceTimersByTime(1_000);
   expect(destination.text).toBe('fir\nsecond\ndropped 1\n');
-});
-
-test('counts the calls for which a logger throws or rejects, and reports them later', async () => {
-  const warn = vi.fn();
-  const logger = guardLogger({
-    ...silentLogger,
-    warn,
-    info: (): unknown => Promise.reject(new Error('EPIPE')),
-    error() {
-      throw new Error('EPIPE');
-    },
-  });
-  expect(() => logger.error({}, 'lost')).not.toThrow();
-  logger.info({}, 'lost');
-  await Promise.resolve();
-  expect(logger.droppedLines).toBe(2);
-  logger.warn({}, 'written');
-  expect(warn.mock.calls.map(([fields]) => fields as object)).toEqual([
-    {},
-    { event: 'log-lines-dropped', dropped: 2 },
-  ]);
 });

@@ -6,7 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import type { Socket } from 'node:net';
 import { isatty } from 'node:tty';
-import { startHelperProcess } from './helper-process.ts';
+import { startHelperProcess } from '@rsl/peering/helper-process';
 
 export interface LogOutlet {
   /**
