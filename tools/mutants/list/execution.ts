@@ -152,11 +152,10 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P11: lets a later vote replace a decided record',
-    file: 'packages/log-file/src/read/slot-table.ts',
-    find: `previous.ballot === undefined && entry.ballot !== undefined)
-      return;`,
-    replace: 'previous.slot < 0) return;',
-    killer: 'packages/log-file/test/mutant-scenarios.test.ts',
+    file: 'packages/storage/src/acceptor-state.ts',
+    find: 'previous.ballot !== undefined;',
+    replace: 'true;',
+    killer: 'packages/storage/src/slot-index.test.ts',
   },
   {
     name: 'P11: truncates the log beyond the newest durable snapshot',

@@ -68,8 +68,8 @@ export const paxosMutants: readonly Mutant[] = [
   },
   {
     name: 'P1: drops the promise implied by a deleted vote',
-    file: 'packages/log-file/src/read/log-state.ts',
-    find: 'this.#metadata.raisePromise(ballot);',
+    file: 'packages/storage/src/acceptor-state.ts',
+    find: 'if (raisesPromise) this.metadata.raisePromise(ballot);',
     replace: '',
     killer: 'packages/log-file/test/sync-markers.test.ts',
   },

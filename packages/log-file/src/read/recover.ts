@@ -84,7 +84,7 @@ export async function recoverSegments(
 }
 
 /**
- * For each corrupt value in `state.acceptor.lost`, rescans the log for an intact record of the same value.
+ * For each value known to be corrupt, rescans the log for an intact record of the same value.
  * The first scan misses an intact record that precedes the corrupt one.
  */
 export async function findIntactValues(state: LogState): Promise<void> {
