@@ -1,5 +1,6 @@
 /** Configures the snapshot and membership layers of simulated replicas from the seed. */
 import { configChange } from '@rsl/config-change';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { SimLayerFactory } from '@rsl/simulator';
 import { memorySnapshots, SeededRandom } from '@rsl/testing';
 import { type SnapshotsOptions, snapshots } from '@rsl/snapshot';
@@ -38,7 +39,7 @@ export function createRandomLayers({
   const renewsLostStores = new SeededRandom(seed).fork('members').chance(50);
   return ({ id, setMembershipChanger, ioDelay, snapshotDisk }) => {
     const random = groupRandom.fork(`replica ${id}`);
-    const options: Omit<SnapshotsOptions, 'store'> = {
+    const options: Omit<SnapshotsOptions, 'store'> = withInternalOptions({
       ...shared,
       everySlots: random.pick([3, 20, 20, 100]),
       everyBytes: random.pick([0, 2 * KiB, 64 * KiB]),
@@ -50,9 +51,11 @@ export function createRandomLayers({
       // Must exceed the slots executed during a copy, or a lagging replica never catches up.
       retainSlotsMax: random.pick([1_000, 10_000]),
       bytesPerSecondMax: random.pick([0, 0, 64 * KiB]),
-    };
+    });
     snapshotDisk.snapshotsMax = options.keep ?? 0;
-    const changes = configChange({ renewsLostStores, lingerMs: random.pick([0, 2_000]) });
+    const changes = configChange(
+      withInternalOptions({ renewsLostStores, lingerMs: random.pick([0, 2_000]) }),
+    );
     setMembershipChanger({
       change: async (edit, timeoutMs) => {
         const { waitingFor, membership } = await changes.change(edit, { timeoutMs });

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type PeerAddress, type Replica, silentLogger, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 import { defaultClientLimits } from '../src/client-limits.ts';
@@ -71,7 +72,7 @@ export class Cluster {
       self: id,
       stateMachine: machine,
       log: fileLog(join(this.#folder, String(id))),
-      transport: tcp({ listen: String(address), reconnectDelayMsMax: 200 }),
+      transport: tcp(withInternalOptions({ listen: String(address), reconnectDelayMsMax: 200 })),
       isolation: clusterOptions.isolation,
       peers: this.#members.filter((member) => member.id !== id),
     });

@@ -1,11 +1,6 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import {
-  checkInteger,
-  checkOptionNames,
-  type OptionNames,
-  resolveWorkerModule,
-} from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
   coreModuleUrl,
   type ApplicationLayer,
@@ -26,10 +21,16 @@ import { changeChannel, changeLayerName } from './messages.ts';
 import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
 
 /** Options for `configChange()`. */
-export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
+export interface ConfigChangeOptions {
   /**
-   * Called when this replica has been removed from the group, `lingerMs` before it stops. Use it to
-   * send clients to other replicas.
+   * A replica stops being a member if its data is lost or rolled back. If this option is true, the
+   * replica is added back automatically once it has caught up. If false (the default), you must
+   * call `change({ renew })`.
+   */
+  readonly renewsLostStores?: boolean;
+  /**
+   * Called when this replica has been removed from the group, 5 s before it stops. Use it to send
+   * clients to other replicas.
    */
   readonly onRetired?: () => void;
 }
@@ -54,10 +55,9 @@ export interface ConfigChange extends Layer {
   readonly group: GroupStatus | undefined;
 }
 
-const defaultLingerMs = 5_000;
+const internalOptions = { lingerMs: 5_000 };
 
 const optionNames: OptionNames<ConfigChangeOptions> = {
-  lingerMs: true,
   onRetired: true,
   renewsLostStores: true,
 };
@@ -88,9 +88,12 @@ const movedMemberNames: OptionNames<Omit<NewMember, 'role'>> = { id: true, addre
  * replica at a time, and can be reused after that replica is closed.
  */
 export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
-  checkOptionNames(options, optionNames);
-  const { lingerMs = defaultLingerMs, onRetired = () => {}, renewsLostStores = false } = options;
-  checkInteger('lingerMs', lingerMs, 0, 3_600_000);
+  checkOptionNames(options, optionNames, '', internalOptions);
+  const {
+    lingerMs,
+    onRetired = () => {},
+    renewsLostStores = false,
+  } = { ...internalOptions, ...options };
   return new ConfigChangeLayer({ lingerMs, onRetired }, { lingerMs, renewsLostStores });
 }
 

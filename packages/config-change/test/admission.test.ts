@@ -1,5 +1,6 @@
 /** Tests whom a group lets read and write, and whom a replica trusts to tell it its group. */
 import { type Logger, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
 import { clock, Group, memberAt, until } from './group.ts';
@@ -101,7 +102,7 @@ test('a removed member that returns learns of its removal, and of no later slot'
 
 test('a removed member that keeps running is admitted only for lingerMs', async () => {
   group = await new Group().bootstrap([1, 2]);
-  group.overrides.set(3, { layers: [configChange({ lingerMs: 3_600_000 })] });
+  group.overrides.set(3, { layers: [configChange(withInternalOptions({ lingerMs: 3_600_000 }))] });
   await group.start(3, [1, 2]);
   await group.layer(1).change({ add: [memberAt(3)] }, { timeoutMs });
   await group.layer(1).change({ remove: [3] }, { timeoutMs });

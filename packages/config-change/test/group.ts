@@ -7,6 +7,7 @@ import {
   startReplica,
   type Timings,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import {
   DigestMachine,
   MemoryDisk,
@@ -26,7 +27,7 @@ export const mode: { useWorker: boolean } = { useWorker: false };
 export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
 
 export interface GroupOptions {
-  readonly change?: ConfigChangeOptions;
+  readonly change?: ConfigChangeOptions & { readonly lingerMs?: number };
   readonly limits?: Partial<PrimaryLimits>;
   readonly timings?: Partial<Timings>;
 }
@@ -57,7 +58,7 @@ export class Group {
   async start(id: number, peers: readonly number[] = []): Promise<Replica> {
     const disk = this.disks.get(id) ?? new MemoryDisk();
     this.disks.set(id, disk);
-    const layer = configChange({ lingerMs: 0, ...this.#options.change });
+    const layer = configChange(withInternalOptions({ lingerMs: 0, ...this.#options.change }));
     this.layers.set(id, layer);
     const stateMachine = new DigestMachine();
     this.machines.set(id, stateMachine);

@@ -1,5 +1,6 @@
 /** Tests a replica that learns of a new configuration while its first write is still pending. */
 import { silentLogger, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { DigestMachine, memoryLog, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
@@ -34,7 +35,7 @@ async function startSlowly(id: number): Promise<void> {
     peers: [1, 2, 3].map(memberAt),
     clock,
     logger: silentLogger,
-    layers: [configChange({ lingerMs: 0 })],
+    layers: [configChange(withInternalOptions({ lingerMs: 0 }))],
   });
   group.replicas.set(id, replica);
 }

@@ -3,7 +3,7 @@ import { configChange } from '../src/index.ts';
 import { expect, test } from 'vitest';
 
 const cases: [name: string, typo: string, meant: string, call: (options: never) => unknown][] = [
-  ['configChange', 'linger', 'lingerMs', (options) => configChange(options)],
+  ['configChange', 'onRetire', 'onRetired', (options) => configChange(options)],
   ['an edit', 'remov', 'remove', (options) => configChange().change(options)],
   [
     'an added member',

@@ -60,7 +60,12 @@ export {
   optionValueMax,
   type ResolvedOptions,
 } from './options/options.ts';
-export { checkOptionNames, type OptionNames, suggestName } from './options/suggest.ts';
+export {
+  checkOptionNames,
+  type OptionNames,
+  suggestName,
+  withInternalOptions,
+} from './options/suggest.ts';
 export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
 export { sameInitialState } from './paxos/membership.ts';

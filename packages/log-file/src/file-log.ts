@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { coreModuleUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { FileLogStore } from './file-log-store.ts';
-import { checkOptionsAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
+import { checkElectionReserveFits, resolveOptions, type FileLogOptions } from './options.ts';
 
 /** The argument of `remoteFileLog`. It is plain data, so it can be sent to a worker thread. */
 export interface FileLogArguments {
@@ -21,7 +21,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
   return {
     coreModuleUrl,
     open: async (context) => {
-      checkOptionsAgainstLimits(context.limits, resolved);
+      checkElectionReserveFits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);
     },
     location: resolve(directory),

@@ -32,24 +32,8 @@ export interface FileLogOptions {
    * new segments are smaller, down to 1 MiB.
    */
   readonly segmentBytes?: number;
-  /** The size limit of a batched write: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
-  readonly writeBytesMax?: number;
-  /**
-   * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default.
-   *
-   * - A `sharedFileLog` fails appends beyond the limit with `RSL_STORAGE_FULL`, but stays usable.
-   * - A `fileLog` cannot recover from exceeding the limit, so it opens only if the limit is high
-   *   enough for everything that the replica can queue. Otherwise the error states the minimum.
-   */
-  readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
-  /**
-   * After this much idle time, the log writes a marker to prove that its last write was synced.
-   * Without the marker, damage to that write would look like a write interrupted by a crash. 1 to
-   * 60,000 ms. Defaults to 100.
-   */
-  readonly syncMarkerDelayMs?: number;
   /**
    * Declares that the files were moved rather than copied, so the replica keeps its store ID (its
    * identity as an acceptor) and can still vote. Unsafe if the files are out of date, that is, if
@@ -58,18 +42,33 @@ export interface FileLogOptions {
   readonly moved?: boolean;
 }
 
-export type ResolvedOptions = Required<FileLogOptions>;
+const internalOptions = {
+  /** The size limit of a batched write, a multiple of 4,096. */
+  writeBytesMax: 4 * MiB,
+  /**
+   * Limits the appended bytes that are not yet durable. A `sharedFileLog` fails appends beyond the
+   * limit with `RSL_STORAGE_FULL`, but stays usable. A `fileLog` cannot recover from exceeding it,
+   * so the limit is above what a replica can queue: `logQueueBytesMax` plus `frameBytesMax`.
+   */
+  waitingBytesMax: 256 * MiB,
+  /**
+   * After this much idle time, the log writes a marker to prove that its last write was synced.
+   * Without the marker, damage to that write would look like a write interrupted by a crash.
+   */
+  syncMarkerDelayMs: 100,
+};
 
-export const defaultOptions: ResolvedOptions = {
+export type ResolvedOptions = Required<FileLogOptions> & typeof internalOptions;
+
+const publicOptions: Required<FileLogOptions> = {
   sync: 'thread',
   direct: false,
   segmentBytes: 64 * MiB,
-  writeBytesMax: 4 * MiB,
-  waitingBytesMax: 256 * MiB,
   storeBytesMax: Number.MAX_SAFE_INTEGER,
-  syncMarkerDelayMs: 100,
   moved: false,
 };
+
+export const defaultOptions: ResolvedOptions = { ...publicOptions, ...internalOptions };
 
 /** One segment is being written, the next is being prepared, and an old one is being reclaimed. */
 const segmentsMin = 3;
@@ -77,10 +76,7 @@ const segmentsMin = 3;
 /** The minimum, maximum and step of each numeric option. */
 const ranges = {
   segmentBytes: [64 * KiB, 1024 * MiB, blockBytes],
-  writeBytesMax: [64 * KiB, 64 * MiB, blockBytes],
-  waitingBytesMax: [1 * MiB, 4096 * MiB, 1],
   storeBytesMax: [192 * KiB, Number.MAX_SAFE_INTEGER, 1],
-  syncMarkerDelayMs: [1, 60_000, 1],
 } as const;
 
 function checkNonNumericOptions(options: ResolvedOptions): void {
@@ -101,7 +97,7 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  checkOptionNames(overrides, defaultOptions);
+  checkOptionNames(overrides, publicOptions, '', internalOptions);
   const options = { ...defaultOptions, ...omitUndefined(overrides) };
   checkNonNumericOptions(options);
   for (const [name, [min, max, step]] of Object.entries(ranges))
@@ -132,20 +128,6 @@ export function checkElectionReserveFits(limits: Limits, options: ResolvedOption
     const expected = `at least ${storeBytesMin} (a segment plus twice the reserve for elections)`;
     throw new InvalidOptionError('storeBytesMax', `expected ${expected}, got ${storeBytesMax}`);
   }
-}
-
-/**
- * Throws if the options are too small for the replica's limits. `waitingBytesMax` must allow for a
- * full log queue plus one value, which may be as large as `frameBytesMax`.
- */
-export function checkOptionsAgainstLimits(limits: Limits, options: ResolvedOptions): void {
-  checkElectionReserveFits(limits, options);
-  const { waitingBytesMax } = options;
-  const bytesMin = limits.logQueueBytesMax + limits.frameBytesMax;
-  if (waitingBytesMax >= bytesMin) return;
-  const needed = `${bytesMin} (the replica's log queue plus the largest value)`;
-  const problem = `expected at least ${needed}, got ${waitingBytesMax}`;
-  throw new InvalidOptionError('waitingBytesMax', `${problem}, so a slow disk could stop the log`);
 }
 
 const omitUndefined = (options: FileLogOptions): FileLogOptions =>

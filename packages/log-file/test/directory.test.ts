@@ -1,6 +1,8 @@
 /** Tests the checks made when a log is opened: identity, directory permissions and options. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { defaultOptions } from '../src/options.ts';
+import { defaultLimits } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
 import { prepareDirectory } from '../src/format/directory.ts';
 import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
@@ -218,9 +220,7 @@ describe('options', () => {
       ['segmentBytes', { segmentBytes: 1 }],
       ['segmentBytes', { segmentBytes: 64 * KiB + 1 }],
       ['segmentBytes', { segmentBytes: '64' }],
-      ['writeBytesMax', { writeBytesMax: 128 * MiB }],
-      ['waitingBytesMax', { waitingBytesMax: Number.NaN }],
-      ['syncMarkerDelayMs', { syncMarkerDelayMs: 0 }],
+      ['waitingBytesMax', { waitingBytesMax: 256 * MiB }],
       ['storeBytesMax', { segmentBytes: 1 * MiB, storeBytesMax: 3 * MiB - 1 }],
       ['moved', { moved: 'yes' }],
       ['sync', { sync: 'sometimes' }],
@@ -233,16 +233,9 @@ describe('options', () => {
     }
   });
 
-  test('rejects a waitingBytesMax below what the replica may append on open', async () => {
-    const directory = createTempDirectory();
-    const openWith = (waitingBytesMax: number) =>
-      fileLog(directory, { ...smallOptions, waitingBytesMax }).open(createContext());
-    const invalidOption = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
-    const { frameBytesMax, logQueueBytesMax } = createContext().limits;
-    await expect(openWith(logQueueBytesMax + frameBytesMax - 1)).rejects.toMatchObject(
-      invalidOption,
-    );
-    await (await openWith(logQueueBytesMax + frameBytesMax)).close();
+  test('allows more waiting bytes than a replica can queue', () => {
+    const { frameBytesMax, logQueueBytesMax } = defaultLimits;
+    expect(defaultOptions.waitingBytesMax).toBeGreaterThan(logQueueBytesMax + frameBytesMax);
   });
 
   test('stops the log when pending appends exceed waitingBytesMax', async () => {

@@ -23,7 +23,7 @@ import {
 } from './fixture.ts';
 
 /** The long delay keeps timed sync markers from using space at unpredictable moments. */
-const options: FileLogOptions = { ...smallOptions, syncMarkerDelayMs: 60_000 };
+const options = { ...smallOptions, syncMarkerDelayMs: 60_000 };
 const full = { code: 'RSL_STORAGE_FULL' };
 
 /** Simulates a disk on which no segment can be allocated while `full` is set. */

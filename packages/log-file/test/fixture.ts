@@ -2,13 +2,14 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { LogRecord, OpenContext } from '@rsl/core/protocol';
 import { afterAll, vi } from 'vitest';
 import { FileLogStore } from '../src/file-log-store.ts';
 import { identityFile, parseIdentity } from '../src/format/directory.ts';
 import { createFileSystem, type FileSystem } from '../src/format/file-system.ts';
 import { createEndMarkers } from '../src/write/end-marker-writer.ts';
-import { resolveOptions, type FileLogOptions } from '../src/options.ts';
+import { resolveOptions, type FileLogOptions, type ResolvedOptions } from '../src/options.ts';
 import type { Writer } from '../src/write/writer.ts';
 import { createContext, recoverRecords, testClock } from './records.ts';
 
@@ -36,23 +37,28 @@ function createDirectoryIn(root: string): string {
 export const KiB = 1024;
 export const MiB = 1024 * KiB;
 
-export const smallOptions: FileLogOptions = {
+export const smallOptions: FileLogOptions = withInternalOptions({
   sync: 'inline',
   segmentBytes: 64 * KiB,
   writeBytesMax: 64 * KiB,
-};
+});
 
 export function openFileLog(
   directory: string,
-  options: FileLogOptions = smallOptions,
+  options: Partial<ResolvedOptions> = smallOptions,
   files?: FileSystem,
   context: OpenContext = createContext(),
   writer?: Writer,
 ): Promise<FileLogStore> {
-  return FileLogStore.open(directory, resolveOptions(directory, options), context, {
-    files,
-    writer,
-  });
+  return FileLogStore.open(
+    directory,
+    resolveOptions(directory, withInternalOptions(options)),
+    context,
+    {
+      files,
+      writer,
+    },
+  );
 }
 
 export interface RecoveredLog {

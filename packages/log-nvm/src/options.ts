@@ -17,11 +17,6 @@ export interface NvmLogOptions {
    */
   readonly requirePmem?: boolean;
   /**
-   * Treats the file as persistent memory without checking. On any other device, a power failure
-   * then loses acknowledged writes. For tests and benchmarks only. Defaults to false.
-   */
-  readonly assumePmem?: boolean;
-  /**
    * Declares that the file was moved here rather than copied. Without this option, a replica stops
    * voting if its log appears to be a copy. Unsafe if the original file, or another copy, was used
    * to vote after this file was made. Defaults to false.
@@ -29,12 +24,19 @@ export interface NvmLogOptions {
   readonly moved?: boolean;
 }
 
-export type ResolvedOptions = Required<NvmLogOptions>;
+const internalOptions = {
+  /**
+   * Treats the file as persistent memory without checking. On any other device, a power failure
+   * then loses acknowledged writes.
+   */
+  assumePmem: false,
+};
 
-export const defaultOptions: ResolvedOptions = {
+export type ResolvedOptions = Required<NvmLogOptions> & typeof internalOptions;
+
+export const defaultOptions: Required<NvmLogOptions> = {
   bytes: 256 * MiB,
   requirePmem: false,
-  assumePmem: false,
   moved: false,
 };
 
@@ -46,10 +48,10 @@ export function resolveOptions(path: string, overrides: NvmLogOptions): Resolved
   if (typeof path !== 'string' || path === '' || path.includes('\0')) {
     throw new InvalidOptionError('path', `expected a path, got ${JSON.stringify(path)}`);
   }
-  checkOptionNames(overrides, defaultOptions);
+  checkOptionNames(overrides, defaultOptions, '', internalOptions);
   const defined = Object.entries(overrides).filter(([, value]) => value !== undefined);
-  const options = { ...defaultOptions, ...Object.fromEntries(defined) };
-  for (const name of ['requirePmem', 'assumePmem', 'moved'] as const) {
+  const options = { ...defaultOptions, ...internalOptions, ...Object.fromEntries(defined) };
+  for (const name of ['requirePmem', 'moved'] as const) {
     const value: unknown = options[name];
     if (typeof value === 'boolean') continue;
     throw new InvalidOptionError(name, `expected a boolean, got ${String(value)}`);

@@ -1,4 +1,5 @@
 /** Runs the LogStore conformance suite in both commit modes. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
@@ -8,7 +9,7 @@ import { resolveOptions, type NvmLogOptions } from '../src/options.ts';
 import { createContext, MiB, createTempFilePath, withCommit } from './fixture.ts';
 
 const modes: Record<string, NvmLogOptions> = {
-  'persistent memory (assumed)': { assumePmem: true, bytes: 16 * MiB },
+  'persistent memory (assumed)': withInternalOptions({ assumePmem: true, bytes: 16 * MiB }),
   'msync fallback': { bytes: 16 * MiB },
 };
 

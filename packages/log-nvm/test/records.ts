@@ -1,19 +1,21 @@
 /** Builds contexts, records and logs. Does not import vitest, so child processes can use it. */
 import { crc32 } from 'node:zlib';
+import { type ResolvedOptions } from '../src/options.ts';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { nvmLog, type NvmLogOptions } from '../src/index.ts';
 
 export const MiB = 1024 * 1024;
 
-export const testOptions: NvmLogOptions = { assumePmem: true, bytes: MiB };
+export const testOptions = { assumePmem: true, bytes: MiB };
 
 export const openLog = (
   file: string,
-  options: NvmLogOptions = testOptions,
+  options: Partial<ResolvedOptions> = testOptions,
   context: OpenContext = createContext(),
-): Promise<LogStore> => nvmLog(file, options).open(context);
+): Promise<LogStore> => nvmLog(file, withInternalOptions(options)).open(context);
 
 export const testClock: Clock = {
   nowMs: () => performance.now(),

@@ -58,8 +58,7 @@ export { chooseConnectionToEvict } from './connection/eviction.ts';
 export type { LivenessSettings } from './connection/liveness.ts';
 export { PendingHandshakes } from './connection/pending-handshakes.ts';
 export {
-  validatePeeringSettings,
-  validateNotGreater,
+  internalPeeringOptions,
   parseNumericOptions,
   peeringRanges,
   type PeeringSettings,

@@ -4,6 +4,7 @@ import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import { expect, test } from 'vitest';
 import {
   Connection,
+  internalPeeringOptions,
   peeringRanges,
   createConnectionContext,
   type SocketLike,
@@ -35,7 +36,7 @@ test('keeps a connection open while a slow write makes progress', () => {
     defer: (run) => run(),
   };
   const settings = {
-    pingIntervalMs: peeringRanges.pingIntervalMs.default,
+    pingIntervalMs: internalPeeringOptions({}).pingIntervalMs,
     deadAfterMs: peeringRanges.deadAfterMs.default,
   };
   const context = createConnectionContext(settings, clock, silentLogger);

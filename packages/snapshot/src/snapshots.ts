@@ -1,6 +1,11 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { InvalidOptionError, RslError } from '@rsl/core';
-import { checkNoDuplicateCore, checkOptionNames, resolveWorkerModule } from '@rsl/core/internal';
+import {
+  checkNoDuplicateCore,
+  checkOptionNames,
+  type OptionNames,
+  resolveWorkerModule,
+} from '@rsl/core/internal';
 import {
   coreModuleUrl,
   type ApplicationLayer,
@@ -31,12 +36,7 @@ import {
   clampToLimits,
 } from './protocol/protocol-options.ts';
 import { snapshotChannel } from './messages.ts';
-
-/** Options for `snapshots()`. See docs/reference/limits.md for defaults and ranges. */
-export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<SnapshotProtocolOptions> {
-  /** A factory for the snapshot storage, usually `fileSnapshots(directory)`. */
-  readonly store: Factory<SnapshotStore>;
-}
+import { checkOptionValues, defaultSnapshotsOptions, type SnapshotsOptions } from './options.ts';
 
 /** The snapshot layer of one replica, with its administrative API. */
 export interface Snapshots extends Layer {
@@ -53,7 +53,7 @@ export interface Snapshots extends Layer {
    * Downloads a member's snapshot that is newer than any local snapshot, and resolves once it is
    * durable. Resolves with undefined if no connected member has a newer snapshot. The snapshot is
    * stored but not loaded. Concurrent calls share one download. Rejects with RSL_UNREACHABLE after
-   * `noSourceMs` without progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors
+   * a minute without progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors
    * of `saveNow`.
    */
   fetchNow(): Promise<SavedSnapshot | undefined>;
@@ -74,6 +74,14 @@ export interface Snapshots extends Layer {
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }
 
+const optionNames: OptionNames<SnapshotsOptions> = {
+  store: true,
+  ...defaultSnapshotsOptions,
+  followersOnly: true,
+  onDiverged: true,
+  onProgress: true,
+};
+
 /**
  * Enables snapshots: `startReplica({ layers: [snapshots({ store })] })`. The replica periodically
  * saves its state, truncates its log, serves snapshots to peers, and fetches one if it falls too
@@ -81,14 +89,13 @@ export interface Snapshots extends Layer {
  *
  * Throws RSL_INVALID_OPTION for an invalid option.
  */
-export function snapshots(allOptions: SnapshotsOptions): Snapshots {
-  checkOptionNames(allOptions, { store: true, ...resolveSaveOptions(), ...defaultProtocolOptions });
-  const { store, ...options } = allOptions;
-  if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
-  const { save, protocol } = splitOptions(options);
-  const saveOptions = resolveSaveOptions(save);
+export function snapshots(options: SnapshotsOptions): Snapshots {
+  checkOptionNames(options, optionNames, '', { ...defaultSaveOptions, ...defaultProtocolOptions });
+  checkOptionValues(options);
+  const { store } = options;
+  const saveOptions = resolveSaveOptions(options);
   const impliedOptions = saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {};
-  const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...protocol });
+  const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...options });
   checkNoDuplicateCore({ store });
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
@@ -184,18 +191,4 @@ class SnapshotsImpl implements Snapshots {
     this.#service = new SnapshotService(await this.#store.open(context), this.#options, context);
     return this.#service;
   }
-}
-
-/** Separates the options for saving from those for log truncation and snapshot transfer. */
-function splitOptions(options: Omit<SnapshotsOptions, 'store'>): {
-  save: Partial<SaveOptions>;
-  protocol: Partial<SnapshotProtocolOptions>;
-} {
-  const save: Record<string, unknown> = {};
-  const protocol: Record<string, unknown> = {};
-  for (const [name, value] of Object.entries(options)) {
-    if (Object.hasOwn(defaultProtocolOptions, name)) protocol[name] = value;
-    else save[name] = value;
-  }
-  return { save, protocol };
 }

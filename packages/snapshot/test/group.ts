@@ -1,4 +1,6 @@
 /** Replicas with snapshots in one process, with simulated time and in-memory ports. */
+import type { SaveOptions } from '../src/service/save-options.ts';
+import type { SnapshotProtocolOptions } from '../src/protocol/protocol-options.ts';
 import {
   type Limits,
   type Replica,
@@ -6,6 +8,7 @@ import {
   silentLogger,
   startReplica,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -21,12 +24,7 @@ import {
   startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 import { afterAll, assert, vi } from 'vitest';
-import {
-  type SnapshotProgress,
-  type Snapshots,
-  type SnapshotsOptions,
-  snapshots,
-} from '../src/index.ts';
+import { type SnapshotProgress, type Snapshots, snapshots } from '../src/index.ts';
 
 /** The tests in `integration/worker` set this to run each engine on an in-process worker. */
 export const mode: { useWorker: boolean } = { useWorker: false };
@@ -34,7 +32,7 @@ export const mode: { useWorker: boolean } = { useWorker: false };
 export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
 
 export interface GroupOptions {
-  readonly snapshots?: Omit<SnapshotsOptions, 'store'>;
+  readonly snapshots?: Partial<SaveOptions & SnapshotProtocolOptions>;
   readonly limits?: Partial<Limits>;
   readonly machine?: (id: number) => StateMachine;
   /** A store on disk instead of in memory. The group then runs on real time. */
@@ -74,12 +72,14 @@ export class Group {
     const snapshotDisk = this.snapshotDisks.get(id) as MemorySnapshotDisk;
     const store = this.#options.store?.(id) ?? memorySnapshots(snapshotDisk);
     const { onProgress } = this;
-    const layer = snapshots({
-      store,
-      ...this.#options.snapshots,
-      ...this.snapshotOverrides,
-      ...(onProgress && { onProgress }),
-    });
+    const layer = snapshots(
+      withInternalOptions({
+        store,
+        ...this.#options.snapshots,
+        ...this.snapshotOverrides,
+        ...(onProgress && { onProgress }),
+      }),
+    );
     this.layers.set(id, layer);
     const stateMachine = this.#options.machine?.(id) ?? new DigestMachine();
     this.machines.set(id, stateMachine);

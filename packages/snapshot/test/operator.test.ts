@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { snapshots, type SnapshotsOptions } from '../src/snapshots.ts';
+import { snapshots, type SnapshotsOptions } from '../src/index.ts';
 import { membershipOf, TestClock, nextTurn } from './service-fixture.ts';
 import { createPortContext } from './store-fixture.ts';
 

@@ -3,12 +3,13 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { defaultLimits, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { OpenContext } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { afterAll } from 'vitest';
 import { FileSnapshotStore } from '../src/store/file-snapshot-store.ts';
 import type { FileSystem } from '../src/store/file-system.ts';
-import { resolveStoreOptions, type FileSnapshotsOptions } from '../src/store/store-options.ts';
+import { resolveStoreOptions, type StoreOptions } from '../src/store/store-options.ts';
 
 const directories: string[] = [];
 
@@ -50,12 +51,12 @@ export const createPortContext = (group = 'kit'): OpenContext => ({
 export const openStore = (
   files: FileSystem,
   directory: string,
-  options: FileSnapshotsOptions = {},
+  options: Partial<StoreOptions> = {},
   group?: string,
 ): Promise<FileSnapshotStore> =>
   FileSnapshotStore.open(
     directory,
-    resolveStoreOptions(directory, options),
+    resolveStoreOptions(directory, withInternalOptions(options)),
     createPortContext(group),
     files,
   );

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
@@ -18,7 +19,13 @@ const listen = '127.0.0.1:0';
 const port =
   kind === 'tcp'
     ? tcp(listen)
-    : rdma({ listen, sharedKey: 'known to both sides', libraryFolder: buildFakeVerbs() });
+    : rdma(
+        withInternalOptions({
+          listen,
+          sharedKey: 'known to both sides',
+          libraryFolder: buildFakeVerbs(),
+        }),
+      );
 const transport = await port.open(createPortContext());
 const frame = new Uint8Array(bytes);
 const id = isMainThread ? 1 : 2;

@@ -31,8 +31,8 @@ export class Authenticator {
   }
 
   createLocalHello(): RdmaHello {
-    const { numericOptions, security } = this.#settings;
-    return createHello(numericOptions.credits, numericOptions.slotBytes, security);
+    const { tuning, security } = this.#settings;
+    return createHello(tuning.credits, tuning.slotBytes, security);
   }
 
   /**

@@ -57,7 +57,7 @@ export function decodeHello(data: Buffer): RdmaHello {
 }
 
 /** The minimum size of a receive buffer. A proof must fit in one buffer. */
-export const slotBytesMin = 256;
+const slotBytesMin = 256;
 
 /** Computes the proof that one side sends: 'dialed' is the dialer, 'answered' the listener. */
 export function computeProof(

@@ -36,11 +36,11 @@ export class LaneManager {
   constructor(
     addon: RdmaAddon,
     { host, port }: HostPort,
-    { numericOptions, libraryFolder }: RdmaSettings,
+    { tuning }: RdmaSettings,
     owner: LaneManagerOwner,
   ) {
     this.#owner = owner;
-    const options = { ...numericOptions, host, port, libraryFolder };
+    const options = { ...tuning, host, port };
     try {
       this.network = new addon.Network(options, (count) => this.#dispatchEvents(count));
     } catch (error) {

@@ -2,14 +2,14 @@
 import { isIP } from 'node:net';
 import { InvalidOptionError } from '@rsl/core';
 import {
-  validatePeeringSettings,
   type HostPort,
+  internalPeeringOptions,
   parseNumericOptions,
   parseAddress,
   type PeeringSettings,
   peeringRanges,
 } from '@rsl/peering';
-import { type SecurityMode, slotBytesMin } from './hello.ts';
+import type { SecurityMode } from './hello.ts';
 import type { NativeNetworkOptions } from './native.ts';
 
 /** Options for {@link rdma}. They are plain data, so they can be passed to a worker thread. */
@@ -23,75 +23,66 @@ export interface RdmaOptions {
   /** Encrypts and authenticates every message, which costs a few µs. Must match on all members. */
   readonly seal?: boolean;
   /**
-   * Maximum messages in flight per lane. A lane is an RDMA queue pair, and each peer needs two.
-   * Defaults to 32.
+   * Maximum open lanes. A lane is an RDMA queue pair, and each peer needs two. The buffers of all
+   * lanes are locked in RAM at startup. Defaults to 24.
    */
-  readonly credits?: number;
-  /** Bytes per RDMA message buffer. Larger protocol messages are split. Defaults to 4096. */
-  readonly slotBytes?: number;
-  /** Maximum open lanes. The buffers of all lanes are locked in RAM at startup. Defaults to 24. */
   readonly lanesMax?: number;
-  /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. Defaults to 14. */
-  readonly ackTimeout?: number;
-  /** Retransmissions before the connection fails. Defaults to 4. */
-  readonly retries?: number;
   /**
    * How long to keep polling the device after each message. Polling runs once per event loop
    * iteration. It avoids wake-up latency but occupies a whole core. Defaults to 0.
    */
   readonly spinMicroseconds?: number;
-  /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
-  readonly libraryFolder?: string;
   /**
    * Maximum inbound connections, shared by all groups. Each peer process uses two. Defaults to 256.
    * Each connection needs a lane, so with the defaults `lanesMax` is reached first.
    */
   readonly connectionsMax?: number;
-  /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
-  readonly handshakesMax?: number;
   /**
    * Time allowed for a handshake. A peer that is not on the replica's list of allowed peers is also
    * disconnected after this long. Defaults to 5000.
    */
   readonly handshakeTimeoutMs?: number;
-  /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
-  readonly pingIntervalMs?: number;
   /** Close a connection that is silent for this long. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /**
-   * How long a connected peer has to answer a ping when a second process claims the same ID.
-   * Defaults to 1500.
-   */
-  readonly probeTimeoutMs?: number;
-  /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
-  readonly reconnectDelayMsMin?: number;
-  /** The maximum reconnect delay. Defaults to 500. */
-  readonly reconnectDelayMsMax?: number;
 }
 
 const ranges = {
   ...peeringRanges,
-  // The default is lower than for TCP, because each pending handshake occupies a lane.
-  handshakesMax: { ...peeringRanges.handshakesMax, default: 8 },
-  credits: { default: 32, min: 8, max: 4_096 },
-  slotBytes: { default: 4_096, min: slotBytesMin, max: 65_536 },
   lanesMax: { default: 24, min: 2, max: 4_096 },
-  ackTimeout: { default: 14, min: 8, max: 22 },
-  retries: { default: 4, min: 1, max: 7 },
   spinMicroseconds: { default: 0, min: 0, max: 1_000_000 },
 } as const;
-const nonNumericNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
+
+const internalOptions = {
+  /** This is lower than for TCP, because each pending handshake occupies a lane. */
+  handshakesMax: 8,
+  /** Maximum messages in flight per lane. */
+  credits: 32,
+  /** Bytes per RDMA message buffer. Larger protocol messages are split. */
+  slotBytes: 4_096,
+  /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. */
+  ackTimeout: 14,
+  /** Retransmissions before the connection fails. */
+  retries: 4,
+  /** The directory of libibverbs.so.1 and librdmacm.so.1. Empty for the loader's search path. */
+  libraryFolder: '',
+};
+
+function parseTuning(options: Partial<RdmaOptions>) {
+  const internal = { ...internalPeeringOptions(options), ...internalOptions };
+  const otherNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal'];
+  return parseNumericOptions(ranges, internal, options, otherNames);
+}
+
 const keyBytesMin = 16;
 
 /** Validated options, with defaults applied. */
 export interface RdmaSettings {
   readonly listen: HostPort;
   readonly peering: PeeringSettings;
-  /** All numeric options, including the sizes and limits of the lanes. */
-  readonly numericOptions: { readonly [K in keyof typeof ranges]: number };
+  /** The sizes and limits of the lanes, among other settings. */
+  readonly tuning: ReturnType<typeof parseTuning>;
   readonly security: SecurityMode;
   readonly sharedKey: string;
-  readonly libraryFolder: string;
   readonly workerOptions: RdmaOptions;
 }
 
@@ -100,25 +91,23 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected { listen: '10.9.0.1:7001', sharedKey: '…' }");
   }
-  const numericOptions = parseNumericOptions(ranges, options, nonNumericNames);
-  validatePeeringSettings(numericOptions);
-  const { sharedKey = '', libraryFolder = '' } = options;
+  const tuning = parseTuning(options);
+  const { sharedKey = '' } = options;
   return {
     listen: parseListenAddress(options.listen),
-    peering: numericOptions,
-    numericOptions,
+    peering: tuning,
+    tuning,
     security: parseSecurityMode(options),
     sharedKey,
-    libraryFolder,
     workerOptions: { ...options },
   };
 }
 
 /** Parses the options of `probeRdma`, where `listen` is optional. Throws RSL_INVALID_OPTION. */
 export function parseNetworkOptions(options: Partial<RdmaOptions>): NativeNetworkOptions {
-  const { listen, libraryFolder = '' } = options;
+  const { listen } = options;
   const address = listen === undefined ? { host: '', port: 0 } : parseListenAddress(listen);
-  return { ...parseNumericOptions(ranges, options, nonNumericNames), ...address, libraryFolder };
+  return { ...parseTuning(options), ...address };
 }
 
 function parseListenAddress(listen: string): HostPort {

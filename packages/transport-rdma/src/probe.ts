@@ -46,7 +46,7 @@ const remedies = {
   'wrong-address': "listen on an RDMA device's IP address (see 'rdma link' and 'ip address')",
   'locked-memory':
     'raise the locked memory limit (ulimit -l, or LimitMEMLOCK= in systemd), or lower the ' +
-    'options lanesMax, credits or slotBytes',
+    'option lanesMax',
 } as const;
 
 /** Indexed by `ibv_port_state`. */

@@ -144,7 +144,7 @@ export class RdmaListener implements PeerListener {
    * peer.
    */
   #keepLanesFree(): void {
-    const freeLanes = this.#deps.settings.numericOptions.lanesMax - this.laneManager.openCount;
+    const freeLanes = this.#deps.settings.tuning.lanesMax - this.laneManager.openCount;
     if (freeLanes >= lanesPerPeer) return;
     // Always spare as many connections as one peer needs.
     if (!this.#handshakes.evictConnectionIfMoreThan(lanesPerPeer))

@@ -1,4 +1,5 @@
 /** The `spinMicroseconds` option, which trades CPU time for fewer event loop wake-ups. */
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint } from '@rsl/core/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { type RdmaTransport, rdma } from '../src/index.ts';
@@ -29,7 +30,9 @@ async function measureWakeUps(spinMicroseconds: number): Promise<number> {
     markDone = resolve;
   });
   for (const id of [1, 2]) {
-    const transport = await rdma(options).open(createPortContext({ seed: id }));
+    const transport = await rdma(withInternalOptions(options)).open(
+      createPortContext({ seed: id }),
+    );
     opened.push(transport);
     transports.push(transport);
     const local = { group: 'test', id, store: `${id}`.repeat(16), instance: id };

@@ -1,13 +1,12 @@
 /** Removing and restoring the device under a running transport, with the fake verbs. */
 import { beforeEach, expect, test } from 'vitest';
-import type { RdmaOptions } from '../src/index.ts';
 import { type FakeDevice, loadFakeDevice, buildFakeVerbs } from './fake-verbs.ts';
-import { TestPeer, sharedKey } from './test-peer.ts';
+import { TestPeer, sharedKey, type TestOptions } from './test-peer.ts';
 import { SequencedPeer } from './sequenced-peer.ts';
 import { until } from './until.ts';
 
 let device: FakeDevice;
-let options: RdmaOptions;
+let options: TestOptions;
 const opened: TestPeer[] = [];
 
 // Not beforeAll: that would compile even on a machine where these tests are skipped.

@@ -1,6 +1,7 @@
 /** `probeRdma` and its command line program, with the fake verbs. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { probeRdma, rdma } from '../src/index.ts';
 import { createPortContext } from './context.ts';
@@ -14,7 +15,7 @@ beforeEach(() => void (libraryFolder = buildFakeVerbs()));
 const command = fileURLToPath(new URL('../src/probe-command.ts', import.meta.url));
 
 test('lists the devices if all prerequisites are met', () => {
-  expect(probeRdma({ libraryFolder, listen: '127.0.0.1:7001' })).toEqual({
+  expect(probeRdma(withInternalOptions({ libraryFolder, listen: '127.0.0.1:7001' }))).toEqual({
     ok: true,
     devices: [
       { name: 'fake0', port: 1, linkLayer: 'ethernet', state: 'active', addresses: ['127.0.0.1'] },
@@ -31,10 +32,13 @@ test('reports each missing prerequisite with its fix, as opening a transport doe
     ['memory', 'locked-memory', /^7766016 bytes .*ulimit -l/],
   ] as const) {
     vi.stubEnv('RSL_FAKE_VERBS', missingPart);
-    const result = probeRdma({ libraryFolder });
+    const result = probeRdma(withInternalOptions({ libraryFolder }));
     expect(result).toEqual({ ok: false, code, message: expect.stringMatching(remedy) });
     const options = { libraryFolder, listen: '127.0.0.1:0', sharedKey: 'known to all members' };
-    await expect(rdma(options).open(createPortContext()), missingPart).rejects.toMatchObject({
+    await expect(
+      rdma(withInternalOptions(options)).open(createPortContext()),
+      missingPart,
+    ).rejects.toMatchObject({
       code: 'RSL_DEVICE_UNAVAILABLE',
       message: `RDMA is unavailable on 127.0.0.1:0: ${result.ok ? '' : result.message}`,
     });
@@ -43,13 +47,16 @@ test('reports each missing prerequisite with its fix, as opening a transport doe
 
 test('reports that no port is active', () => {
   vi.stubEnv('RSL_FAKE_VERBS', 'cable');
-  expect(probeRdma({ libraryFolder })).toMatchObject({ ok: false, code: 'no-active-port' });
+  expect(probeRdma(withInternalOptions({ libraryFolder }))).toMatchObject({
+    ok: false,
+    code: 'no-active-port',
+  });
 });
 
 test('reports an address that belongs to no device, and missing libraries', () => {
-  const wrongAddress = probeRdma({ libraryFolder, listen: '10.9.0.1:7001' });
+  const wrongAddress = probeRdma(withInternalOptions({ libraryFolder, listen: '10.9.0.1:7001' }));
   expect(wrongAddress).toMatchObject({ ok: false, code: 'wrong-address' });
-  const withoutLibraries = probeRdma({ libraryFolder: '/nowhere' });
+  const withoutLibraries = probeRdma(withInternalOptions({ libraryFolder: '/nowhere' }));
   expect(withoutLibraries).toMatchObject({ ok: false, code: 'no-library' });
 });
 

@@ -1,5 +1,6 @@
 /** A client that uses the addon directly, to send arbitrary bytes to a transport. */
 import { loadAddon } from '@rsl/addon';
+import { withInternalOptions } from '@rsl/core/internal';
 import { parseAddress } from '@rsl/peering';
 import { type RdmaAddon, eventKinds, type NativeNetwork } from '../src/native.ts';
 import { parseNetworkOptions } from '../src/options.ts';
@@ -13,7 +14,7 @@ export class RawClient {
 
   constructor(host: string, libraryFolder = '') {
     const { Network } = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
-    const options = parseNetworkOptions({ lanesMax: 2, libraryFolder });
+    const options = parseNetworkOptions(withInternalOptions({ lanesMax: 2, libraryFolder }));
     this.#network = new Network({ ...options, host }, (count) => {
       for (let offset = 0; offset < count * 4; offset += 4) {
         this.#onEvent(this.#network.events[offset]);

@@ -1,4 +1,5 @@
 /** Authentication, option validation and the listen address, with the fake verbs. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
 import { type RdmaTransport, rdma } from '../src/index.ts';
 import { createHello } from '../src/hello.ts';
@@ -50,14 +51,16 @@ test('validates options, and requires a shared key unless allowUnauthenticated i
   expect(createWith({ allowUnauthenticated: true })()).toBeDefined();
   expect(createWith({ sharedKey, listen: '0.0.0.0:7001' })).toThrow(invalid('listen'));
   expect(createWith({ sharedKey, listen: 'db1:7001' })).toThrow(invalid('listen'));
-  expect(createWith({ sharedKey, credits: 7 })).toThrow(invalid('credits'));
+  expect(createWith({ sharedKey, lanesMax: 1 })).toThrow(invalid('lanesMax'));
 });
 
 test('reports a port in use as RSL_LISTEN_FAILED rather than as a device problem', async () => {
   const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: buildFakeVerbs() };
   const { transport } = await TestPeer.open(1, options);
   opened.push(transport);
-  const opening = rdma({ ...options, listen: transport.address }).open(createPortContext());
+  const opening = rdma(withInternalOptions({ ...options, listen: transport.address })).open(
+    createPortContext(),
+  );
   await expect(opening).rejects.toMatchObject({ code: 'RSL_LISTEN_FAILED' });
 });
 

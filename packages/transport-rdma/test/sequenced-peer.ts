@@ -1,7 +1,6 @@
 /** A test peer that numbers the frames it sends and records the numbers it receives. */
 import assert from 'node:assert/strict';
-import type { RdmaOptions } from '../src/index.ts';
-import { TestPeer } from './test-peer.ts';
+import { TestPeer, type TestOptions } from './test-peer.ts';
 
 const frameBytes = 3_000;
 
@@ -15,7 +14,7 @@ export class SequencedPeer {
     peer.onFrame = (frame) => void this.received.push(Buffer.from(frame).readUInt32LE());
   }
 
-  static async open(id: number, options: RdmaOptions): Promise<SequencedPeer> {
+  static async open(id: number, options: TestOptions): Promise<SequencedPeer> {
     return new SequencedPeer(await TestPeer.open(id, options));
   }
 

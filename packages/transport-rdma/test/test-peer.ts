@@ -1,9 +1,14 @@
 /** A transport endpoint without a replica, which records the events that it receives. */
+import type { RdmaSettings } from '../src/options.ts';
 import { defaultLimits, type Limits } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint, PeerAddress } from '@rsl/core/protocol';
 import { type RdmaOptions, type RdmaTransport, rdma } from '../src/index.ts';
 import { createPortContext, type LogLine } from './context.ts';
 import { until } from './until.ts';
+
+/** The options of the transport, including the internal ones. */
+export type TestOptions = RdmaOptions & Partial<RdmaSettings['tuning']>;
 
 export const sharedKey = 'known to all members';
 
@@ -51,11 +56,11 @@ export class TestPeer {
 
   static async open(
     id: number,
-    options: RdmaOptions,
+    options: TestOptions,
     limits: Partial<Limits> = {},
   ): Promise<TestPeer> {
     const logLines: LogLine[] = [];
-    const port = rdma({ reconnectDelayMsMax: 50, ...options });
+    const port = rdma(withInternalOptions({ reconnectDelayMsMax: 50, ...options }));
     const context = createPortContext({
       lines: logLines,
       seed: id,

@@ -1,6 +1,7 @@
 /** A group of three replicas in this process, and a failover scenario for it. */
 import assert from 'node:assert/strict';
 import { lanes, type Factory, type ProcessContext, type Replica, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Transport } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { tcp } from '@rsl/transport-tcp';
@@ -54,8 +55,12 @@ export class ThreeReplicas {
   #createTransport(id: number, choice: TransportChoice): Factory<Transport, ProcessContext> {
     const addresses = this.#addressesOf(id);
     const reconnectDelayMsMax = 200;
-    const votes = rdma({ ...this.#options, listen: addresses.rdma, reconnectDelayMsMax });
-    const bulk = tcp({ listen: addresses.tcp, reconnectDelayMsMax, allowPlaintext: true });
+    const votes = rdma(
+      withInternalOptions({ ...this.#options, listen: addresses.rdma, reconnectDelayMsMax }),
+    );
+    const bulk = tcp(
+      withInternalOptions({ listen: addresses.tcp, reconnectDelayMsMax, allowPlaintext: true }),
+    );
     if (choice === 'both') return lanes({ votes, bulk });
     return choice === 'tcp' ? bulk : votes;
   }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 const cases: [name: string, typo: string, meant: string, call: (options: never) => unknown][] = [
   ['rdma', 'sharedkey', 'sharedKey', (options) => rdma(options)],
-  ['probeRdma', 'credit', 'credits', (options) => probeRdma(options)],
+  ['probeRdma', 'laneMax', 'lanesMax', (options) => probeRdma(options)],
 ];
 
 test.each(cases)('%s rejects %s and suggests %s', async (_, typo, meant, call) => {

@@ -1,20 +1,12 @@
 /** Options for both ends of a client connection, and their validation. */
-import {
-  type ClientTransportLimits,
-  type Clock,
-  defaultLimits,
-  InvalidOptionError,
-  type Logger,
-} from '@rsl/core';
-import { envelopeBytes, parseNumericOptions, validateNotGreater } from '@rsl/peering';
+import { type ClientTransportLimits, type Clock, defaultLimits, type Logger } from '@rsl/core';
+import { envelopeBytes, internalPeeringOptions, parseNumericOptions } from '@rsl/peering';
 import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
 /** Options shared by {@link tcpListener} and {@link tcpConnector}. */
 export interface TcpClientOptions {
   /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
-  readonly pingIntervalMs?: number;
   /** Close a connection that is silent for this long. Defaults to 5000. */
   readonly deadAfterMs?: number;
   /**
@@ -23,11 +15,6 @@ export interface TcpClientOptions {
    * 32 MiB + 64 KiB.
    */
   readonly frameBytesMax?: number;
-  /**
-   * Maximum bytes queued per connection. On a listener, the default is 16 MiB, or more if the
-   * maximum message size requires it. On a client, the default is about 32 MiB.
-   */
-  readonly sendQueueBytesMax?: number;
 }
 
 /** Options for {@link tcpListener}. */
@@ -59,10 +46,8 @@ const GiB = 1024 ** 3;
 
 const connectorRanges = {
   handshakeTimeoutMs: { default: 5_000, min: 50, max: 600_000 },
-  pingIntervalMs: { default: 1_000, min: 25, max: 600_000 },
   deadAfterMs: { default: 5_000, min: 50, max: 3_600_000 },
   frameBytesMax: { default: defaultLimits.frameBytesMax, min: 1, max: GiB },
-  sendQueueBytesMax: { default: defaultLimits.sendQueueBytesMax, min: 1, max: 4 * GiB },
 } as const;
 
 const listenerRanges = {
@@ -71,7 +56,9 @@ const listenerRanges = {
 } as const;
 
 /** Validated connector options, with defaults applied. */
-export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: number };
+export type ConnectorSettings = Readonly<
+  Record<keyof typeof connectorRanges | 'pingIntervalMs' | 'sendQueueBytesMax', number>
+>;
 
 /** Validated listener options. `withLimits` adds the defaults that come from a replica's limits. */
 export interface ListenerSettings {
@@ -79,45 +66,31 @@ export interface ListenerSettings {
   withLimits(limits: ClientTransportLimits): ResolvedListenerSettings;
 }
 
-export type ResolvedListenerSettings = { readonly [K in keyof typeof listenerRanges]: number };
+export type ResolvedListenerSettings = ConnectorSettings & { readonly connectionsMax: number };
 
 /** Validates the options, or throws RSL_INVALID_OPTION with `prefix` before the option's name. */
 export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): ListenerSettings {
-  const nonNumericNames = ['allowPlaintext', 'tls'];
-  const { connectionsMax } = parseNumericOptions(listenerRanges, options, nonNumericNames, prefix);
   const withLimits = (limits: ClientTransportLimits): ResolvedListenerSettings => {
-    const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
-    // The queue must hold at least one maximum-size frame plus its header.
-    const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
-    const ranges = {
-      ...listenerRanges,
-      frameBytesMax: { ...listenerRanges.frameBytesMax, default: frameBytesMax },
-      sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, default: sendQueueBytesMax },
-    };
-    return validateSettings(parseNumericOptions(ranges, options, nonNumericNames));
+    const frameBytesMax = { ...listenerRanges.frameBytesMax, default: limits.frameBytesMax };
+    const ranges = { ...listenerRanges, frameBytesMax };
+    const internal = internalOptions(options, limits);
+    return parseNumericOptions(ranges, internal, options, ['allowPlaintext', 'tls'], prefix);
   };
-  // Fail early on options that are invalid regardless of the replica's limits.
-  const smallestLimits = { frameBytesMax: 1, sendQueueBytesMax: 1 };
-  withLimits(smallestLimits);
-  return { connectionsMax, withLimits };
+  return { connectionsMax: withLimits(defaultLimits).connectionsMax, withLimits };
 }
 
 /** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
 export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSettings {
-  return validateSettings(
-    parseNumericOptions(connectorRanges, options, ['clock', 'logger', 'resolve', 'tls']),
-  );
+  const otherNames = ['clock', 'logger', 'resolve', 'tls'];
+  const internal = internalOptions(options, defaultLimits);
+  return parseNumericOptions(connectorRanges, internal, options, otherNames);
 }
 
-function validateSettings<Settings extends ConnectorSettings>(settings: Settings): Settings {
-  validateNotGreater<keyof ConnectorSettings>(settings, 'pingIntervalMs', 'deadAfterMs');
-  const { frameBytesMax, sendQueueBytesMax } = settings;
-  if (sendQueueBytesMax < frameBytesMax + envelopeBytes) {
-    throw new InvalidOptionError(
-      'sendQueueBytesMax',
-      `must be at least ${frameBytesMax + envelopeBytes} to hold one frame ` +
-        `(frameBytesMax + ${envelopeBytes}), got ${sendQueueBytesMax}`,
-    );
-  }
-  return settings;
+function internalOptions(options: TcpClientOptions | null, limits: ClientTransportLimits) {
+  const frameBytesMax = options?.frameBytesMax ?? limits.frameBytesMax;
+  return {
+    pingIntervalMs: internalPeeringOptions(options ?? {}).pingIntervalMs,
+    // The queue must hold at least one maximum-size frame plus its header.
+    sendQueueBytesMax: Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes),
+  };
 }

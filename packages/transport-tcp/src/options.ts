@@ -2,8 +2,8 @@
 import { InvalidOptionError } from '@rsl/core';
 import {
   formatAddress,
-  validatePeeringSettings,
   type HostPort,
+  internalPeeringOptions,
   isLoopback,
   parseNumericOptions,
   parseAddress,
@@ -31,26 +31,13 @@ export interface TcpOptions {
    * connection replaces a connection from an unknown peer. Defaults to 256.
    */
   readonly connectionsMax?: number;
-  /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 64. */
-  readonly handshakesMax?: number;
   /**
    * Time allowed for a handshake. Also limits how long an unknown peer may stay connected. Defaults
    * to 5000.
    */
   readonly handshakeTimeoutMs?: number;
-  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
-  readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /**
-   * If a second process claims a connected peer's ID, the peer is pinged. Unless it answers within
-   * this time, the second process replaces it. Defaults to 1500.
-   */
-  readonly probeTimeoutMs?: number;
-  /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
-  readonly reconnectDelayMsMin?: number;
-  /** The maximum reconnect delay. Defaults to 500. */
-  readonly reconnectDelayMsMax?: number;
 }
 
 /**
@@ -81,9 +68,9 @@ export function parseTcpOptions(
   }
   const otherNames = ['listen', 'allowPlaintext', 'resolve', 'tls'];
   if (factoryName === 'tcpEndpoint') otherNames.push('clients');
-  const peering = parseNumericOptions(peeringRanges, options, otherNames);
+  const internal = internalPeeringOptions(options);
+  const peering = parseNumericOptions(peeringRanges, internal, options, otherNames);
   const listen = parseListenAddress(options, factoryName);
-  validatePeeringSettings(peering);
   const { resolve: _, tls, ...rest } = options;
   // The worker validates `workerOptions` again, but `tls` is not among them. Set `allowPlaintext`
   // so that a non-loopback address still passes.

@@ -1,4 +1,5 @@
 /** Runs the client transport conformance suite over TCP. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { clientTransportCases } from '@rsl/testing';
 import { test } from 'vitest';
 import { tcpConnector, tcpListener } from '../src/index.ts';
@@ -7,8 +8,9 @@ import { createPortContext } from './context.ts';
 for (const testCase of clientTransportCases) {
   test(testCase.name, () =>
     testCase.run((limits) => ({
-      listen: (address = '127.0.0.1:0') => tcpListener(address, limits).open(createPortContext()),
-      connector: tcpConnector(limits),
+      listen: (address = '127.0.0.1:0') =>
+        tcpListener(address, withInternalOptions(limits)).open(createPortContext()),
+      connector: tcpConnector(withInternalOptions(limits)),
     })),
   );
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ClientConnection, Clock } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
 import { encodeClientHello } from '../src/client-handshake.ts';
 import { clientHelloBytes } from '../src/protocol-detector.ts';
@@ -118,7 +119,7 @@ export async function openTestListener(
 ): Promise<TestListener> {
   const { clock = realClock, address = '127.0.0.1:0', ...rest } = options;
   const logLines: LogLine[] = [];
-  const listener = await tcpListener(address, rest).open(
+  const listener = await tcpListener(address, withInternalOptions(rest)).open(
     createPortContext({ clock, lines: logLines }),
   );
   opened.push(listener);
@@ -133,7 +134,9 @@ export interface TestConnector {
 
 export function createTestConnector(options: TcpConnectorOptions = {}): TestConnector {
   const logLines: LogLine[] = [];
-  const connector = tcpConnector({ logger: recordingLogger(logLines), ...options });
+  const connector = tcpConnector(
+    withInternalOptions({ logger: recordingLogger(logLines), ...options }),
+  );
   const dial = (address: string): RecordingConnection => {
     const recorder = new RecordingConnection();
     recorder.connection = connector.connect(address, recorder.on);

@@ -194,12 +194,7 @@ test('the listener and the connector validate their options immediately', () => 
   };
   for (const create of [connector, listener]) {
     expect(create({ handshakeTimeoutMs: 49 })).toThrow(/handshakeTimeoutMs: .* 50 to 600000/);
-    expect(create({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
     expect(create({ frameBytesMax: 0 })).toThrow(invalid('frameBytesMax'));
-    expect(create({ frameBytesMax: 100, sendQueueBytesMax: 107 })).toThrow(
-      invalid('sendQueueBytesMax'),
-    );
-    expect(create({ frameBytesMax: 100, sendQueueBytesMax: 108 })).not.toThrow();
     expect(create({ frameBytes: 100 })).toThrow(/did you mean frameBytesMax\?/);
   }
   expect(listener({ connectionsMax: 0 })).toThrow(invalid('connectionsMax'));

@@ -1,4 +1,5 @@
 /** Runs the conformance suites of both transports on a port that peers and clients share. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { clientTransportCases, transportCases } from '@rsl/testing';
 import { afterEach, describe, test } from 'vitest';
 import { tcpConnector, tcpEndpoint } from '../src/index.ts';
@@ -25,7 +26,7 @@ describe.each(modes)('clients, %s', (mode) => {
     test(testCase.name, () =>
       testCase.run((limits) => ({
         async listen(listen = '127.0.0.1:0') {
-          const endpoint = tcpEndpoint({ listen, clients: { ...limits } });
+          const endpoint = tcpEndpoint({ listen, clients: withInternalOptions({ ...limits }) });
           const transport = await openTransport(endpoint, mode);
           const listener = await endpoint.clients.open(createPortContext());
           return {
@@ -34,7 +35,7 @@ describe.each(modes)('clients, %s', (mode) => {
             close: async () => void (await Promise.all([listener.close(), transport.close()])),
           };
         },
-        connector: tcpConnector(limits),
+        connector: tcpConnector(withInternalOptions(limits)),
       })),
     );
   }

@@ -1,4 +1,5 @@
 /** The life cycle and the limits of a port that peers and clients share. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { type TcpEndpoint, type TcpEndpointOptions, tcpEndpoint } from '../src/index.ts';
 import {
@@ -89,7 +90,9 @@ describe.each(modes)('%s', (mode) => {
 
   test('neither clients nor silent connections keep a peer out', async () => {
     const limits = { connectionsMax: 2, handshakesMax: 1, clients: { connectionsMax: 3 } };
-    const endpoint = tcpEndpoint({ listen, handshakeTimeoutMs: 600_000, ...limits });
+    const endpoint = tcpEndpoint(
+      withInternalOptions({ listen, handshakeTimeoutMs: 600_000, ...limits }),
+    );
     const transport = await openTransport(endpoint, mode);
     const { address } = await serve(endpoint);
     await Promise.all([1, 2, 3].map(() => connectRawClient(address)));
@@ -114,7 +117,7 @@ describe.each(modes)('%s', (mode) => {
   });
 
   test('detects a client that has stopped answering', async () => {
-    const endpoint = tcpEndpoint({ listen, clients: { pingIntervalMs: 25, deadAfterMs: 100 } });
+    const endpoint = tcpEndpoint({ listen, clients: { deadAfterMs: 100 } });
     await openTransport(endpoint, mode);
     const server = await serve(endpoint);
     const client = await connectRawClient(server.address);

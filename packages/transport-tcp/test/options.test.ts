@@ -1,5 +1,6 @@
 /** Addresses, option validation and reconnect backoff of the TCP transport. */
 import { createServer } from 'node:net';
+import { parseTcpOptions } from '../src/options.ts';
 import { expect, test } from 'vitest';
 import { Backoff, formatAddress, isLoopback, parseAddress } from '@rsl/peering';
 import { skipUnlessAddressAvailable } from './loopback.ts';
@@ -50,12 +51,16 @@ test('validates options immediately, and states the allowed range', () => {
   expect(createWith({ connectionsMax: 1 })).toThrow(
     /connectionsMax: expected an integer from 2 to/,
   );
-  expect(createWith({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
+  expect(createWith({ pingIntervalMs: 500 })).toThrow(invalid('pingIntervalMs'));
   expect(createWith({ deadAfterMs: '5' })).toThrow(invalid('deadAfterMs'));
-  expect(createWith({ reconnectDelayMsMin: 100, reconnectDelayMsMax: 99 })).toThrow(
-    invalid('reconnectDelayMsMin'),
-  );
   expect(createWith({ conectionsMax: 10 })).toThrow(/did you mean connectionsMax\?/);
+});
+
+test('pings after at most a third of the time allowed for a silent connection', () => {
+  const intervals = [300, 3_000, 60_000].map(
+    (deadAfterMs) => parseTcpOptions({ listen: '127.0.0.1:0', deadAfterMs }).peering.pingIntervalMs,
+  );
+  expect(intervals).toEqual([100, 1_000, 1_000]);
 });
 
 test('describes itself in a form that can be cloned to another thread', async () => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock, Limits } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint, LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { vi } from 'vitest';
 import {
@@ -14,6 +15,7 @@ import {
   envelopeTypes,
   type Handshake,
   writeEnvelope,
+  type PeeringSettings,
 } from '@rsl/peering';
 import { type TcpOptions, type TcpTransport, type TlsControl, tcp } from '../src/index.ts';
 import { createPortContext, type LogLine, realClock } from './context.ts';
@@ -101,7 +103,7 @@ export class TestPeer {
 const opened: { close(): Promise<void> }[] = [];
 let lastInstance = 0;
 
-export interface TestPeerOptions extends Partial<Omit<TcpOptions, 'listen'>> {
+export interface TestPeerOptions extends Partial<Omit<TcpOptions, 'listen'> & PeeringSettings> {
   readonly listen?: string;
   readonly group?: string;
   readonly store?: string;
@@ -128,7 +130,7 @@ export async function openTestPeer(
   } = peerOptions;
   const logLines: LogLine[] = [];
   const { clock = realClock, ...options } = rest;
-  const port = tcp({ listen, ...options });
+  const port = tcp(withInternalOptions({ listen, ...options }));
   const transport = await port.open(
     createPortContext({
       lines: logLines,

@@ -1,5 +1,6 @@
 /** Real replicas of many groups that share a TCP transport through a runtime. */
 import { openRuntime, type Replica, type Runtime, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -27,7 +28,7 @@ async function openProcess(
   disks = new Map<string, MemoryDisk>(),
 ): Promise<Process> {
   const runtime = await openRuntime({
-    transport: tcp({ listen, reconnectDelayMsMax: 100 }),
+    transport: tcp(withInternalOptions({ listen, reconnectDelayMsMax: 100 })),
     log: {
       open: (context): Promise<LogStore> => {
         const disk = disks.get(context.group) ?? new MemoryDisk();

@@ -14,6 +14,7 @@ import {
   startReplica,
   type Timings,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { type Commands, defineMachine, type Queries } from '@rsl/machine';
 import { serveClients } from '@rsl/client';
 import type { LogStore, Transport } from '@rsl/core/protocol';
@@ -23,7 +24,7 @@ import { nvmLog } from '@rsl/log-nvm';
 import { startNode } from '@rsl/node';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
-import { type TlsOptions, tcp, tcpEndpoint } from '@rsl/transport-tcp';
+import { type TlsOptions, tcp, tcpEndpoint, type TcpOptions } from '@rsl/transport-tcp';
 import { type Combination, storeOf } from './list.ts';
 
 export const groupName = 'combinations';
@@ -191,19 +192,21 @@ export class Group {
       'shared file': () => sharedFileLog(path, fileOptions).group(),
       NVM: () => nvmLog(path, { bytes: 5 * 1024 * 1024 }),
     };
-    const layer = snapshots({
-      store: kind === 'memory' ? memorySnapshots() : fileSnapshots(`${path}-snapshots`),
-      retainSlots: 0,
-      spareSnapshots: 0,
-      onProgress: (progress) => {
-        if (progress.kind === 'copied') this.downloaders.add(id);
-      },
-    });
+    const layer = snapshots(
+      withInternalOptions({
+        store: kind === 'memory' ? memorySnapshots() : fileSnapshots(`${path}-snapshots`),
+        retainSlots: 0,
+        spareSnapshots: 0,
+        onProgress: (progress) => {
+          if (progress.kind === 'copied') this.downloaders.add(id);
+        },
+      }),
+    );
     return { log: logs[kind](), snapshots: layer };
   }
 
-  #tcpOptions(id: number) {
-    return { listen: this.addressOf(id).tcp, reconnectDelayMsMax };
+  #tcpOptions(id: number): TcpOptions {
+    return withInternalOptions({ listen: this.addressOf(id).tcp, reconnectDelayMsMax });
   }
 
   #createTransport(id: number): Factory<Transport, ProcessContext> {
@@ -217,7 +220,9 @@ export class Group {
     }
     const bulk = tcp(this.#tcpOptions(id));
     if (!transport.startsWith('RDMA')) return bulk;
-    const votes = rdma({ listen, reconnectDelayMsMax, sharedKey: 'known to all members' });
+    const votes = rdma(
+      withInternalOptions({ listen, reconnectDelayMsMax, sharedKey: 'known to all members' }),
+    );
     return transport === 'RDMA' ? votes : lanes({ votes, bulk });
   }
 }

@@ -46,7 +46,7 @@ export class SessionClient {
     this.#client = connectClient({
       group: 'default',
       addresses,
-      connector: tcpConnector({ pingIntervalMs: 500, deadAfterMs: 2_000, ...(tls && { tls }) }),
+      connector: tcpConnector({ deadAfterMs: 2_000, ...(tls && { tls }) }),
       codec: textCodec,
       sessionTtlMs: random.pick(ttlsMs),
     });

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { type PeerAddress, type ReplicaStatus, silentLogger, startReplica } from '@rsl/core';
 import { serveClients } from '@rsl/client';
+import { withInternalOptions } from '@rsl/core/internal';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp, tcpListener } from '@rsl/transport-tcp';
@@ -49,7 +50,7 @@ const replica = await startReplica({
   self: id,
   stateMachine,
   log: fileLog(join(directory, 'log')),
-  transport: tcp({ listen, reconnectDelayMsMax: 100 }),
+  transport: tcp(withInternalOptions({ listen, reconnectDelayMsMax: 100 })),
   peers: members.filter((member) => member.id !== id),
   layers: [snapshotLayer],
   logger: silentLogger, // The test expects only a fatal error on stderr.

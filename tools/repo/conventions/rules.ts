@@ -178,12 +178,12 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
   },
   'packages/snapshot': {
     store: ['errors.ts'],
-    protocol: ['image-layout.ts', 'integer-options.ts', 'messages.ts'],
+    protocol: ['image-layout.ts', 'messages.ts', 'options.ts'],
     service: [
       'empty-state.ts',
       'errors.ts',
       'image-layout.ts',
-      'integer-options.ts',
+      'options.ts',
       'messages.ts',
       'stream-content.ts',
     ],

@@ -9,6 +9,7 @@ import {
   startReplica,
 } from '@rsl/core';
 import { serveClients } from '@rsl/client';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { LogStore, Transport } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
@@ -100,7 +101,8 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
 }
 
 function createLog({ assumesPmem, store }: Workload, path: string): Factory<LogStore> {
-  if (store === 'nvm') return nvmLog(path, { bytes: nvmLogBytes, assumePmem: assumesPmem });
+  if (store === 'nvm')
+    return nvmLog(path, withInternalOptions({ bytes: nvmLogBytes, assumePmem: assumesPmem }));
   if (store === 'memory') return memoryLog();
   return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
 }

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withInternalOptions } from '@rsl/core/internal';
 import { findFreeAddresses } from '../free-ports.ts';
 import { mean, roundTo, sum } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
@@ -63,7 +64,12 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
   const { direct, valueStoreKind } = settings;
   const saveBytesPerSecondMax = settings.saveMiBPerSecond * MiB;
   // Save only on request, and retain a single snapshot to limit disk usage.
-  const snapshots = { everySlots: 0, everyBytes: 0, keep: 1, spareSnapshots: 0 };
+  const snapshots = withInternalOptions({
+    everySlots: 0,
+    everyBytes: 0,
+    keep: 1,
+    spareSnapshots: 0,
+  });
   const addresses = await findFreeAddresses(3);
   const members = addresses.map((tcp, i) => ({ id: i + 1, addresses: { tcp } }));
   return members.map(

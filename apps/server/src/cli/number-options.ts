@@ -1,6 +1,6 @@
 /** The numeric options of `rsl-server start` and `join`, with their ranges and defaults. */
 import { defaultTimings } from '@rsl/core';
-import { defaultProtocolOptions, defaultSaveOptions } from '@rsl/snapshot';
+import { defaultSnapshotsOptions } from '@rsl/snapshot';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -89,56 +89,56 @@ export const numberOptions = {
     flags: '--snapshot-every-slots <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultSaveOptions.everySlots,
+    defaultValue: defaultSnapshotsOptions.everySlots,
     description: 'save a snapshot after this many slots (0 disables this trigger)',
   },
   snapshotEveryBytes: {
     flags: '--snapshot-every-bytes <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultSaveOptions.everyBytes,
+    defaultValue: defaultSnapshotsOptions.everyBytes,
     description: 'save a snapshot after this many bytes of commands (0 disables this trigger)',
   },
   snapshotEveryMs: {
     flags: '--snapshot-every-ms <ms>',
     min: 0,
     max: 2 ** 40,
-    defaultValue: defaultSaveOptions.everyMs,
+    defaultValue: defaultSnapshotsOptions.everyMs,
     description: 'save a snapshot at this interval unless the group is idle (0 disables this)',
   },
   snapshotKeep: {
     flags: '--snapshot-keep <n>',
     min: 1,
     max: 64,
-    defaultValue: defaultSaveOptions.keep,
+    defaultValue: defaultSnapshotsOptions.keep,
     description: 'number of snapshots to retain',
   },
   snapshotAlarmBytes: {
     flags: '--snapshot-alarm-bytes <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultSaveOptions.alarmBytes,
+    defaultValue: defaultSnapshotsOptions.alarmBytes,
     description: 'raise an alarm while the newest snapshot exceeds this size (0 disables this)',
   },
   snapshotBytesPerSecond: {
     flags: '--snapshot-bytes-per-second <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultProtocolOptions.bytesPerSecondMax,
+    defaultValue: defaultSnapshotsOptions.bytesPerSecondMax,
     description: 'total rate limit for sending snapshots to other replicas (0 means unlimited)',
   },
   retainSlots: {
     flags: '--retain-slots <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultProtocolOptions.retainSlots,
+    defaultValue: defaultSnapshotsOptions.retainSlots,
     description: 'log slots to retain before the newest snapshot, for lagging followers',
   },
   retainBytes: {
     flags: '--retain-bytes <n>',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    defaultValue: defaultProtocolOptions.retainBytes,
+    defaultValue: defaultSnapshotsOptions.retainBytes,
     description: 'like --retain-slots, in bytes of commands; the limit that retains less applies',
   },
 } as const satisfies Record<string, NumberOption>;

@@ -78,7 +78,6 @@ async function appendRecords(
 const smallSegments = {
   sync: 'inline',
   segmentBytes: 64 * 1024,
-  writeBytesMax: 64 * 1024,
 } as const;
 const texts = ['one', 'two\n', 'three'];
 const values = texts.map((text) => Buffer.from(text));

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Replica, type SessionId, silentLogger, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import { fileLog } from '@rsl/log-file';
@@ -41,7 +42,7 @@ afterEach(async () => {
 
 async function start(directory: string, id: number, peers: readonly number[] = []) {
   const machine = new KeyValueMachine(65_536);
-  const change = configChange({ lingerMs: 0 });
+  const change = configChange(withInternalOptions({ lingerMs: 0 }));
   const store = fileSnapshots(join(directory, 'snapshots'));
   const replica = await startReplica({
     group: 'tested',

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { defineMachine } from '@rsl/machine';
 import { sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
@@ -83,6 +84,9 @@ test('two groups that share a file log on a small volume', async ({ skip }) => {
 
 test('an NVM log', async () => {
   const dataDir = createFolder();
-  const log = nvmLog(join(dataDir, 'log.nvm'), { assumePmem: true, bytes: 48 * MiB });
+  const log = nvmLog(
+    join(dataDir, 'log.nvm'),
+    withInternalOptions({ assumePmem: true, bytes: 48 * MiB }),
+  );
   await overwrite(80 * MiB, { dataDir, log, listen: `127.0.0.1:${await freePort()}` });
 });

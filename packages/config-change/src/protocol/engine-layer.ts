@@ -4,18 +4,12 @@ import { changeCodec } from './change-codec.ts';
 import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
-  /**
-   * A replica stops being a member if its data is lost or rolled back. If this option is true, the
-   * replica is added back automatically once it has caught up. If false (the default), you must
-   * call `change({ renew })`.
-   */
+  /** See `ConfigChangeOptions`. */
   readonly renewsLostStores: boolean;
   /**
    * How long a removed replica keeps running, so that its pending commands can complete. The period
    * starts once no member needs the replica's log. The replica then stops with RSL_RETIRED.
-   *
-   * The remaining members use their own `lingerMs` to decide when to revoke the removed replica's
-   * access, so use the same value everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
+   * The remaining members use their own `lingerMs` to decide when to revoke its access.
    */
   readonly lingerMs: number;
 }

@@ -1,4 +1,4 @@
-/** Builds the "did you mean" hints in error messages about misspelled names. */
+/** Checks the names of options, and builds the "did you mean" hints for misspelled names. */
 import { closest, distance } from 'fastest-levenshtein';
 import { InvalidOptionError } from '../errors/errors.ts';
 
@@ -18,11 +18,29 @@ export function suggestName(name: string, known: readonly string[]): string {
 /** An object with every key of `T`. Omitting an option from such an object is a compile error. */
 export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
 
+/** This key is a string, because a symbol would be lost when options go to a worker thread. */
+const internalOptionsKey = '@rsl/internal';
+
+/**
+ * Marks `options` so that it may also set internal options, which users cannot set. Tests,
+ * benchmarks and the simulator use them to reach a limit or a timeout quickly. Nothing checks that
+ * the values fit together.
+ */
+export const withInternalOptions = <Options extends object = object>(
+  options: NoInfer<Options> | (NoInfer<Options> & Readonly<Record<string, unknown>>),
+): Options => ({ ...options, [internalOptionsKey]: true });
+
 /**
  * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
- * nested options, `prefix` (such as `'limits.'`) precedes the key in the message.
+ * nested options, `prefix` (such as `'limits.'`) precedes the key in the message. The keys of
+ * `internal` are accepted only if `options` comes from `withInternalOptions`.
  */
-export function checkOptionNames(options: unknown, known: object, prefix = ''): void {
+export function checkOptionNames(
+  options: unknown,
+  known: object,
+  prefix = '',
+  internal?: object,
+): void {
   if (typeof options !== 'object' || options === null) {
     const got = options === null ? 'null' : typeof options;
     const prefixWithoutDot = prefix.slice(0, -1);
@@ -30,6 +48,8 @@ export function checkOptionNames(options: unknown, known: object, prefix = ''): 
   }
   for (const name in options) {
     if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
+    const isInternal = name === internalOptionsKey || Object.hasOwn(internal ?? {}, name);
+    if (isInternal && internalOptionsKey in options) continue;
     const advice = suggestName(name, Object.keys(known));
     throw new InvalidOptionError(`${prefix}${name}`, `unknown option; ${advice}`);
   }

@@ -37,9 +37,7 @@ export function appendLimitError(
     ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
     : `${waitingBytes} waiting bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
   const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
-  const advice = isTooLarge
-    ? 'use smaller appends, then restart'
-    : 'use smaller or fewer appends, or raise waitingBytesMax, then restart';
+  const advice = `use smaller ${isTooLarge ? '' : 'or fewer '}appends, then restart`;
   return new RslError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 

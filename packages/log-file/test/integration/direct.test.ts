@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { logStoreCases } from '@rsl/testing';
 import { directFlag } from '@rsl/storage/direct-io';
 import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
@@ -68,7 +69,9 @@ describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) 
   for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
     test(name, () => {
       const directory = createDirectoryOnDisk();
-      return run(() => fileLog(directory, { ...direct, sync }).open(createContext()));
+      return run(() =>
+        fileLog(directory, withInternalOptions({ ...direct, sync })).open(createContext()),
+      );
     });
   }
 

@@ -1,6 +1,7 @@
 /** Tests how replica groups share one log: batching, isolation, lifecycle and copy detection. */
 import fs from 'node:fs';
 import { RslError } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { LogStore } from '@rsl/core/protocol';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
@@ -150,10 +151,13 @@ test('rejects an append that follows a rejected one, even if it would fit', asyn
 
 test('rejects appends while the groups together have too many pending bytes', async () => {
   // No single queue is too long. A replica repeats a rejected append, and so rides out a stall.
-  const shared = createSharedLog(createTempDirectory(), {
-    ...options,
-    waitingBytesMax: 1024 * KiB,
-  });
+  const shared = createSharedLog(
+    createTempDirectory(),
+    withInternalOptions({
+      ...options,
+      waitingBytesMax: 1024 * KiB,
+    }),
+  );
   const logs = await Promise.all(groupNames(12).map((group) => openGroup(shared, group)));
   const late = await openGroup(shared, 'late');
   const appends = logs.map((log) => append(log, [vote(1, 1, 90_000)]));

@@ -1,5 +1,6 @@
 /** Runs real replicas on NVM logs. */
 import { defaultLimits, type Replica, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
@@ -52,7 +53,7 @@ const stop = (replicas: readonly Replica<Invocation, unknown>[]) =>
 
 // Under the default limits, a log must be at least 32 MiB: twice `logReserveBytes`.
 const modes: Record<string, NvmLogOptions> = {
-  'persistent memory (assumed)': { assumePmem: true, bytes: 32 * MiB },
+  'persistent memory (assumed)': withInternalOptions({ assumePmem: true, bytes: 32 * MiB }),
   'msync fallback': { bytes: 32 * MiB },
 };
 

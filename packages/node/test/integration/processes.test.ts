@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { withInternalOptions } from '@rsl/core/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../src/index.ts';
 import type { bank } from '../bank.ts';
@@ -15,7 +16,7 @@ const program = fileURLToPath(new URL('../bank-process.ts', import.meta.url));
 function spawnNode(group: TestGroup, id: number, ids: readonly number[]) {
   const { dataDir, log, members } = group.options(id, ids);
   // Nothing is retained before a snapshot, so a restart after a save cannot replay the log instead.
-  const snapshots = { retainSlots: 0, spareSnapshots: 0 };
+  const snapshots = withInternalOptions({ retainSlots: 0, spareSnapshots: 0 });
   const options = JSON.stringify({ id, members, dataDir, log, snapshots });
   const child = spawn(process.execPath, [...process.execArgv, program, options]);
   let stderr = '';

@@ -1,10 +1,8 @@
-/** Options for log truncation and snapshot transfer. */
-import { InvalidOptionError, type Limits } from '@rsl/core';
-import { type Range, resolveIntegers } from '../integer-options.ts';
+/** The settings of log truncation and snapshot transfer, most of which are internal. */
+import type { Limits } from '@rsl/core';
+import { defaultSnapshotsOptions, withDefaults } from '../options.ts';
 
-const KiB = 1024;
-const MiB = 1024 * KiB;
-const GiB = 1024 * MiB;
+const MiB = 1024 * 1024;
 
 /** The largest chunk on the wire, whatever size the peer requests. */
 export const wireChunkBytesMax = MiB;
@@ -16,23 +14,18 @@ export const requestsPerPeerMax = 64;
 export const chunkBytesMaxOf = ({ frameBytesMax }: Pick<Limits, 'frameBytesMax'>): number =>
   Math.min(wireChunkBytesMax, Math.floor(frameBytesMax / 2));
 
-/** The defaults for `SnapshotProtocolOptions`. */
+/**
+ * `stallMs` exceeds `chunkRetryMs`, or a source would be replaced before any retry. `noSourceMs`
+ * leaves time to try two sources. `pinMs` exceeds `noSourceMs`, or a pin would expire while a peer
+ * is still waiting.
+ */
 export const defaultProtocolOptions = {
+  ...defaultSnapshotsOptions,
+
   // ---- log retention below the newest snapshot
 
-  /** The number of slots retained so that a slightly lagging follower can catch up from the log. */
-  retainSlots: 10_000,
-  /** Like `retainSlots`, but limits the slots' total size. The limit reached first applies. */
-  retainBytes: 64 * MiB,
   /** The log stays replayable from this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
-  /**
-   * The most slots retained below the newest snapshot, even if `spareSnapshots` or a download needs
-   * more. A peer that falls further behind during its download must fetch another snapshot.
-   */
-  retainSlotsMax: 10_000_000,
-  /** Like `retainSlotsMax`, but limits the slots' total size. */
-  retainBytesMax: 4 * GiB,
 
   // ---- fetching from a peer
 
@@ -70,8 +63,6 @@ export const defaultProtocolOptions = {
 
   /** The limit on concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
-  /** The limit on the total rate of sending chunks to all peers. 0 means unlimited. */
-  bytesPerSecondMax: 0,
   /** How long a snapshot and the log after it stay pinned (retained) after a download stops. */
   pinMs: 600_000,
   /** How many snapshots can be pinned for peers. */
@@ -95,43 +86,13 @@ export const defaultProtocolOptions = {
   digestWaitMs: 30_000,
 } as const;
 
-/** Options for log truncation and snapshot transfer. See docs/reference/limits.md for ranges. */
 export type SnapshotProtocolOptions = {
   readonly [K in keyof typeof defaultProtocolOptions]: number;
 };
 
-const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
-  retainSlots: [0, Number.MAX_SAFE_INTEGER],
-  retainBytes: [0, Number.MAX_SAFE_INTEGER],
-  spareSnapshots: [0, 1_024],
-  retainSlotsMax: [0, Number.MAX_SAFE_INTEGER],
-  retainBytesMax: [0, Number.MAX_SAFE_INTEGER],
-  chunkBytes: [512, wireChunkBytesMax],
-  windowChunks: [1, requestsPerPeerMax],
-  queryIntervalMs: [1, 2 ** 31],
-  offerWaitMs: [1, 2 ** 31],
-  chunkRetryMs: [1, 2 ** 31],
-  stallMs: [1, 2 ** 31],
-  noSourceMs: [1, 2 ** 31],
-  writeRetryMs: [1, 2 ** 31],
-  downloadAfterSlots: [0, Number.MAX_SAFE_INTEGER],
-  downloadAfterBytes: [0, Number.MAX_SAFE_INTEGER],
-  readsMax: [1, 1_024],
-  bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
-  pinMs: [1, 2 ** 31],
-  pinsMax: [1, 1_024],
-  bufferedInputsMax: [1, 2 ** 31],
-  digestWaitMs: [1, 2 ** 31],
-};
-
-/** Applies the defaults. Throws RSL_INVALID_OPTION for invalid or inconsistent options. */
-export function resolveProtocolOptions(
+export const resolveProtocolOptions = (
   options: Partial<SnapshotProtocolOptions> = {},
-): SnapshotProtocolOptions {
-  const resolved = resolveIntegers(options, defaultProtocolOptions, ranges);
-  checkTimeouts(resolved);
-  return resolved;
-}
+): SnapshotProtocolOptions => withDefaults(defaultProtocolOptions, options);
 
 /**
  * Reduces the chunk size and window to what a peer with the same limits can send. The peer drops a
@@ -145,26 +106,4 @@ export function clampToLimits(
   const chunkBytes = Math.min(options.chunkBytes, chunkBytesMaxOf({ frameBytesMax }));
   const queuedChunks = Math.floor((3 * sendQueueBytesMax) / (4 * chunkBytes));
   return { ...options, chunkBytes, windowChunks: Math.min(options.windowChunks, queuedChunks) };
-}
-
-function checkTimeouts({
-  noSourceMs,
-  pinMs,
-  chunkRetryMs,
-  stallMs,
-}: SnapshotProtocolOptions): void {
-  if (stallMs < chunkRetryMs) {
-    const reason = 'must be at least chunkRetryMs, or a source is replaced before any retry';
-    throw new InvalidOptionError('stallMs', reason);
-  }
-  if (noSourceMs < 2 * stallMs) {
-    throw new InvalidOptionError(
-      'noSourceMs',
-      'must be at least twice stallMs, to try two sources',
-    );
-  }
-  if (pinMs < noSourceMs) {
-    const reason = 'must be at least noSourceMs, or a pin expires while a peer is still waiting';
-    throw new InvalidOptionError('pinMs', reason);
-  }
 }

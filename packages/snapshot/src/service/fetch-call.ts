@@ -31,7 +31,7 @@ export class FetchCall {
     if (outcome.kind === 'copied')
       return this.#end({ meta: outcome.meta, location: this.#store.locationOf(outcome.meta) });
     if (outcome.kind === 'no-source') {
-      const message = 'no member served a snapshot within noSourceMs; check the other replicas';
+      const message = 'no member served a snapshot in time; check the other replicas';
       return this.#end(new RslError('RSL_UNREACHABLE', message));
     }
     const message = `failed to store the fetched snapshot (${outcome.code}); check the disks`;

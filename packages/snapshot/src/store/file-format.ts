@@ -40,8 +40,8 @@ export const footerBytes = 56;
 export const chunkPrefixBytes = 8;
 const alignment = 4_096;
 export const headerJsonBytesMax = 1024 * 1024;
-export const chunkBytesMin = 512;
-export const chunkBytesMax = 16 * 1024 * 1024;
+const chunkBytesMin = 512;
+const chunkBytesMax = 16 * 1024 * 1024;
 
 const headerMagic = Buffer.from('RSLSNAP1', 'latin1');
 const footerMagic = Buffer.from('RSLSNEND', 'latin1');

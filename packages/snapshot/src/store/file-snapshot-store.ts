@@ -30,14 +30,16 @@ import {
   isDraftFileName,
   parseCopyFileName,
 } from './file-names.ts';
-import { type FileSnapshotsOptions, resolveStoreOptions } from './store-options.ts';
+import {
+  type FileSnapshotsOptions,
+  resolveStoreOptions,
+  type StoreOptions,
+} from './store-options.ts';
 import type { SnapshotHeader } from './file-format.ts';
 import { FileSnapshotReader } from './snapshot-reader.ts';
 import { type SnapshotWriterOptions, FileSnapshotWriter } from './snapshot-writer.ts';
 
 export type StoreContext = Pick<OpenContext, 'group' | 'logger'>;
-
-type StoreOptions = Required<FileSnapshotsOptions>;
 
 /**
  * Stores snapshots as files in `directory`, which is created if needed and locked while the store

@@ -1,15 +1,11 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
-import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts';
+import { withDefaults } from '../options.ts';
+import type { Compression } from './file-format.ts';
 
 /** Options for `fileSnapshots`. */
 export interface FileSnapshotsOptions {
-  /**
-   * The size of a chunk, the unit in which a file is checksummed and read: 512 bytes to 16 MiB.
-   * Defaults to 1 MiB. Existing snapshots stay readable if the size changes.
-   */
-  readonly chunkBytes?: number;
   /**
    * `deflate` compresses chunks on disk. Defaults to `none`. Digests always cover the uncompressed
    * content, and snapshots written with the other setting stay readable.
@@ -30,8 +26,14 @@ export interface FileSnapshotsOptions {
   readonly deleteBytesPerSecondMax?: number;
 }
 
-export const defaultStoreOptions: Required<FileSnapshotsOptions> = {
-  chunkBytes: 1024 * 1024,
+export interface StoreOptions extends Required<FileSnapshotsOptions> {
+  /** The size of a chunk, the unit in which a file is checksummed and read. An internal option. */
+  readonly chunkBytes: number;
+}
+
+const internalOptions = { chunkBytes: 1024 * 1024 };
+
+const defaultStoreOptions: Required<FileSnapshotsOptions> = {
   compression: 'none',
   direct: false,
   deleteBytesPerSecondMax: 0,
@@ -40,24 +42,21 @@ export const defaultStoreOptions: Required<FileSnapshotsOptions> = {
 /** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid directory or option. */
 export function resolveStoreOptions(
   directory: string,
-  options: FileSnapshotsOptions,
-): Required<FileSnapshotsOptions> {
+  options: Partial<StoreOptions>,
+): StoreOptions {
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  checkOptionNames(options, defaultStoreOptions);
-  const readInteger = (name: 'chunkBytes' | 'deleteBytesPerSecondMax', min: number, max: number) =>
-    checkInteger(name, options[name] ?? defaultStoreOptions[name], min, max);
-  const chunkBytes = readInteger('chunkBytes', chunkBytesMin, chunkBytesMax);
-  const compression = options.compression ?? defaultStoreOptions.compression;
+  checkOptionNames(options, defaultStoreOptions, '', internalOptions);
+  const resolved = withDefaults({ ...defaultStoreOptions, ...internalOptions }, options);
+  const { compression, direct, deleteBytesPerSecondMax } = resolved;
   if (compression !== 'none' && compression !== 'deflate') {
     const reason = `expected 'none' or 'deflate', got ${JSON.stringify(compression)}`;
     throw new InvalidOptionError('compression', reason);
   }
-  const direct = options.direct ?? defaultStoreOptions.direct;
   if (typeof direct !== 'boolean') {
     throw new InvalidOptionError('direct', `expected true or false, got ${JSON.stringify(direct)}`);
   }
-  const deleteBytesPerSecondMax = readInteger('deleteBytesPerSecondMax', 0, 2 ** 53 - 1);
-  return { chunkBytes, compression, direct, deleteBytesPerSecondMax };
+  checkInteger('deleteBytesPerSecondMax', deleteBytesPerSecondMax, 0, 2 ** 53 - 1);
+  return resolved;
 }

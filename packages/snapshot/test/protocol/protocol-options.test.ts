@@ -1,11 +1,11 @@
-/** Tests the defaults, validation and documentation of the snapshot protocol options. */
+/** Tests the defaults and documentation of the snapshot protocol options. */
 import { readFileSync } from 'node:fs';
-import { defaultLimits, InvalidOptionError } from '@rsl/core';
+import { defaultSnapshotsOptions } from '../../src/options.ts';
+import { defaultLimits } from '@rsl/core';
 import { expect, test } from 'vitest';
 import {
   resolveProtocolOptions,
   defaultProtocolOptions,
-  type SnapshotProtocolOptions,
   clampToLimits,
 } from '../../src/protocol/protocol-options.ts';
 
@@ -15,22 +15,6 @@ test('omitted options take their defaults', () => {
     ...defaultProtocolOptions,
     queryIntervalMs: 5,
   });
-});
-
-test.each([
-  ['with an unknown name', { retainSlot: 1 }, 'retainSlot'],
-  ['below its range', { chunkBytes: 511 }, 'chunkBytes'],
-  ['above its range', { windowChunks: 1_025 }, 'windowChunks'],
-  ['that is not an integer', { queryIntervalMs: 1.5 }, 'queryIntervalMs'],
-  ['that is not a number', { pinMs: '5' }, 'pinMs'],
-  ['that conflicts with chunkRetryMs', { stallMs: 500 }, 'stallMs'],
-  ['that conflicts with stallMs', { noSourceMs: 9_999 }, 'noSourceMs'],
-  ['that conflicts with noSourceMs', { pinMs: 59_999 }, 'pinMs'],
-])('rejects an option %s, and names it in the error', (_, options, name) => {
-  const resolve = (): SnapshotProtocolOptions =>
-    resolveProtocolOptions(options as Partial<SnapshotProtocolOptions>);
-  expect(resolve).toThrow(InvalidOptionError);
-  expect(resolve).toThrow(name);
 });
 
 test('clamps the chunk size to the frame limit, and the window to the send queue limit', () => {
@@ -55,5 +39,5 @@ test('every option is in docs/reference/limits.md with its default', () => {
   const rows = [...document.matchAll(row)].map(([, name = '', digits = '', unit = '']) => {
     return [name, Number(digits.replaceAll(',', '')) * (units[unit] ?? 1)] as const;
   });
-  expect(Object.fromEntries(rows)).toMatchObject(defaultProtocolOptions);
+  expect(Object.fromEntries(rows)).toMatchObject(defaultSnapshotsOptions);
 });

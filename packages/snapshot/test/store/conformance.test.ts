@@ -2,11 +2,11 @@
 import { fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
-import type { FileSnapshotsOptions } from '../../src/store/store-options.ts';
+import type { StoreOptions } from '../../src/store/store-options.ts';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { openStore, createTempDirectory } from '../store-fixture.ts';
 
-const variants: Record<string, FileSnapshotsOptions> = {
+const variants: Record<string, Partial<StoreOptions>> = {
   'default options': {},
   'small chunks': { chunkBytes: 512 },
   'odd-sized chunks': { chunkBytes: 65_521 },

@@ -9,13 +9,13 @@ import {
   type WritableHandle,
 } from '../../src/store/direct-file.ts';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
-import { resolveStoreOptions, type FileSnapshotsOptions } from '../../src/store/store-options.ts';
+import { resolveStoreOptions, type StoreOptions } from '../../src/store/store-options.ts';
 import { descriptorOf, sampleBytes } from '../sample-content.ts';
 import { createTempDirectoryOnDisk, openStore } from '../store-fixture.ts';
 
 const content = sampleBytes(3 * 1024 * 1024 + 12_345);
 
-async function saveSnapshot(options: FileSnapshotsOptions): Promise<string> {
+async function saveSnapshot(options: Partial<StoreOptions>): Promise<string> {
   const store = await openStore(nodeFileSystem, createTempDirectoryOnDisk(), options);
   const writer = await store.create(descriptorOf(7));
   await writer.write(content);
@@ -32,7 +32,11 @@ describe('on a disk', () => {
     });
   }
 
-  const variants: FileSnapshotsOptions[] = [{}, { chunkBytes: 65_521 }, { compression: 'deflate' }];
+  const variants: Partial<StoreOptions>[] = [
+    {},
+    { chunkBytes: 65_521 },
+    { compression: 'deflate' },
+  ];
   test.each(variants)('writes the same bytes as buffered I/O: %o', async (options) => {
     const direct = fs.readFileSync(await saveSnapshot({ ...options, direct: true }));
     expect(direct.equals(fs.readFileSync(await saveSnapshot(options)))).toBe(true);
@@ -102,6 +106,6 @@ test('does not retry a failed direct write through the page cache (S4)', async (
 });
 
 test('rejects a direct option that is not a boolean', () => {
-  const options = { direct: 'yes' } as unknown as FileSnapshotsOptions;
+  const options = { direct: 'yes' } as unknown as Partial<StoreOptions>;
   expect(() => resolveStoreOptions('somewhere', options)).toThrow(/direct.*true or false/);
 });

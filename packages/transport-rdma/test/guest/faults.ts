@@ -1,8 +1,7 @@
 /** Tests with a peer process that is stopped, killed or short of locked memory. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RdmaOptions } from '../../src/index.ts';
-import { TestPeer, sharedKey } from '../test-peer.ts';
+import { TestPeer, sharedKey, type TestOptions } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 import { PeerProcess } from './peer-process.ts';
@@ -16,15 +15,15 @@ const withoutPings = { pingIntervalMs: 300_000, deadAfterMs: 300_000 };
 class Pair {
   readonly local: TestPeer;
   remote: PeerProcess;
-  readonly #options: RdmaOptions;
+  readonly #options: TestOptions;
 
-  private constructor(local: TestPeer, remote: PeerProcess, options: RdmaOptions) {
+  private constructor(local: TestPeer, remote: PeerProcess, options: TestOptions) {
     this.local = local;
     this.remote = remote;
     this.#options = options;
   }
 
-  static async start({ host }: Device, overrides: Partial<RdmaOptions>): Promise<Pair> {
+  static async start({ host }: Device, overrides: Partial<TestOptions>): Promise<Pair> {
     const options = { listen: `${host}:0`, sharedKey, ...overrides };
     const pair = new Pair(
       await TestPeer.open(1, options),

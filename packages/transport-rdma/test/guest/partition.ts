@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { RdmaOptions } from '../../src/index.ts';
-import { TestPeer, sharedKey } from '../test-peer.ts';
+import { TestPeer, sharedKey, type TestOptions } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
@@ -18,7 +17,7 @@ interface Partition {
   /** The tokens that are exchanged before the partition and after it heals. */
   readonly tokens: readonly [before: number, after: number];
   readonly name: string;
-  readonly options: Partial<RdmaOptions>;
+  readonly options: Partial<TestOptions>;
   readonly expectedReason: RegExp;
   readonly cut: readonly string[];
   readonly heal: readonly string[];

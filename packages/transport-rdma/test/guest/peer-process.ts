@@ -3,8 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { RslError } from '@rsl/core';
-import type { RdmaOptions } from '../../src/index.ts';
-import { TestPeer } from '../test-peer.ts';
+import { TestPeer, type TestOptions } from '../test-peer.ts';
 import { until } from '../until.ts';
 
 /** The first argument that makes the guest program run as the child process. */
@@ -34,7 +33,7 @@ export class PeerProcess {
   }
 
   /** `prefix` is a wrapper command, such as one that lowers resource limits. */
-  static async start(options: RdmaOptions, prefix: readonly string[] = []): Promise<PeerProcess> {
+  static async start(options: TestOptions, prefix: readonly string[] = []): Promise<PeerProcess> {
     const [node = '', program = ''] = process.argv;
     const command = [...prefix, node, program, peerRole, JSON.stringify(options)];
     const child = spawn(command[0] ?? node, command.slice(1), {
@@ -90,7 +89,7 @@ async function receiveReport(child: ChildProcess): Promise<PeerReport | string> 
 }
 
 /** The child's entry point. Serves requests until it is killed or its parent exits. */
-export async function runPeerProcess(options: RdmaOptions): Promise<void> {
+export async function runPeerProcess(options: TestOptions): Promise<void> {
   const sendToParent = (report: PeerReport | string): Promise<unknown> =>
     new Promise((resolve) => process.send?.(report, resolve));
   const peer = await TestPeer.open(2, options).catch(async (error: unknown) => {

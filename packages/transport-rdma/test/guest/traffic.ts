@@ -1,12 +1,11 @@
 /** Tests heavy traffic on the device, and closing a transport during it. */
 import assert from 'node:assert/strict';
-import type { RdmaOptions } from '../../src/index.ts';
-import { TestPeer, sharedKey } from '../test-peer.ts';
+import { TestPeer, sharedKey, type TestOptions } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
 /** The minimum and maximum number of credits. With the maximum, a lane takes 2 MiB. */
-const extremes: readonly Partial<RdmaOptions>[] = [
+const extremes: readonly Partial<TestOptions>[] = [
   { credits: 8, slotBytes: 256, lanesMax: 6 },
   { credits: 4_096, slotBytes: 256, lanesMax: 3 },
 ];
@@ -54,7 +53,7 @@ export async function testClose(device: Device): Promise<string> {
 
 async function openConnectedPair(
   device: Device,
-  options: Partial<RdmaOptions>,
+  options: Partial<TestOptions>,
 ): Promise<readonly [TestPeer, TestPeer]> {
   const peer1 = await openPeer(device, 1, options);
   const peer2 = await openPeer(device, 2, options);
@@ -63,6 +62,6 @@ async function openConnectedPair(
   return [peer1, peer2];
 }
 
-function openPeer({ host }: Device, id: number, options: Partial<RdmaOptions>): Promise<TestPeer> {
+function openPeer({ host }: Device, id: number, options: Partial<TestOptions>): Promise<TestPeer> {
   return TestPeer.open(id, { listen: `${host}:0`, sharedKey, ...options });
 }

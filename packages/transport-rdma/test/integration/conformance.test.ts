@@ -1,4 +1,5 @@
 /** Runs the transport conformance suite over the fake verbs, in several configurations. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { transportCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { rdma } from '../../src/index.ts';
@@ -17,9 +18,9 @@ for (const [title, overrides] of [
       test(testCase.name, () =>
         testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
           const options = { listen: '127.0.0.1:0', ...overrides, libraryFolder: buildFakeVerbs() };
-          const transport = await rdma({ ...options, handshakeTimeoutMs }).open(
-            createPortContext({ limits }),
-          );
+          const transport = await rdma(
+            withInternalOptions({ ...options, handshakeTimeoutMs }),
+          ).open(createPortContext({ limits }));
           return { transport, addresses: { rdma: transport.address } };
         }),
       );

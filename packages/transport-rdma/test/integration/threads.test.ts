@@ -1,9 +1,10 @@
 /** A peer on a worker thread that stalls or is terminated. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../until.ts';
-import { rdma } from '../../src/index.ts';
+import { rdma, type RdmaOptions } from '../../src/index.ts';
 import { createPortContext } from '../context.ts';
 import { buildFakeVerbs } from '../fake-verbs.ts';
 import type { PeerThreadRequest, PeerThreadResponse } from '../fixtures/peer-thread.ts';
@@ -18,12 +19,12 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 
 /** Connects replica 1 on this thread to replica 2 on a worker thread. */
 async function setUp() {
-  const options = {
+  const options: RdmaOptions = withInternalOptions({
     listen: '127.0.0.1:0',
     sharedKey: 'known to all members',
     libraryFolder: buildFakeVerbs(),
     credits,
-  };
+  });
   const thread = new Worker(new URL('../fixtures/peer-thread.ts', import.meta.url), {
     workerData: options,
   });

@@ -75,14 +75,14 @@ export interface TlsAcceptor extends TlsControl {
 const refusalLingerMs = 4 * lingerMs;
 
 const acceptorRanges = {
-  handshakesMax: { ...peeringRanges.handshakesMax, default: 1_024 },
+  handshakesMax: { default: 1_024, min: 1, max: 65_536 },
   handshakeTimeoutMs: peeringRanges.handshakeTimeoutMs,
 };
 
 /** Creates an acceptor for the clients of one group. Throws RSL_INVALID_OPTION. */
 export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
   const nonNumericOptions = ['tls', 'group', 'id', 'logger', 'formatRefusal', 'acceptsMembers'];
-  const limits = parseNumericOptions(acceptorRanges, options, nonNumericOptions);
+  const limits = parseNumericOptions(acceptorRanges, {}, options, nonNumericOptions);
   const { formatRefusal = (text) => `${text}\r\n`, group } = options;
   const logger = guardLogger(options.logger ?? stderrLogger);
   const acceptsMembers = options.acceptsMembers === true;

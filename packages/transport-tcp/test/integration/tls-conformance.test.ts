@@ -1,4 +1,5 @@
 /** Runs the conformance suites of both transports over TLS. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { clientTransportCases, transportCases } from '@rsl/testing';
 import { afterEach, describe, test } from 'vitest';
 import { issueCertificate } from '@rsl/certificates';
@@ -31,8 +32,8 @@ describe('clients on a port of their own', () => {
     test(testCase.name, () =>
       testCase.run((limits) => ({
         listen: (address = '127.0.0.1:0') =>
-          tcpListener(address, { ...limits, tls }).open(createPortContext()),
-        connector: tcpConnector({ ...limits, tls: client }),
+          tcpListener(address, withInternalOptions({ ...limits, tls })).open(createPortContext()),
+        connector: tcpConnector(withInternalOptions({ ...limits, tls: client })),
       })),
     );
   }
@@ -43,7 +44,11 @@ describe('clients that are relayed from a shared port', () => {
     test(testCase.name, () =>
       testCase.run((limits) => ({
         async listen(listen = '127.0.0.1:0') {
-          const endpoint = tcpEndpoint({ listen, tls, clients: { ...limits } });
+          const endpoint = tcpEndpoint({
+            listen,
+            tls,
+            clients: withInternalOptions({ ...limits }),
+          });
           const transport = await openTransport(endpoint, 'relayed');
           const listener = await endpoint.clients.open(createPortContext());
           return {
@@ -52,7 +57,7 @@ describe('clients that are relayed from a shared port', () => {
             close: async () => void (await Promise.all([listener.close(), transport.close()])),
           };
         },
-        connector: tcpConnector({ ...limits, tls: client }),
+        connector: tcpConnector(withInternalOptions({ ...limits, tls: client })),
       })),
     );
   }

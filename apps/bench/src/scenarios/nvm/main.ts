@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compile } from '@rsl/addon/build';
+import { withInternalOptions } from '@rsl/core/internal';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { programPath } from '../../child.ts';
@@ -49,7 +50,10 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
   const rows: Record<string, Record<'native' | 'typescript' | 'file', AppendLatency>> = {};
   console.log('commit latency in nanoseconds:');
   for (const bytes of valueSizes) {
-    const nvm = nvmLog(join(memoryFolder, `${bytes}`), { bytes: 64 * MiB, assumePmem: true });
+    const nvm = nvmLog(
+      join(memoryFolder, `${bytes}`),
+      withInternalOptions({ bytes: 64 * MiB, assumePmem: true }),
+    );
     const row = {
       native: measureNative(program, memoryFolder, bytes),
       typescript: await measureAppendLatency(nvm, bytes, commitCount),

@@ -1,5 +1,6 @@
 /** Three replica processes, with proxies between the lagging follower and the other two. */
 import { join } from 'node:path';
+import { withInternalOptions } from '@rsl/core/internal';
 import { findFreeAddresses } from '../../free-ports.ts';
 import { ReplicaProcess } from '../shared/replica-process.ts';
 import type { LargeStateReplicaOptions } from '../shared/types.ts';
@@ -98,7 +99,12 @@ export class ProxiedCluster {
       valueStoreKind: this.#valueStoreKind,
       limits: { cacheBytesMax },
       // The log is truncated as far as possible, so that the follower needs the snapshot.
-      snapshots: { ...manualSaves, keep: 1, spareSnapshots: 0, retainSlots: 0 },
+      snapshots: withInternalOptions({
+        ...manualSaves,
+        keep: 1,
+        spareSnapshots: 0,
+        retainSlots: 0,
+      }),
     };
   }
 }

@@ -1,5 +1,6 @@
 /** Small instances of every log store, for the tests of migrations. */
 import { join } from 'node:path';
+import { withInternalOptions } from '@rsl/core/internal';
 import { memoryLog } from '@rsl/testing';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
@@ -10,7 +11,8 @@ const options = { segmentBytes: 256 * 1024, sync: 'inline' } as const;
 const stores = {
   file: (path: string) => fileLog(path, options),
   shared: (path: string) => sharedFileLog(path, options).group(),
-  nvm: (path: string) => nvmLog(path, { bytes: 1024 * 1024, assumePmem: true }),
+  nvm: (path: string) =>
+    nvmLog(path, withInternalOptions({ bytes: 1024 * 1024, assumePmem: true })),
   memory: (): Log => memoryLog(),
 };
 
