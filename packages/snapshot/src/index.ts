@@ -5,7 +5,8 @@
  */
 export { type CopySnapshotOptions, copySnapshot } from './store/copy-snapshot.ts';
 export { fileSnapshots } from './store/file-snapshot-store.ts';
-export { defaultSnapshotsOptions, type SnapshotsOptions } from './options.ts';
+export { defaultSnapshotsOptions } from './options.ts';
+export type { SnapshotsOptions } from './service/save-options.ts';
 export type { SnapshotMessage, SnapshotOperation, SnapshotProgress } from './service/progress.ts';
 export type { SavedSnapshot } from './service/snapshot-saver.ts';
 export type { FileSnapshotsOptions } from './store/store-options.ts';

@@ -1,8 +1,5 @@
-/** The options of `snapshots()`, with their defaults and validation. */
-import { InvalidOptionError } from '@rsl/core';
+/** The numeric options of `snapshots()`, with their defaults and validation. */
 import { checkInteger } from '@rsl/core/internal';
-import type { Factory, SnapshotStore } from '@rsl/core/protocol';
-import type { SnapshotProgress } from './service/progress.ts';
 
 const MiB = 1024 * 1024;
 const GiB = 1024 * MiB;
@@ -63,29 +60,6 @@ export const defaultSnapshotsOptions = {
 
 export type NumericOptions = { readonly [K in keyof typeof defaultSnapshotsOptions]: number };
 
-/** Options for `snapshots()`. See docs/reference/limits.md for the ranges. */
-export interface SnapshotsOptions extends Partial<NumericOptions> {
-  /** A factory for the snapshot storage, usually `fileSnapshots(directory)`. */
-  readonly store: Factory<SnapshotStore>;
-  /**
-   * If true, a leader downloads snapshots from its followers instead of saving, so that saves do
-   * not delay commands. It still saves when a peer needs a newer snapshot, or when its log is
-   * running out of space. Defaults to false.
-   */
-  readonly followersOnly?: boolean;
-  /**
-   * What to do when state digests differ.
-   * - `stop` (the default): a replica that differs from a quorum marks its snapshots as bad and
-   *   stops with RSL_DIVERGED. If no quorum agrees, the replica rejects reads and new commands.
-   * - `warn`: only log the difference. Use it if equal states may serialize to different bytes.
-   *
-   * Replicas also compare their command results. This option does not affect that check.
-   */
-  readonly onDiverged?: 'stop' | 'warn';
-  /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */
-  readonly onProgress?: ((progress: SnapshotProgress) => void) | undefined;
-}
-
 const ranges: Readonly<Record<keyof NumericOptions, readonly [min: number, max: number]>> = {
   everySlots: [0, Number.MAX_SAFE_INTEGER],
   everyBytes: [0, Number.MAX_SAFE_INTEGER],
@@ -103,20 +77,8 @@ const ranges: Readonly<Record<keyof NumericOptions, readonly [min: number, max: 
   bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
 };
 
-/** Throws RSL_INVALID_OPTION if an option has an invalid value. */
-export function checkOptionValues(options: SnapshotsOptions): void {
-  const { store, followersOnly = false, onDiverged = 'stop', onProgress } = options;
-  if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
-  if (typeof followersOnly !== 'boolean') {
-    const reason = `expected true or false, got ${String(followersOnly)}`;
-    throw new InvalidOptionError('followersOnly', reason);
-  }
-  if (onDiverged !== 'stop' && onDiverged !== 'warn') {
-    throw new InvalidOptionError('onDiverged', `expected stop or warn, got ${String(onDiverged)}`);
-  }
-  if (onProgress !== undefined && typeof onProgress !== 'function') {
-    throw new InvalidOptionError('onProgress', 'expected a function');
-  }
+/** Throws RSL_INVALID_OPTION if an option is out of range. */
+export function checkNumericOptions(options: Partial<NumericOptions>): void {
   for (const [name, range] of Object.entries(ranges)) {
     const value = options[name as keyof NumericOptions];
     if (value !== undefined) checkInteger(name, value, ...range);

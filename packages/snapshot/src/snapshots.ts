@@ -23,9 +23,11 @@ import { findSnapshotSlot } from './service/find-snapshot-slot.ts';
 import type { SnapshotOperation } from './service/progress.ts';
 import { SnapshotService } from './service/snapshot-service.ts';
 import {
+  checkOptionValues,
   resolveSaveOptions,
   defaultSaveOptions,
   type SaveOptions,
+  type SnapshotsOptions,
 } from './service/save-options.ts';
 import type { SavedSnapshot } from './service/snapshot-saver.ts';
 import { createSnapshotEngineLayer } from './protocol/engine-layer.ts';
@@ -36,7 +38,7 @@ import {
   clampToLimits,
 } from './protocol/protocol-options.ts';
 import { snapshotChannel } from './messages.ts';
-import { checkOptionValues, defaultSnapshotsOptions, type SnapshotsOptions } from './options.ts';
+import { defaultSnapshotsOptions } from './options.ts';
 
 /** The snapshot layer of one replica, with its administrative API. */
 export interface Snapshots extends Layer {

@@ -144,7 +144,7 @@ test('rejects unknown and invalid options', () => {
   expect(create({ clients: { conectionsMax: 1 } })).toThrow(
     /clients.conectionsMax.*connectionsMax\?/,
   );
-  expect(create({ clients: { connectionsMax: 0 } })).toThrow(/clients.connectionsMax: must be/);
+  expect(create({ clients: { connectionsMax: 0 } })).toThrow(/clients.connectionsMax: expected/);
   expect(create({ clients: null })).toThrow(/clients: expected an object/);
   expect(create({ listen: '0.0.0.0:0' })).toThrow(/tcpEndpoint\({ listen: '0.0.0.0:0', allowPl/);
 });

@@ -177,14 +177,14 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     transport: ['address.ts', 'backoff.ts', 'connection', 'host-lookup.ts', 'link', 'options.ts'],
   },
   'packages/snapshot': {
-    store: ['errors.ts'],
+    store: ['errors.ts', 'options.ts'],
     protocol: ['image-layout.ts', 'messages.ts', 'options.ts'],
     service: [
       'empty-state.ts',
       'errors.ts',
       'image-layout.ts',
-      'options.ts',
       'messages.ts',
+      'options.ts',
       'stream-content.ts',
     ],
     inspect: ['store'],

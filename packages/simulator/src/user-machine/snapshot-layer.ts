@@ -21,8 +21,8 @@ export const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => 
       retainSlots: 0,
       retainBytes: 0,
       spareSnapshots: 0,
-      // Disable state comparison between replicas. The simulator compares the states itself, and can
-      // say where they differ.
+      // Disable state comparison between replicas. The simulator compares the states itself, and
+      // can say where they differ.
       compareEverySlots: 0,
       compareEveryMs: 0,
       // Shorten the timeouts, so that they can expire within a short simulation.
