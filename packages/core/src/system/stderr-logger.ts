@@ -50,6 +50,8 @@ class LevelWriter {
   }
 }
 
+const ignoreError = (): void => {};
+
 function writeToStderr(text: string, onDropped: () => void): void {
   try {
     const { stderr } = process;
@@ -58,7 +60,7 @@ function writeToStderr(text: string, onDropped: () => void): void {
       if (!error) return;
       onDropped();
       // The stream emits the error next. Without a listener, that would end the process.
-      if (stderr.listenerCount('error') === 0) stderr.once('error', () => {});
+      stderr.off('error', ignoreError).once('error', ignoreError);
     });
   } catch {
     onDropped();
