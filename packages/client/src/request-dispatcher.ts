@@ -10,21 +10,18 @@
 import { requires } from '@rsl/contracts';
 import {
   type Clock,
-  ClosedError,
   type CommandList,
-  FrameError,
   type Logger,
-  OutcomeUnknownError,
   type Random,
   type ResultListener,
   RslError,
   type SessionId,
   sessionLimits,
   type Slot,
-  SlotNotReachedError,
 } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import {
-  checkSegment,
+  checkSubBatch,
   commandOffsetsOf,
   decodeSessionKey,
   type Placement,
@@ -234,7 +231,7 @@ export class RequestDispatcher implements ProposalSink {
     // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
       typeof consistency === 'number' && this.#connection.hasReachedReplica
-        ? new SlotNotReachedError(consistency)
+        ? slotNotReachedError(consistency)
         : errorFor(/* mayExecute */ false),
     );
   }
@@ -271,7 +268,7 @@ export class RequestDispatcher implements ProposalSink {
   #onMessage(message: ClientMessage): void {
     switch (message.kind) {
       case 'results':
-        return this.#onResults(message.segment);
+        return this.#onResults(message.subBatch);
       case 'failed':
         return this.#onFailed(message);
       case 'response':
@@ -287,7 +284,7 @@ export class RequestDispatcher implements ProposalSink {
       case 'status':
         return this.#options.onStatus(message.bytes);
       default:
-        throw new FrameError(`unexpected ${message.kind} message from a replica`);
+        throw frameError(`unexpected ${message.kind} message from a replica`);
     }
   }
 
@@ -299,11 +296,11 @@ export class RequestDispatcher implements ProposalSink {
     } else this.#responseTimeout.onResponse();
   }
 
-  /** Resolves consecutive commands with the results that are encoded in `segment`. */
-  #onResults(segment: Uint8Array): void {
-    const header = checkSegment(segment);
+  /** Resolves consecutive commands with the results that are encoded in `subBatch`. */
+  #onResults(subBatch: Uint8Array): void {
+    const header = checkSubBatch(subBatch);
     const { session } = header;
-    if (session === undefined) throw new FrameError('received results without a session');
+    if (session === undefined) throw frameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
     // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
@@ -313,7 +310,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     for (let i = 0; i < header.count; i += 1) this.#checkWasSent(firstSequence + i);
-    const results = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    const results = { bytes: subBatch, offsets: commandOffsetsOf(subBatch, header) };
     this.#proposals.resolveRange(firstSequence, header.count, results);
     this.#scheduleSend();
   }
@@ -336,7 +333,7 @@ export class RequestDispatcher implements ProposalSink {
 
   #checkWasSent(sequence: number): void {
     if (!this.#proposals.isUnsent(sequence)) return;
-    throw new FrameError(`received a response for command ${sequence}, which was not sent`);
+    throw frameError(`received a response for command ${sequence}, which was not sent`);
   }
 
   #isCurrentSession({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
@@ -441,15 +438,15 @@ export class RequestDispatcher implements ProposalSink {
       const windowRemaining = windowEnd + 1 - this.#proposals.firstQueued;
       if (windowRemaining <= 0) return;
       const countMax = Math.min(windowRemaining, this.#options.limits.frameCommandsMax);
-      const segment = this.#proposals.takeSegment(
+      const subBatch = this.#proposals.takeSubBatch(
         this.#connectionBallot,
         countMax,
         this.#frameBytesMax,
       );
-      if (segment === undefined) return;
+      if (subBatch === undefined) return;
       const sentThrough = this.#proposals.firstQueued - 1;
-      this.#responseTimeout.onCommandsSent(segment.length, sentThrough);
-      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, segment };
+      this.#responseTimeout.onCommandsSent(subBatch.length, sentThrough);
+      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch };
     }
   }
 
@@ -474,10 +471,10 @@ export class RequestDispatcher implements ProposalSink {
       return this.#connection.send(message);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      const { count, firstSequence } = checkSegment(message.segment);
+      const { count, firstSequence } = checkSubBatch(message.subBatch);
       if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
       else {
-        this.#frameBytesMax = message.segment.length >> 1;
+        this.#frameBytesMax = message.subBatch.length >> 1;
         for (let i = 0; i < count; i += 1) this.#proposals.requeueNotExecuted(firstSequence + i);
       }
       return true;
@@ -513,13 +510,17 @@ function memoizeErrors(createError: ErrorFactory): ErrorFactory {
 
 const closedError: ErrorFactory = (mayExecute) =>
   mayExecute
-    ? new OutcomeUnknownError('the client was closed; the command may still execute')
-    : new ClosedError('the client was closed');
+    ? new RslError('RSL_OUTCOME_UNKNOWN', 'the client was closed; the command may still execute')
+    : new RslError('RSL_CLOSED', 'the client was closed');
+
+function slotNotReachedError(slot: number): RslError {
+  const advice = 'increase the timeout or read from another replica';
+  return new RslError('RSL_SLOT_NOT_REACHED', `timed out waiting for slot ${slot}; ${advice}`);
+}
 
 const tooLargeError = (cause: Error): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
-    'not-executed',
     `the command is too large for this connection: ${cause.message}`,
     { cause },
   );

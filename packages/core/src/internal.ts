@@ -3,7 +3,7 @@
  * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
  * packages are released independently.
  */
-export type { BundleTarget } from './api/bundle-target.ts';
+export type { MulticallTarget } from './api/multicall-target.ts';
 export { nameOfCall, readChannel, trace } from './api/diagnostics.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
@@ -24,16 +24,16 @@ export {
 } from './codec/membership-codec.ts';
 export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
 export {
-  checkSegment,
-  checkSegments,
+  checkSubBatch,
+  checkSubBatches,
   commandOffsetsOf,
-  encodeSegment,
+  encodeSubBatch,
   iterateCommands,
   type Placement,
-  type SegmentFields,
-  type SegmentSession,
-  SegmentWriter,
-} from './codec/segment.ts';
+  type SubBatchFields,
+  type SubBatchSession,
+  SubBatchWriter,
+} from './codec/sub-batch.ts';
 export { asRslError } from './errors/as-rsl-error.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
 export {
@@ -45,11 +45,11 @@ export {
 } from './limits.ts';
 export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
 export { createOpenContext } from './migration/migration-options.ts';
+export { checkInteger } from './options/check-integer.ts';
 export {
   callOptionNames,
   checkCallOptions,
   checkGroup,
-  checkInteger,
   checkLease,
   derivedLimitsKey,
   leaseRangeOf,
@@ -57,19 +57,22 @@ export {
   noOptions,
   optionValueMax,
 } from './options/options.ts';
-export { checkOptionNames, type OptionNames, suggestName } from './options/suggest.ts';
+export {
+  checkOptionNames,
+  type OptionNames,
+  suggestName,
+  withInternalOptions,
+} from './options/suggest.ts';
 export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
 export { sameInitialState } from './paxos/membership.ts';
 export { Quorum } from './paxos/quorum.ts';
-export { callListener, guardLogger } from './ports/guarded-logger.ts';
-export { startHelperProcess } from './ports/helper-process.ts';
-export { LogSink } from './ports/log-sink.ts';
-export { checkRole, hasRole, isRole, roles } from './ports/roles.ts';
-export { resolveLogger } from './ports/stderr-logger.ts';
-export { systemClock } from './ports/system-clock.ts';
-export { systemRandom } from './ports/system-random.ts';
-export { resolveWorkerModule, workerEntryOf } from './ports/worker-entry.ts';
+export { callListener } from './system/guarded-logger.ts';
+export { checkRole, hasRole, isRole, roles } from './api/roles.ts';
+export { resolveLogger } from './system/stderr-logger.ts';
+export { systemClock } from './system/system-clock.ts';
+export { systemRandom } from './system/system-random.ts';
+export { resolveWorkerModule, workerEntryOf } from './system/worker-entry.ts';
 export { GuardedResultListener } from './proposals/guarded-results.ts';
 export { ProposalApi, type ProposalSink } from './proposals/proposal-api.ts';
 export { ProposalQueue } from './proposals/proposal-queue.ts';

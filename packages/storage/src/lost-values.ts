@@ -14,6 +14,8 @@ interface SlotState {
   hasIntactDecision?: boolean;
 }
 
+const noSlots: ReadonlyMap<Slot, Ballot> = new Map();
+
 export class LostValues {
   readonly #bySlot = new Map<Slot, SlotState>();
 
@@ -21,12 +23,17 @@ export class LostValues {
     return this.#bySlot.size;
   }
 
-  /** Records a lost value. `ballot` is the vote's ballot, or undefined for a decided value. */
+  /**
+   * Records a lost value. `ballot` is the vote's ballot, or undefined for a decided value. Forgets
+   * the slot's intact values, because the lost value may be one of them. The caller must then call
+   * `markIntact` for those that are still intact.
+   */
   markLost(slot: Slot, ballot: Ballot | undefined): void {
-    const state = this.#bySlot.get(slot) ?? {};
-    this.#bySlot.set(slot, state);
-    if (ballot === undefined) state.hasLostDecision = true;
-    else state.lostBallot = maxBallot(state.lostBallot, ballot);
+    const { lostBallot, hasLostDecision = false } = this.#bySlot.get(slot) ?? {};
+    this.#bySlot.set(slot, {
+      lostBallot: ballot === undefined ? lostBallot : maxBallot(lostBallot, ballot),
+      hasLostDecision: hasLostDecision || ballot === undefined,
+    });
   }
 
   /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */
@@ -48,6 +55,7 @@ export class LostValues {
    * `zeroBallot` if it has no vote.
    */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
+    if (this.#bySlot.size === 0) return noSlots;
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;

@@ -1,11 +1,5 @@
 /** The in-memory LogStore. */
-import {
-  CorruptionError,
-  LogTruncatedError,
-  type RslError,
-  type Slot,
-  StorageError,
-} from '@rsl/core';
+import { CorruptionError, LogTruncatedError, RslError, type Slot } from '@rsl/core';
 import { crc32 } from '@rsl/bytes';
 import {
   coreModuleUrl,
@@ -38,13 +32,11 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   return {
     coreModuleUrl,
     open: async (context) => {
-      if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'the disk is already open');
+      if (disk.isOpen) throw new RslError('RSL_STORAGE_LOCKED', 'the disk is already open');
       return new MemoryLogStore(disk, context, options);
     },
   };
 }
-
-const noDamage: LogInfo['damaged'] = new Map();
 
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
@@ -70,11 +62,7 @@ class MemoryLogStore implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    const { firstSlot } = this.#disk;
-    for (const record of this.#disk.records) {
-      const hasSlot = record.kind === 'vote' || record.kind === 'decided';
-      if (!hasSlot || record.slot >= firstSlot) visit(record);
-    }
+    this.#disk.recover(visit);
     return this.info();
   }
 
@@ -86,13 +74,13 @@ class MemoryLogStore implements LogStore {
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    const { firstSlot, values } = this.#disk;
+    const { firstSlot, values, damaged } = this.#disk;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const result: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
       const stored = values.get(slot);
-      if (this.#disk.damaged.has(slot) || (stored !== undefined && this.#disk.isUnreadable(slot))) {
+      if (damaged.has(slot) || (stored !== undefined && this.#disk.isUnreadable(slot))) {
         throw new CorruptionError('memory', slot, `the value of slot ${slot} cannot be read`);
       }
       if (stored === undefined) break;
@@ -134,7 +122,7 @@ class MemoryLogStore implements LogStore {
       bytesFree: Math.min(bytesFree, this.#unusedBytes),
       position,
       copyStatus,
-      damaged: damaged.size === 0 ? noDamage : new Map(damaged),
+      damaged,
       lostTail: this.#disk.lostTail,
       mode: 'memory',
     };
@@ -206,7 +194,7 @@ class MemoryLogStore implements LogStore {
 
   /** Fails the append that did not fit and all appends queued after it. */
   #failAsFull(appends: PendingAppend[]): void {
-    const error = new StorageError('RSL_STORAGE_FULL', 'the disk is full; free some space');
+    const error = new RslError('RSL_STORAGE_FULL', 'the disk is full; free some space');
     for (const { done } of appends.splice(0)) done(error);
   }
 }

@@ -2,7 +2,7 @@
  * Listens on the RDMA device that owns an address, and accepts *lanes* (RDMA queue pairs). If the
  * device is removed, the listener releases it and retries with backoff until it can listen again.
  */
-import { FrameError } from '@rsl/core';
+import { isRslError } from '@rsl/core';
 import {
   Backoff,
   formatAddress,
@@ -133,7 +133,7 @@ export class RdmaListener implements PeerListener {
     try {
       this.#deps.authenticator.acceptInbound(socket, network, lane);
     } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
+      if (!isRslError(error, 'RSL_FRAME_INVALID')) throw error;
       connection.reportViolation(error);
     }
   }
@@ -144,7 +144,7 @@ export class RdmaListener implements PeerListener {
    * peer.
    */
   #keepLanesFree(): void {
-    const freeLanes = this.#deps.settings.numericOptions.lanesMax - this.laneManager.openCount;
+    const freeLanes = this.#deps.settings.tuning.lanesMax - this.laneManager.openCount;
     if (freeLanes >= lanesPerPeer) return;
     // Always spare as many connections as one peer needs.
     if (!this.#handshakes.evictConnectionIfMoreThan(lanesPerPeer))

@@ -42,8 +42,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/snapshot',
     '@rsl/testing',
   ],
-  'packages/testing': ['@rsl/bytes', '@rsl/contracts', '@rsl/core'],
-  'packages/storage': ['@rsl/core'],
+  'packages/testing': ['@rsl/bytes', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
+  'packages/storage': ['@rsl/contracts', '@rsl/core'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],
   'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],
@@ -80,6 +80,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/log-nvm',
     '@rsl/machine',
     '@rsl/node',
+    '@rsl/peering', // Only for starting a helper process.
     '@rsl/snapshot',
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
@@ -122,7 +123,17 @@ export const impureNames: readonly string[] = [
 ];
 
 /** The foundations of packages/core, which every folder above `ports` may import. */
-const coreBase = ['api', 'codec', 'errors', 'limits.ts', 'options', 'paxos', 'ports', 'sessions'];
+const coreBase = [
+  'api',
+  'codec',
+  'errors',
+  'limits.ts',
+  'options',
+  'paxos',
+  'ports',
+  'sessions',
+  'system',
+];
 
 /**
  * For each folder under a package's src/, the other folders and top-level files that it may import,
@@ -137,7 +148,8 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     codec: ['errors', 'paxos'],
     sessions: ['codec', 'errors', 'paxos'],
     ports: ['codec', 'errors', 'limits.ts', 'paxos', 'sessions'],
-    api: ['codec', 'errors', 'limits.ts', 'paxos', 'ports', 'sessions'],
+    system: ['errors', 'ports'],
+    api: ['codec', 'errors', 'limits.ts', 'paxos', 'ports', 'sessions', 'system'],
     options: coreBase,
     'boundary.ts': coreBase,
     metrics: coreBase,
@@ -177,14 +189,14 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     transport: ['address.ts', 'backoff.ts', 'connection', 'host-lookup.ts', 'link', 'options.ts'],
   },
   'packages/snapshot': {
-    store: ['errors.ts', 'integer-options.ts'],
-    protocol: ['image-layout.ts', 'integer-options.ts', 'messages.ts'],
+    store: ['errors.ts', 'options.ts'],
+    protocol: ['image-layout.ts', 'messages.ts', 'options.ts'],
     service: [
       'empty-state.ts',
       'errors.ts',
       'image-layout.ts',
-      'integer-options.ts',
       'messages.ts',
+      'options.ts',
       'stream-content.ts',
     ],
     inspect: ['store'],

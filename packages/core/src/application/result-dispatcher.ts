@@ -9,14 +9,7 @@
 import { crc32 } from '@rsl/bytes';
 import type { BatchReader } from '../codec/batch.ts';
 import { mixHash } from '../codec/checksum-history.ts';
-import {
-  OutcomeUnknownError,
-  OverloadedError,
-  ResultGoneError,
-  RslError,
-  SessionExpiredError,
-  VersionNotActiveError,
-} from '../errors/errors.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { BatchResults } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
@@ -171,28 +164,28 @@ export class ResultDispatcher implements BatchResults {
   }
 
   /**
-   * A segment holds consecutive commands from one replica. `runId` changes at every restart, so
+   * A sub-batch holds consecutive commands from one replica. `runId` changes at every restart, so
    * commands that were proposed before a restart do not count as local.
    */
-  readonly isLocalSegment = (header: { origin: number; runId: number }): boolean =>
+  readonly isLocalSubBatch = (header: { origin: number; runId: number }): boolean =>
     header.origin === this.#self && header.runId === this.#proposals.runId;
 
   /** Fills `#sequences`. */
   #findLocalCommands(): void {
-    const { count, segments } = this.#reader;
-    const { isLocalSegment } = this;
-    this.#hasLocalCommands = segments.some(isLocalSegment);
+    const { count, subBatches } = this.#reader;
+    const { isLocalSubBatch } = this;
+    this.#hasLocalCommands = subBatches.some(isLocalSubBatch);
     if (!this.#hasLocalCommands) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);
     let offset = 0;
-    for (const segment of segments) {
-      const { firstSequence } = segment;
-      const isLocal = isLocalSegment(segment);
-      for (let i = 0; i < segment.count; i += 1) {
+    for (const subBatch of subBatches) {
+      const { firstSequence } = subBatch;
+      const isLocal = isLocalSubBatch(subBatch);
+      for (let i = 0; i < subBatch.count; i += 1) {
         const sequence = firstSequence + i;
         this.#sequences[offset + i] = isLocal && this.#proposals.isPending(sequence) ? sequence : 0;
       }
-      offset += segment.count;
+      offset += subBatch.count;
     }
   }
 }
@@ -224,7 +217,8 @@ function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolea
 }
 
 const maybeSkippedError = (): RslError =>
-  new OutcomeUnknownError(
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
     'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
@@ -232,18 +226,22 @@ function rejectionError(reason: RejectionReason, groupVersion: number): RslError
   const { sessionsMax, sessionWindowMax } = sessionLimits;
   switch (reason) {
     case 'expired':
-      return new SessionExpiredError('the session has ended; open a new one');
+      return new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one');
     case 'version':
-      return new VersionNotActiveError(
+      return new RslError(
+        'RSL_VERSION_NOT_ACTIVE',
         `the command is not part of application version ${groupVersion}, which the group runs; ` +
           'retry once every voter has been upgraded',
       );
     case 'clocks-disagree': {
       const message = 'no quorum of members agrees on the time; correct their clocks, then retry';
-      return new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', message);
+      return new RslError('RSL_CLOCKS_DISAGREE', message);
     }
     case 'gone':
-      return new ResultGoneError('the command executed earlier, but its result was discarded');
+      return new RslError(
+        'RSL_RESULT_GONE',
+        'the command executed earlier, but its result was discarded',
+      );
     case 'too-many-sessions': {
       const message = `too many open sessions (sessionsMax = ${sessionsMax}); try again later`;
       return new OverloadedError('sessionsMax', message);

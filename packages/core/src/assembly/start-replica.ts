@@ -16,10 +16,10 @@ import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/r
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
-import { systemClock } from '../ports/system-clock.ts';
-import { systemRandom } from '../ports/system-random.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
-import { resolveLogger } from '../ports/stderr-logger.ts';
+import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import {
   type EngineHost,

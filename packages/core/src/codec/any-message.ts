@@ -17,7 +17,10 @@ type AnyMessage = Message | EngineMessage;
 /** The channel and the kind of each message, which are bytes 2 and 3 of its frame. */
 export const wireCodes = { ...messageKinds, ...engineMessageKinds };
 
-/** Returns undefined for a message of a layer or a client. Throws FrameError if it is invalid. */
+/**
+ * Returns undefined for a message of a layer or a client. Throws RSL_FRAME_INVALID if it is
+ * invalid.
+ */
 export const decodeMessage = (frame: Frame): AnyMessage | undefined =>
   readMessage(frame) ?? readEngineMessage(frame);
 

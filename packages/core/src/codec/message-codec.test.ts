@@ -1,12 +1,11 @@
 /** Property tests for frames, Paxos and engine messages, memberships and batches. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors/errors.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message, SlotReport } from '../paxos/messages.ts';
 import { ballot, message } from '../../test/properties/arbitrary-messages.ts';
 import { BatchReader, sealBatch } from './batch.ts';
-import { checkSegment, encodeSegment } from './segment.ts';
+import { checkSubBatch, encodeSubBatch } from './sub-batch.ts';
 import { sealValue } from './checksum.ts';
 import { type Envelope, FrameWriter, frameHeaderBytes, readFrame } from './frame.ts';
 import {
@@ -56,7 +55,7 @@ const membership: Arbitrary<Membership> = fc
   .map(({ state, ...rest }) => (state === undefined ? rest : { ...rest, initialState: state }));
 const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
 const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
-  fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
+  fc.record({ kind: kind('forward'), ballot, number: slot, subBatches: bytes(900) }),
   fc.record({
     kind: kind('forward-ack'),
     ballot,
@@ -110,13 +109,13 @@ function readAny(frame: Uint8Array): Message | EngineMessage | undefined {
   return readMessage(parsed) ?? readEngineMessage(parsed);
 }
 
-/** Asserts that untrusted bytes cause no exception other than FrameError. */
+/** Asserts that untrusted bytes cause no exception other than RSL_FRAME_INVALID. */
 function tryReading(frame: Uint8Array): 'read' | 'refused' {
   try {
     readAny(frame);
     return 'read';
   } catch (error) {
-    expect(error).toBeInstanceOf(FrameError);
+    expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
     return 'refused';
   }
 }
@@ -198,7 +197,7 @@ test('rejects a frame with one corrupt byte', () => {
   );
 });
 
-test('rejects random bytes with a FrameError', () => {
+test('rejects random bytes with RSL_FRAME_INVALID', () => {
   fc.assert(
     fc.property(bytes(300), (random) => {
       expect(tryReading(random)).toBe('refused');
@@ -206,7 +205,7 @@ test('rejects random bytes with a FrameError', () => {
   );
 });
 
-test('throws only FrameError for random fields after a valid header', () => {
+test('throws only RSL_FRAME_INVALID for random fields after a valid header', () => {
   // The checksum catches accidental corruption, but not a peer that computes it over bad fields.
   const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds), [9, 99]];
   const code = fc.constantFrom(...codes.map(([channel = 0, type = 0]) => ({ channel, type })));
@@ -222,7 +221,7 @@ test('throws only FrameError for random fields after a valid header', () => {
   );
 });
 
-test('throws only FrameError when decoding a corrupt membership', () => {
+test('throws only RSL_FRAME_INVALID when decoding a corrupt membership', () => {
   const encoded = membership.map((value) => Uint8Array.from(encodeMembership(value)));
   const corrupt = fc.tuple(encoded, fc.nat(), fc.nat({ max: 255 })).map(([valid, index, byte]) => {
     valid[index % valid.length] = byte;
@@ -233,7 +232,7 @@ test('throws only FrameError when decoding a corrupt membership', () => {
       try {
         decodeMembership(input);
       } catch (error) {
-        expect(error).toBeInstanceOf(FrameError);
+        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
     { numRuns: 1_000 },
@@ -259,14 +258,14 @@ test('copies what it reads, so the frame buffer can be reused', () => {
   );
 });
 
-test('round-trips commands from several origins through segments and a batch', () => {
+test('round-trips commands from several origins through sub-batches and a batch', () => {
   const commands = fc.array(bytes(40), { minLength: 1, maxLength: 20 });
-  const segments = fc.array(commands, { maxLength: 5 });
+  const subBatches = fc.array(commands, { maxLength: 5 });
   const reader = new BatchReader();
   fc.assert(
-    fc.property(segments, slot, ballot, (lists, stampMs, sealedIn) => {
+    fc.property(subBatches, slot, ballot, (lists, stampMs, sealedIn) => {
       const encoded = lists.map((list, i) =>
-        encodeSegment({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),
+        encodeSubBatch({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),
       );
       reader.open(sealBatch(stampMs, sealedIn, encoded));
       const decoded = Array.from({ length: reader.count }, (_, i) =>
@@ -275,30 +274,30 @@ test('round-trips commands from several origins through segments and a batch', (
       expect(decoded).toEqual(lists.flat());
       expect(reader.timestampMs).toBe(stampMs);
       expect(reader.ballot).toEqual(sealedIn);
-      expect(reader.segments.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
+      expect(reader.subBatches.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
     }),
   );
 });
 
-test('throws only FrameError when decoding a corrupt segment or batch', () => {
+test('throws only RSL_FRAME_INVALID when decoding a corrupt sub-batch or batch', () => {
   const reader = new BatchReader();
   const encoded = fc
     .tuple(bytes(60), fc.nat(), fc.nat({ max: 255 }))
     .map(([command, index, byte]) => {
       const header = { origin: 1, runId: 5, firstSequence: 1 };
       const valid = sealBatch(7, { configuration: 1, round: 1, proposer: 1 }, [
-        encodeSegment(header, [command, command]),
+        encodeSubBatch(header, [command, command]),
       ]).bytes;
       valid[index % valid.length] = byte;
       return valid;
     });
   fc.assert(
     fc.property(fc.oneof(bytes(120), encoded), (input) => {
-      for (const read of [() => checkSegment(input), () => reader.open(sealValue(input))]) {
+      for (const read of [() => checkSubBatch(input), () => reader.open(sealValue(input))]) {
         try {
           read();
         } catch (error) {
-          expect(error).toBeInstanceOf(FrameError);
+          expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
         }
       }
     }),

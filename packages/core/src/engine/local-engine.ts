@@ -13,13 +13,7 @@ import type { Application, Engine, EngineCalls, EngineStatus } from '../boundary
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import {
-  ClosedError,
-  type DivergenceFinding,
-  IncompatibleError,
-  type RslError,
-  StoreRollbackError,
-} from '../errors/errors.ts';
+import { type DivergenceFinding, RslError, storeRollbackError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
@@ -186,7 +180,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#inbox.scheduleTurn();
   }
 
-  /** Throws FrameError, which the transport handles, if a `forward` message is malformed. */
+  /** Throws RSL_FRAME_INVALID, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
     const { lifecycle, readGate, rollbackDetector } = this.#components;
@@ -400,7 +394,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#flushAdmission();
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
-    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
+    const advice = 'add the config-change layer to this replica';
+    throw new RslError('RSL_INCOMPATIBLE', `${problem}; ${advice}`);
   }
 
   // ---- the protocol's effects
@@ -589,7 +584,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#lifecycle.protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
-    const error = new StoreRollbackError(recovered.info.position, positionSeenByPeer);
+    const error = storeRollbackError(recovered.info.position, positionSeenByPeer);
     log.changeStoreId().then(
       () => this.fail(error),
       (failure: unknown) => this.fail(asRslError(failure)),
@@ -620,10 +615,10 @@ export class LocalEngine implements Engine, TransportEvents {
     admission.close();
     this.#application.leadership.end();
     this.#application.close(cause);
-    bootstrapper.close(
-      new ClosedError('the replica stopped before bootstrap completed', { cause }),
-    );
-    transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
+    const closed = (when: string) =>
+      new RslError('RSL_CLOSED', `the replica stopped ${when}`, { cause });
+    bootstrapper.close(closed('before bootstrap completed'));
+    transferCalls.close(closed('during a transfer'));
     this.#application.emit('stopped', { error: cause });
   }
 

@@ -13,15 +13,15 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { FactorySpec } from '../ports/factory-spec.ts';
+import type { FactorySpec } from '../system/factory-spec.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
 import type { EventPayload } from '../api/events.ts';
 
 /** The only record kind in the `slots` ring buffer: a decided slot. */
 export const slotRecordKind = 1;
-/** The record kinds in the `commands` ring buffer. A segment is a sequence of encoded commands. */
-export const segmentRecordKind = 1;
+/** The record kinds in the `commands` ring buffer. A sub-batch is a run of encoded commands. */
+export const subBatchRecordKind = 1;
 export const progressRecordKind = 2;
 export const readRecordKind = 3;
 export const cancelReadRecordKind = 4;

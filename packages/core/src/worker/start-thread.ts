@@ -6,9 +6,9 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
-import type { FactorySpec } from '../ports/factory-spec.ts';
+import type { FactorySpec } from '../system/factory-spec.ts';
 import { EngineWorker } from './engine-worker.ts';
-import { workerEntryOf, resolveWorkerModule } from '../ports/worker-entry.ts';
+import { workerEntryOf, resolveWorkerModule } from '../system/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../../src/api/api.ts';
 import { initialGroupSettings } from '../../src/codec/group-settings.ts';
-import { StorageError } from '../../src/errors/errors.ts';
+import { RslError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ExecutedSlots } from '../../src/application/executed-slots.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
@@ -13,7 +13,7 @@ import { LeadershipTracker } from '../../src/application/leadership-tracker.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { LocalReplicatedState } from '../../src/application/replicated-state.ts';
 import { DiskSpaceMonitor } from '../../src/engine/space/disk-space-monitor.ts';
-import { systemClock } from '../../src/ports/system-clock.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { Quiescence } from '../../src/engine/quiescence.ts';
 import type { Protocol } from '../../src/paxos/protocol.ts';
 import { noOp } from '../../src/paxos/value.ts';
@@ -51,7 +51,7 @@ testViolation('commit-1: appends complete in order (P2)', () => {
 
 testViolation('commit-2: no append succeeds after one has failed (P2, S4)', () => {
   const [first, second] = startAppends(2);
-  first?.(new StorageError('RSL_STORAGE_FAILED', 'injected disk failure'));
+  first?.(new RslError('RSL_STORAGE_FAILED', 'injected disk failure'));
   second?.();
 });
 
@@ -59,10 +59,10 @@ const createQueue = (): ProposalQueue =>
   new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
 const ignoreResults: ResultListener = { result: () => undefined, error: () => undefined };
 
-testViolation('proposals-1: a segment has at least one command', () => {
+testViolation('proposals-1: a sub-batch has at least one command', () => {
   const queue = createQueue();
   queue.add([new Uint8Array(8)], ignoreResults, 100);
-  queue.takeSegment(ballot(1, 1), 0, 1_000);
+  queue.takeSubBatch(ballot(1, 1), 0, 1_000);
 });
 
 testViolation('proposals-2: only a sent command has a result', () => {
