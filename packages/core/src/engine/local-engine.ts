@@ -359,9 +359,8 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #advanceLeaderTime(nowMs: number): void {
-    const { batcher } = this.#components;
     const acceptsCommands = !this.#isLogQueueFull() && !this.isBlockedByFullLog;
-    batcher.onTick(this.protocol, acceptsCommands, nowMs);
+    this.#components.batcher.onTick(this.protocol, acceptsCommands, nowMs);
   }
 
   /** Feeds inputs to the protocol until none remain. Effects may add inputs or execute slots. */
@@ -561,7 +560,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #startProtocol(): void {
-    const { logSpace, peers, tracker } = this.#components;
+    const { disk, peers, tracker } = this.#components;
     this.#lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
     this.#inbox.inputs.push(...this.#earlyLayerResponses.splice(0));
@@ -569,7 +568,7 @@ export class LocalEngine implements Engine, TransportEvents {
       for (const id of peers.authorized.keys())
         this.#inbox.push({ kind: 'connection', peer: id, up: true });
     }
-    if (logSpace.isLow) this.#inbox.push({ kind: 'storage', isDiskFull: true });
+    if (disk.isLow) this.#inbox.push({ kind: 'storage', isDiskFull: true });
     this.#inbox.scheduleTurn();
   }
 

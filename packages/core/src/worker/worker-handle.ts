@@ -1,4 +1,5 @@
 /** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
+import type { OpenedLog } from '../engine/open-engine.ts';
 import { engineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { logStopReason } from '../api/events.ts';
@@ -11,8 +12,6 @@ import type { EngineProxy } from './engine-proxy.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
 import type { MessageToEngine, MessageFromEngine } from './messages.ts';
 
-export type OpenedResponse = Extract<MessageFromEngine, { kind: 'opened' }>;
-
 export interface WorkerConnection {
   post(request: MessageToEngine): void;
   /** Called after the engine has closed its log and transport. */
@@ -23,11 +22,11 @@ export class WorkerHandle {
   readonly #connection: WorkerConnection;
   readonly #logger: Logger;
   /** Resolves when the engine has opened its log and transport. */
-  readonly opened: Promise<OpenedResponse>;
+  readonly opened: Promise<OpenedLog>;
   /** Resolves when the log has been replayed and the engine has started. */
   readonly running: Promise<void>;
   readonly #exited: Promise<void>;
-  #onOpened!: (response: OpenedResponse) => void;
+  #onOpened!: (response: OpenedLog) => void;
   #onRunning!: () => void;
   #onFailed!: (error: RslError) => void;
   #onExited!: () => void;
@@ -44,7 +43,7 @@ export class WorkerHandle {
     this.#connection = connection;
     this.#logger = logger;
     const failed = new Promise<never>((_, reject) => (this.#onFailed = reject));
-    const opened = new Promise<OpenedResponse>((resolve) => (this.#onOpened = resolve));
+    const opened = new Promise<OpenedLog>((resolve) => (this.#onOpened = resolve));
     const running = new Promise<void>((resolve) => (this.#onRunning = resolve));
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.#failed = failed;

@@ -133,12 +133,11 @@ export class Admission {
   }
 
   #updatePeerList(): void {
-    const dialedPeers = this.#tracker.dialedPeers.map((peer) =>
-      this.#deps.addressChooser.choose(peer),
-    );
+    const { addressChooser, membersMax } = this.#deps;
+    const dialedPeers = this.#tracker.dialedPeers.map((peer) => addressChooser.choose(peer));
     const inbound = [...this.#peers.connections.values()]
       .filter(({ classes, peer }) => isListedWhileConnected(classes, peer, dialedPeers))
-      .slice(0, this.#deps.membersMax)
+      .slice(0, membersMax)
       .map(({ peer }) => ({ id: peer.id, addresses: {} }));
     const peers = [...dialedPeers, ...inbound];
     const peerListJson = JSON.stringify(peers);
@@ -238,13 +237,10 @@ export class Admission {
   }
 
   #onRefused(from: PeerIdentity, reason: RefusalReason): void {
-    const isTrustedOrSeed = isAllowed(
-      [...trustedSourceClasses, 'seed'],
-      this.#peers.classesOfSender(from),
-    );
-    if (!this.#peers.connections.has(from.id) || !(isTrustedOrSeed || reason === 'other-group'))
-      return;
-    this.#peers.receivedRefusals.onRefused(from.id, reason, this.#deps.clock.nowMs());
+    const peers = this.#peers;
+    const mayRefuse = isAllowed([...trustedSourceClasses, 'seed'], peers.classesOfSender(from));
+    if (!peers.connections.has(from.id) || !(mayRefuse || reason === 'other-group')) return;
+    peers.receivedRefusals.onRefused(from.id, reason, this.#deps.clock.nowMs());
   }
 
   #onMembershipReported(

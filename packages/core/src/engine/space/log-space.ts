@@ -53,27 +53,24 @@ export class LogSpace {
     this.usage = usage;
   }
 
-  /** True if less than the reserve is free in this replica's log. */
-  get isLow(): boolean {
-    return this.#disk.isLow;
-  }
-
   /** True if space is not low, no alarm is raised, and no write is waiting for space. */
   get isHealthy(): boolean {
-    return this.#lowAtMs === undefined && !this.isLow && this.#deps.appends.rejection === undefined;
+    return (
+      this.#lowAtMs === undefined && !this.#disk.isLow && this.#deps.appends.rejection === undefined
+    );
   }
 
   /** True if commands that are already queued must be neither proposed nor forwarded. */
   get pausesProposals(): boolean {
-    return this.#disk.isExhausted || this.#deps.memberMonitor.isQuorumOutOfSpace(this.isLow);
+    return this.#disk.isExhausted || this.#deps.memberMonitor.isQuorumOutOfSpace(this.#disk.isLow);
   }
 
   /** True if new commands should be rejected, because a full log would make them time out. */
   isBlockedByFullLog(protocol: Protocol | undefined): boolean {
     if (this.pausesProposals) return true;
-    if (!this.isLow && !this.#deps.memberMonitor.hasReportedFullLog()) return false;
+    if (!this.#disk.isLow && !this.#deps.memberMonitor.hasReportedFullLog()) return false;
     const view = protocol?.view;
-    if (view?.role === 'phase2') return this.isLow; // This replica is the leader.
+    if (view?.role === 'phase2') return this.#disk.isLow; // This replica is the leader.
     return (
       view?.leader !== undefined && this.#deps.memberMonitor.hasReportedFullLog(view.leader.id)
     );
@@ -100,7 +97,7 @@ export class LogSpace {
 
   /** Subtracts a proposed value's size from the free space. Returns true if space became low. */
   onProposed(bytes: number): boolean {
-    return this.#disk.consume(bytes) && this.isLow;
+    return this.#disk.consume(bytes) && this.#disk.isLow;
   }
 
   onTick(nowMs: number): void {
@@ -110,7 +107,7 @@ export class LogSpace {
     const isWriteWaitingForSpace = this.#deps.appends.rejection !== undefined;
     const hasLowStatusChanged = this.#disk.update(isWriteWaitingForSpace ? 0 : info.bytesFree);
     if (hasLowStatusChanged) this.#notifyProtocol();
-    if (this.isLow) {
+    if (this.#disk.isLow) {
       if (this.#lowAtMs === undefined) this.#deps.memberMonitor.setSpaceAlarm(this.#createAlarm());
       this.#lowAtMs = nowMs;
     } else if (this.#lowAtMs !== undefined && nowMs - this.#lowAtMs >= alarmHoldMs) {
@@ -120,7 +117,7 @@ export class LogSpace {
   }
 
   #notifyProtocol(): void {
-    this.#deps.inbox.push({ kind: 'storage', isDiskFull: this.isLow });
+    this.#deps.inbox.push({ kind: 'storage', isDiskFull: this.#disk.isLow });
   }
 
   #createAlarm(): Alarm {
