@@ -76,16 +76,12 @@ test('omitted options take their defaults', async () => {
     maxConnections: 4_096,
     maxCommandBytes: 524_288,
     maxOutputBytes: 67_108_864,
-    stallMs: 60_000,
     logBytes: 268_435_456,
     window: 64,
     adminHost: [],
-    batchCommands: 8_192,
-    batchBytes: 262_144,
     snapshotFollowersOnly: false,
     snapshotEverySlots: 1_000_000,
     snapshotEveryBytes: 536_870_912,
-    snapshotEveryMs: 0,
     snapshotKeep: 2,
     snapshotAlarmBytes: 0,
     snapshotBytesPerSecond: 0,
@@ -158,9 +154,6 @@ test('network timings scale with the election timeout', () => {
   expect(scaleTimings(defaultTimings.electionTimeoutMsMin)).toEqual({
     electionTimeoutMsMin: defaultTimings.electionTimeoutMsMin,
     heartbeatMs: defaultTimings.heartbeatMs,
-    candidateTimeoutMsMin: defaultTimings.candidateTimeoutMsMin,
-    learnRetryMs: defaultTimings.learnRetryMs,
-    learnStallMs: defaultTimings.learnStallMs,
   });
   expect(scaleSlowThresholds(300)).toEqual({
     executeMs: defaultSlowThresholds.executeMs,
@@ -169,11 +162,8 @@ test('network timings scale with the election timeout', () => {
   expect(scaleTimings(3_000)).toEqual({
     electionTimeoutMsMin: 3_000,
     heartbeatMs: 500,
-    candidateTimeoutMsMin: 2_000,
-    learnRetryMs: 2_000,
-    learnStallMs: 20_000,
   });
-  expect(scaleTimings(100)).toMatchObject({ heartbeatMs: 16, learnStallMs: 2_000 });
+  expect(scaleTimings(100)).toMatchObject({ heartbeatMs: 16 });
 });
 
 test.each([100, 150, 60_000])('a replica starts with an election timeout of %i ms', async (ms) => {
@@ -189,26 +179,22 @@ test.each([100, 150, 60_000])('a replica starts with an election timeout of %i m
   await replica.close();
 });
 
-const { batchBytes, batchCommands, window } = numberOptions;
+const { window } = numberOptions;
 
-test.each([
-  { slotsInFlightMax: window.min },
-  { slotsInFlightMax: window.max },
-  { batchCommandsMax: batchCommands.min },
-  { batchCommandsMax: batchCommands.max },
-  { batchBytesMax: batchBytes.min },
-  { batchBytesMax: batchBytes.max },
-])('a replica starts with an option at the end of its range: %o', async (limits) => {
-  const replica = await startReplica({
-    group: 'bounded',
-    self: 1,
-    stateMachine: new KeyValueMachine(1_000),
-    log: memoryLog(),
-    transport: memoryTransport(new MemoryNetwork(), 'a'),
-    limits,
-  });
-  await replica.close();
-});
+test.each([{ slotsInFlightMax: window.min }, { slotsInFlightMax: window.max }])(
+  'a replica starts with an option at the end of its range: %o',
+  async (limits) => {
+    const replica = await startReplica({
+      group: 'bounded',
+      self: 1,
+      stateMachine: new KeyValueMachine(1_000),
+      log: memoryLog(),
+      transport: memoryTransport(new MemoryNetwork(), 'a'),
+      limits,
+    });
+    await replica.close();
+  },
+);
 
 test('--lease takes a duration and a clock drift bound', async () => {
   expect(await parse(...startArgs, ...requiredArgs, '--lease', '250:0.001')).toMatchObject({

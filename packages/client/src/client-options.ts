@@ -17,27 +17,29 @@ import {
   checkOptionNames,
   mergeWithDefaults,
   type OptionNames,
-  optionValueMax,
 } from '@rsl/core/internal';
 import { checkCredentials, type Credentials } from './access/credentials.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** The default limits of a client. */
+/** The defaults of a client's `limits` option. */
 export const defaultClientLimits = {
   /**
    * The maximum number of commands that are queued or in flight. A finished command still counts
    * until all older commands have finished. Whatever this limit, at most 4,096 are in flight.
    */
   pendingCommandsMax: 65_536,
-  pendingQueriesMax: 65_536,
   /** The maximum total size of pending commands. The same limit applies separately to queries. */
   pendingBytesMax: 16 * MiB,
   /**
    * The maximum size of an encoded command. If the replica has a lower limit, that limit applies.
    */
   commandBytesMax: 1 * MiB,
+} as const;
+
+export const fixedClientLimits = {
+  pendingQueriesMax: 65_536,
   /** The maximum number of pending requests other than commands and queries, such as `status`. */
   pendingRequestsMax: 1_024,
   /**
@@ -46,15 +48,16 @@ export const defaultClientLimits = {
    */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
-} as const;
+};
 
-/** The limits of a client: integers from 1 to 2^31. */
-export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
+export type ClientLimits = Readonly<
+  Record<keyof typeof defaultClientLimits | keyof typeof fixedClientLimits, number>
+>;
 
 /** How long a replica waits for a client's command to finish before it reports a failure. */
 export const replicaSideTimeoutMs = 10_000;
 
-/** The default timings of a client, in milliseconds of a monotonic clock. */
+/** The timings of a client, in milliseconds. Only `connectTimeoutMs` is an option. */
 export const defaultClientTimings = {
   /** How often the client checks its timers. */
   tickMs: 20,
@@ -65,7 +68,8 @@ export const defaultClientTimings = {
   retryMsMax: 2_000,
   /**
    * The client switches to another replica if it waits this long without any response. The timeout
-   * doubles with each switch, up to the maximum, and resets on a response.
+   * doubles with each switch, up to the maximum, and resets on a response. The maximum is below
+   * `replicaSideTimeoutMs`, after which the replica reports failure itself.
    */
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,
@@ -78,7 +82,6 @@ export const defaultClientTimings = {
   cooldownMsMax: 60_000,
 } as const;
 
-/** The timings of a client: integers from 1 to 2^31 ms. */
 export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]: number };
 
 /** Options for `connectClient`. Only the first three are required. */
@@ -105,8 +108,10 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   readonly codec?: CommandCodec<C, R>;
   /** Idle timeout of the session that deduplicates commands: 1 s to 24 h. Defaults to 30 s. */
   readonly sessionTtlMs?: number;
-  readonly limits?: Partial<ClientLimits>;
-  readonly timings?: Partial<ClientTimings>;
+  /** Integers from 1 to 2^31. See `defaultClientLimits`. */
+  readonly limits?: { readonly [K in keyof typeof defaultClientLimits]?: number };
+  /** `connectTimeoutMs` is the time allowed for connecting and the handshake. Defaults to 2,000. */
+  readonly timings?: { readonly connectTimeoutMs?: number };
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */
   readonly clock?: Clock;
@@ -175,24 +180,20 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   }
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, optionValueMax);
+  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, (primary) => ({
+    ...fixedClientLimits,
+    ...primary,
+  }));
+  const { connectTimeoutMs } = defaultClientTimings;
   const timings = mergeWithDefaults(
     'timings',
-    defaultClientTimings,
+    { connectTimeoutMs },
     options.timings,
-    optionValueMax,
+    (primary) => ({
+      ...defaultClientTimings,
+      ...primary,
+    }),
   );
-  // After `replicaSideTimeoutMs` the replica reports failure itself, so a longer timeout never
-  // fires.
-  checkInteger(
-    'timings.responseTimeoutMsMax',
-    timings.responseTimeoutMsMax,
-    1,
-    replicaSideTimeoutMs - 1,
-  );
-  for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
-    checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);
-  }
   const { allowPlaintext, auth } = options;
   return { limits, timings, ttlMs, connectTo, auth: auth && { ...auth }, allowPlaintext };
 }

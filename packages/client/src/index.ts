@@ -7,11 +7,8 @@ export type { Credentials } from './access/credentials.ts';
 export { hashPassword } from './access/password-hash.ts';
 export { type AuthenticateOptions, createUsers, type User, type Users } from './access/users.ts';
 export {
-  type ClientLimits,
   type ClientOptions,
-  type ClientTimings,
   defaultClientLimits,
-  defaultClientTimings,
   type QueryOptions,
 } from './client-options.ts';
 export { type Client, connectClient } from './client.ts';

@@ -5,7 +5,7 @@ import { RslError } from '@rsl/core';
 import { checkSubBatch, iterateCommands } from '@rsl/core/internal';
 import { bytes, text } from '../test/request-dispatcher-fixture.ts';
 import type { ClientRequest } from './client-messages.ts';
-import { type ClientLimits, defaultClientLimits } from './client-options.ts';
+import { type ClientLimits, defaultClientLimits, fixedClientLimits } from './client-options.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { encodeQueries, executeQueryBatch } from './query-batch.ts';
 
@@ -14,7 +14,10 @@ const textsOf = (request: ClientRequest): string =>
 
 function createFixture(limits: Partial<ClientLimits> = {}) {
   let lastNumber = 0;
-  const queries = new PendingQueries({ ...defaultClientLimits, ...limits }, () => ++lastNumber);
+  const queries = new PendingQueries(
+    { ...defaultClientLimits, ...fixedClientLimits, ...limits },
+    () => ++lastNumber,
+  );
   const outcomes: string[] = [];
   const add = (query: string, overrides: Partial<PendingQuery> = {}): void => {
     queries.checkSpace(1, query.length);

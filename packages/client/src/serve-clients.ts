@@ -11,7 +11,6 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import {
-  checkInteger,
   checkNoDuplicateCore,
   checkOptionNames,
   clientConnectionLimitsOf,
@@ -39,12 +38,6 @@ export interface ServeClientsOptions {
    * certificate, and every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
-  /**
-   * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally, but
-   * each gets at least 1/256 of the limit.
-   */
-  readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
@@ -67,11 +60,19 @@ export interface ClientServer {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+const internalOptions = {
+  /**
+   * The number of pending commands at which the server stops reading from a connection. If more
+   * than 8 connections are busy, they share 8 times this limit equally, but each gets at least
+   * 1/256 of the limit.
+   */
+  connectionCommandsMax: 16_384,
+};
+
 const optionNames: OptionNames<ServeClientsOptions> = {
   listen: true,
   stateMachine: true,
   users: true,
-  connectionCommandsMax: true,
   logger: true,
   clock: true,
 };
@@ -85,13 +86,12 @@ export async function serveClients<C, R>(
   replica: Replica<C, R>,
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
-  checkOptionNames(options, optionNames);
+  checkOptionNames(options, optionNames, '', internalOptions);
   checkNoDuplicateCore({ replica, ...options });
   if (typeof options.listen?.open !== 'function') {
     throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
   }
-  const { clock = systemClock, connectionCommandsMax = 16_384 } = options;
-  checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
+  const { clock = systemClock, connectionCommandsMax } = { ...internalOptions, ...options };
   const users = resolveUsers(options.users);
   const { group } = replica.status();
   const self = replica.id;
@@ -121,6 +121,7 @@ function budgetOf(clock: Clock): BufferBudget {
 }
 
 type GatewayOptions = ServeClientsOptions &
+  typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
 
 class Gateway<C, R> implements ClientServer {

@@ -1,4 +1,5 @@
 /** End-to-end tests of library clients against a cluster. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { MemoryClientNetwork } from '@rsl/testing';
 import {
   type Batch,
@@ -123,7 +124,7 @@ test('a failed query reports the error from the state machine', async () => {
 
 test('queryMany returns a result or an error for each query', async () => {
   await startCountingCluster();
-  const client = connect({ limits: { frameCommandsMax: 3 } });
+  const client = connect({ limits: withInternalOptions({ frameCommandsMax: 3 }) });
   await client.propose(bytesOf('a'));
   const outcomes: string[] = [];
   const listener = {
@@ -186,8 +187,8 @@ test('executes every command exactly once when the leader stops', async () => {
 test('executes every command exactly once despite repeated connection resets', async () => {
   const limits = { batchCommandsMax: 4, slotsInFlightMax: 1 };
   await startCluster({ machine: () => new CountingMachine(), limits });
-  const timings = { tickMs: 2, retryMsMin: 1, retryMsMax: 5 };
-  const client = connect({ timings, limits: { frameCommandsMax: 4 } });
+  const timings = withInternalOptions({ tickMs: 2, retryMsMin: 1, retryMsMax: 5 });
+  const client = connect({ timings, limits: withInternalOptions({ frameCommandsMax: 4 }) });
   let remaining = 250;
   const results: string[] = [];
   const done = Array.from({ length: remaining }, (_, i) =>
@@ -242,7 +243,9 @@ test('an AbortSignal that fires before or just after propose rejects the command
 
 test('RSL_OVERLOADED names the limit that was reached', async () => {
   await startCluster();
-  const client = connect({ limits: { pendingCommandsMax: 2, pendingRequestsMax: 1 } });
+  const client = connect({
+    limits: withInternalOptions({ pendingCommandsMax: 2, pendingRequestsMax: 1 }),
+  });
   const pending = [client.propose(bytesOf('a')), client.propose(bytesOf('b'))];
   const limit = 'pendingCommandsMax';
   await expect(client.propose(bytesOf('c'))).rejects.toMatchObject({
@@ -313,11 +316,8 @@ test('connectClient rejects an invalid option and names it', async () => {
     ['connector', { connector: {} as never }],
     ['adresses', { adresses: [] } as object],
     ['limits.noSuchLimit', { limits: { noSuchLimit: 1 } as never }],
-    ['timings.tickMs', { timings: { tickMs: 0 } }],
-    ['timings.responseTimeoutMsMax', { timings: { responseTimeoutMsMax: 10_000 } }],
-    ['timings.responseTimeoutMsMin', { timings: { responseTimeoutMsMin: 8_001 } }],
-    ['timings.cooldownMsMin', { timings: { cooldownMsMax: 999 } }],
-    ['timings.retryMsMin', { timings: { retryMsMax: 49 } }],
+    ['timings.connectTimeoutMs', { timings: { connectTimeoutMs: 0 } }],
+    ['timings.retryMsMax', { timings: { retryMsMax: 100 } as never }],
   ] as const) {
     expect(() => cluster.client(overrides)).toThrowError(
       expect.objectContaining({ code: 'RSL_INVALID_OPTION', option }) as Error,
@@ -325,11 +325,9 @@ test('connectClient rejects an invalid option and names it', async () => {
   }
 });
 
-test('serveClients rejects an invalid or unknown option', async () => {
+test('serveClients rejects an unknown option', async () => {
   await startCluster();
   const listen = network.listener('client:elsewhere');
-  const served = serveClients(cluster.replica(1), { listen, connectionCommandsMax: 0 });
-  await expect(served).rejects.toMatchObject({ option: 'connectionCommandsMax' });
   const misspelt = serveClients(cluster.replica(1), { listen, statemachine: {} } as never);
   await expect(misspelt).rejects.toThrow('did you mean stateMachine?');
 });

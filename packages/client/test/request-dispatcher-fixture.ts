@@ -8,7 +8,11 @@ import {
 } from '@rsl/core/internal';
 import { SeededRandom } from '@rsl/testing';
 import { type FakeReplica, FakeConnector } from './fake-replica.ts';
-import { defaultClientLimits, defaultClientTimings } from '../src/client-options.ts';
+import {
+  defaultClientLimits,
+  defaultClientTimings,
+  fixedClientLimits,
+} from '../src/client-options.ts';
 import { RequestDispatcher } from '../src/request-dispatcher.ts';
 
 export const ttlMs = 3_000;
@@ -27,7 +31,7 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     addresses,
     connector: replicas,
     connectTo: 'leader',
-    limits: defaultClientLimits,
+    limits: { ...defaultClientLimits, ...fixedClientLimits },
     timings: defaultClientTimings,
     ttlMs,
     clock,

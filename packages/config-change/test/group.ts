@@ -73,7 +73,7 @@ export class Group {
       transport: memoryTransport(this.network, this.addresses.get(id) ?? `memory:${id}`),
       peers: peers.map(memberAt),
       limits: this.#options.limits ?? {},
-      timings: this.#options.timings ?? {},
+      timings: withInternalOptions(this.#options.timings ?? {}),
       logger: silentLogger,
       layers: [layer],
       ...this.overrides.get(id),

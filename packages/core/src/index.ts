@@ -45,6 +45,7 @@ export {
   defaultLimits,
   type DerivedLimits,
   type PrimaryLimits,
+  type PrimaryTimings,
   defaultSlowThresholds,
   defaultTimings,
   type Limits,

@@ -53,7 +53,6 @@ export {
   checkCallOptions,
   checkGroup,
   checkLease,
-  derivedLimitsKey,
   leaseRangeOf,
   mergeWithDefaults,
   noOptions,

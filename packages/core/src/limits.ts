@@ -18,8 +18,6 @@ export interface PrimaryLimits {
    * most 16 MiB.
    */
   readonly batchBytesMax: number;
-  /** The number of commands in one batch. Default: 8,192, at most 65,535. */
-  readonly batchCommandsMax: number;
   /** Pipeline depth: slots that are proposed and not yet decided. Default: 64, at most 4,096. */
   readonly slotsInFlightMax: number;
   /**
@@ -29,8 +27,6 @@ export interface PrimaryLimits {
   readonly pendingCommandsMax: number;
   /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */
   readonly pendingBytesMax: number;
-  /** Reads pending on this replica. Default: 65,536, at most 2^23. */
-  readonly pendingReadsMax: number;
   /**
    * The size of the cache of recent values, from which followers are served without reading the
    * log. Default: 32 MiB, at most 2 GiB.
@@ -41,17 +37,18 @@ export interface PrimaryLimits {
    * of overhead per slot. Default: 16 MiB, at most 2 GiB.
    */
   readonly streamBytesMax: number;
-  /**
-   * The number of `Replica.executed` streams that may be waiting for their next slot at the same
-   * time. Default: 1,024, at most 2^20.
-   */
-  readonly streamsMax: number;
   /** Members of one configuration. Default: 31, at most 255. */
   readonly membersMax: number;
 }
 
-/** The limits that follow from the primary limits. They cannot be set. */
+/** The limits that are fixed or follow from the primary limits. They cannot be set. */
 export interface DerivedLimits {
+  /** The number of commands in one batch. */
+  readonly batchCommandsMax: number;
+  /** Reads pending on this replica. */
+  readonly pendingReadsMax: number;
+  /** How many `Replica.executed` streams may be waiting for their next slot at the same time. */
+  readonly streamsMax: number;
   /** A leader stops proposing when its undecided values reach this total size. */
   readonly undecidedBytesMax: number;
   /** How far past its first missing slot a follower may vote. */
@@ -95,14 +92,11 @@ export interface Limits extends PrimaryLimits, DerivedLimits {}
 export const defaultPrimaryLimits: PrimaryLimits = {
   commandBytesMax: 1 * MiB,
   batchBytesMax: 256 * KiB,
-  batchCommandsMax: 8_192,
   slotsInFlightMax: 64,
   pendingCommandsMax: 262_144,
   pendingBytesMax: 64 * MiB,
-  pendingReadsMax: 65_536,
   cacheBytesMax: 32 * MiB,
   streamBytesMax: 16 * MiB,
-  streamsMax: 1_024,
   membersMax: 31,
 };
 
@@ -111,18 +105,13 @@ export const highestLimits: PrimaryLimits = {
   // A Paxos value is at most the sum of these two limits, and must fit in one log append.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
-  // A batch stores its number of sub-batches (runs of commands from one replica) in 16 bits. In the
-  // worst case, each command is a separate sub-batch.
-  batchCommandsMax: 65_535,
   slotsInFlightMax: 4_096,
   // These limits keep the number of pending calls, cached values and retained slots within the
   // capacity of a `Map` (2^24 entries).
   pendingCommandsMax: 2 ** 23,
   pendingBytesMax: 2 ** 31,
-  pendingReadsMax: 2 ** 23,
   cacheBytesMax: 2 ** 31,
   streamBytesMax: 2 ** 31,
-  streamsMax: 2 ** 20,
   membersMax: 255,
 };
 
@@ -151,6 +140,11 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   const frameBytesMax = 2 * payloadBytesMaxOf(highestLimits) + frameOverheadBytes;
   return {
     ...primary,
+    // This must fit in the 16 bits in which a batch stores its number of sub-batches (runs of
+    // commands from one replica). In the worst case, each command is a separate sub-batch.
+    batchCommandsMax: 8_192,
+    pendingReadsMax: 65_536,
+    streamsMax: 1_024,
     undecidedBytesMax,
     // Several times the pipeline depth, so that a follower keeps voting while it fetches a missing
     // slot. Otherwise it would miss the new proposals, and would have to fetch those slots too.
@@ -194,37 +188,59 @@ export function clientConnectionLimitsOf({
 /** The defaults of all limits. Not valid as the `limits` option, which excludes derived limits. */
 export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
-/** The default timings, in milliseconds of a monotonic clock. */
-export const defaultTimings = {
+/** The defaults of the `timings` option, in milliseconds of a monotonic clock. */
+export const defaultPrimaryTimings = {
   /** How often a busy replica checks its timers. An idle replica sleeps until its next deadline. */
   tickMs: 10,
   heartbeatMs: 50,
   /** A follower campaigns after a random wait of 1 to 2 times this long without leader contact. */
   electionTimeoutMsMin: 300,
-  /** A pre-vote that reaches no quorum is retried after a random wait of 1 to 2 times this long. */
-  candidateTimeoutMsMin: 200,
-  /** A new leader campaigns again after this long without progress in fetching decided slots. */
-  learnStallMs: 2_000,
   /**
    * A leader transfers leadership after this long without progress in writing its log or in
-   * fetching decided slots. Keep it below `learnStallMs`. Otherwise a leader that cannot fetch
-   * slots campaigns again instead of transferring leadership.
+   * fetching decided slots.
    */
   leaderStallMs: 1_000,
-  /** How long to wait for the reply to a request for missing decided slots. */
-  learnRetryMs: 200,
-  /** How often members compare their checksums, clocks, versions and log positions. */
-  statusIntervalMs: 500,
   /** A member's wall clock is skewed if it differs from a quorum's clocks by more than this. */
   clockSkewMsMax: 500,
-  /** How often a replica without a configuration asks its peers for one. */
-  discoveryIntervalMs: 500,
   /**
    * A group that is idle for this long suspends heartbeats and ticks until there is work; 0 turns
    * this off. Must be at least `electionTimeoutMsMin` and takes effect once all members set it.
    */
   quiesceAfterMs: 0,
 } as const;
+
+/** The timings that can be set: integers from 1 to 2^31 ms (`quiesceAfterMs` may also be 0). */
+export type PrimaryTimings = { readonly [K in keyof typeof defaultPrimaryTimings]: number };
+
+/** All timings of a replica, including those that are fixed or follow from the primary ones. */
+export interface Timings extends PrimaryTimings {
+  /** A pre-vote that reaches no quorum is retried after a random wait of 1 to 2 times this long. */
+  readonly candidateTimeoutMsMin: number;
+  /** A new leader campaigns again after this long without progress in fetching decided slots. */
+  readonly learnStallMs: number;
+  /** How long to wait for the reply to a request for missing decided slots. */
+  readonly learnRetryMs: number;
+  /** How often members compare their checksums, clocks, versions and log positions. */
+  readonly statusIntervalMs: number;
+  /** How often a replica without a configuration asks its peers for one. */
+  readonly discoveryIntervalMs: number;
+}
+
+/** Returns `primary` together with the timings that are derived from it. */
+export const deriveTimings = (primary: PrimaryTimings): Timings => ({
+  ...primary,
+  // A slow network needs a longer heartbeat interval, and so also gets longer to reply.
+  candidateTimeoutMsMin: 4 * primary.heartbeatMs,
+  learnRetryMs: 4 * primary.heartbeatMs,
+  // This exceeds `leaderStallMs`, so that a leader that cannot fetch slots transfers leadership
+  // instead of campaigning again. It has a minimum, because catching up also depends on the disk.
+  learnStallMs: Math.max(2_000, 40 * primary.heartbeatMs, 2 * primary.leaderStallMs),
+  statusIntervalMs: 500,
+  discoveryIntervalMs: 500,
+});
+
+/** The defaults of all timings. Not valid as the `timings` option, which excludes derived ones. */
+export const defaultTimings: Timings = deriveTimings(defaultPrimaryTimings);
 
 /** The default durations, in milliseconds, above which an operation is logged as slow. */
 export const defaultSlowThresholds = {
@@ -238,6 +254,3 @@ export const defaultSlowThresholds = {
 
 /** Thresholds for slow-operation warnings: integers from 1 to 2^31 ms. */
 export type SlowThresholds = { readonly [K in keyof typeof defaultSlowThresholds]: number };
-
-/** The timings of a replica: integers from 1 to 2^31 ms (`quiesceAfterMs` may also be 0). */
-export type Timings = { readonly [K in keyof typeof defaultTimings]: number };

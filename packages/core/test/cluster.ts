@@ -1,4 +1,5 @@
 /** An in-process cluster with simulated time and in-memory ports, for end-to-end tests. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterAll } from 'vitest';
 import {
   type ElectionOptions,
@@ -26,7 +27,6 @@ import {
   memoryLog,
   MemoryNetwork,
   memoryTransport,
-  overrideLimits,
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
@@ -94,8 +94,8 @@ export class Cluster {
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers,
-      limits: overrideLimits(this.#options.limits ?? {}),
-      timings: this.#options.timings ?? {},
+      limits: withInternalOptions(this.#options.limits ?? {}),
+      timings: withInternalOptions(this.#options.timings ?? {}),
       ...this.#options.election?.(id),
       skip: this.skip,
       unskip: this.unskip,

@@ -1,6 +1,7 @@
 /** Simulates clients outside the replicas' processes, using the real client and `serveClients`. */
 import { type Client, type ClientServer, connectClient, serveClients } from '@rsl/client';
 import { RslError, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { MemoryClientNetwork, type SeededRandom } from '@rsl/testing';
 import { callDeadlineMs } from './client-turn.ts';
 import { shouldClientAct } from './random-config.ts';
@@ -89,8 +90,8 @@ export class ExternalClients {
       connector: this.#network.connector(clock),
       // Keep-alives must be rare enough for the group to go idle between them.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
-      ...(isSoak ? { timings: { tickMs: 100 } } : {}),
-      limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
+      ...(isSoak ? { timings: withInternalOptions({ tickMs: 100 }) } : {}),
+      limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
       clock,
       random,
     });

@@ -20,6 +20,7 @@ import {
   type StateMachine,
   type Timings,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Layer, LogRecord } from '@rsl/core/protocol';
 import {
   type IoDelay,
@@ -28,7 +29,6 @@ import {
   type MemoryNetwork,
   MemorySnapshotDisk,
   memoryTransport,
-  overrideLimits,
   type SeededRandom,
   startReplicaWithInProcessWorker,
 } from '@rsl/testing';
@@ -159,7 +159,7 @@ export class SimProcess {
   constructor(options: SimProcessOptions) {
     this.id = options.id;
     this.#options = options;
-    this.limits = resolveLimits(overrideLimits(options.limits));
+    this.limits = resolveLimits(withInternalOptions(options.limits));
     this.nextLimits = this.limits;
     this.hostClock = new HostClock(options.world, options.clockRate);
   }
@@ -216,8 +216,8 @@ export class SimProcess {
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
     launch({
       ...this.electionOptions,
-      limits: overrideLimits(this.limits),
-      timings,
+      limits: withInternalOptions(this.limits),
+      timings: withInternalOptions(timings),
       clock: applicationClock,
       random,
       peers: this.peers,

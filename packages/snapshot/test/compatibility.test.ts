@@ -1,6 +1,7 @@
 /** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Clock } from '@rsl/core/protocol';
-import { DigestMachine, overrideLimits } from '@rsl/testing';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Group, type GroupOptions, type Overrides, until } from './group.ts';
 import { KeyValueMachine } from './key-value-machine.ts';
@@ -101,7 +102,7 @@ test('a snapshot that is too new fails the start, and stays in place', async () 
 });
 
 test.each([[[1, 2]], [[3]]])('a snapshot reaches a peer if %j have smaller frames', async (ids) => {
-  const limits = overrideLimits({
+  const limits = withInternalOptions({
     cacheBytesMax: 1,
     frameBytesMax: 100_000,
     commandBytesMax: 16_000,

@@ -20,7 +20,6 @@ export {
 } from './memory-transport.ts';
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
-export { overrideLimits } from './override-limits.ts';
 export { type LinkClock, SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
 export type { ConformanceCase } from './conformance/case.ts';
 export { clientTransportCases } from './conformance/client-transport-cases.ts';

@@ -4,6 +4,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { connectClient } from '@rsl/client';
+import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
 import { ManualClock } from './client-helpers.ts';
 import { tcpConnector } from '../src/index.ts';
@@ -57,7 +58,7 @@ test.each([
       group: 'unreachable',
       addresses: [await getAddress()],
       connector: tcpConnector({ clock, handshakeTimeoutMs: 50 }),
-      timings: { connectTimeoutMs: 100, retryMsMin: 5, retryMsMax: 10 },
+      timings: withInternalOptions({ connectTimeoutMs: 100, retryMsMin: 5, retryMsMax: 10 }),
     });
     const options = { timeoutMs: 400 };
     const errors: unknown[] = [];

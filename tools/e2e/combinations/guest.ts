@@ -1,4 +1,5 @@
 /** Runs the supported RDMA combinations in a virtual machine, or with `--smoke` two of them. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { portsPerGroup } from './group.ts';
 import { type Combination, combinations, isSupported, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
@@ -8,7 +9,7 @@ const isSmokeTest = ({ isolation, layers, store }: Combination): boolean =>
   store === 'file' && layers.length === 2 && isolation === 'inline';
 
 /** An emulated CPU cannot keep up with the default timers. */
-const timings = {
+const timings = withInternalOptions({
   tickMs: 500,
   heartbeatMs: 1_000,
   electionTimeoutMsMin: 4_000,
@@ -18,7 +19,7 @@ const timings = {
   discoveryIntervalMs: 2_000,
   leaderStallMs: 30_000,
   learnStallMs: 60_000,
-};
+});
 
 /** The broadest combinations run first, and then the quickest, so that a failure shows early. */
 const rankOf = ({ entry, isolation }: Combination): number =>

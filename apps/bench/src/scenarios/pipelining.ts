@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Replica, silentLogger, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
@@ -31,7 +32,7 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
         stateMachine: new DigestMachine(),
         log: memoryLog(),
         transport: memoryTransport(network, `memory:${id}`),
-        limits: { slotsInFlightMax: window, batchCommandsMax: 1 },
+        limits: withInternalOptions({ slotsInFlightMax: window, batchCommandsMax: 1 }),
       }),
     ),
   );

@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Replica, startReplica } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
@@ -81,7 +82,7 @@ async function start(group: Group, id: number): Promise<void> {
     // No replica lags for long here, so a small `retainBytes` is enough.
     layers: [snapshots({ store, ...saveBySizeOnly, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
-    limits: { batchCommandsMax: commandsPerSlotMax },
+    limits: withInternalOptions({ batchCommandsMax: commandsPerSlotMax }),
   });
   group.replicas.set(id, replica);
 }

@@ -49,13 +49,6 @@ export const numberOptions = {
     defaultValue: 64 * MiB,
     description: 'maximum size of a reply to a read; exceeding it closes the connection',
   },
-  stallMs: {
-    flags: '--stall-ms <ms>',
-    min: 100,
-    max: 3_600_000,
-    defaultValue: 60_000,
-    description: 'disconnect a client that pauses this long mid-command or leaves replies unread',
-  },
   logBytes: {
     flags: '--log-bytes <n>',
     min: 32 * MiB,
@@ -70,21 +63,6 @@ export const numberOptions = {
     defaultValue: 64,
     description: 'how many slots the leader may propose ahead of the oldest undecided slot',
   },
-  batchCommands: {
-    flags: '--batch-commands <n>',
-    min: 1,
-    max: 65_535,
-    defaultValue: 8_192,
-    description: 'maximum proposals per log slot; one proposal can hold several pipelined writes',
-  },
-  batchBytes: {
-    flags: '--batch-bytes <n>',
-    min: 1 * KiB,
-    // A larger value would need more log space than the smallest --log-bytes provides.
-    max: 4 * MiB,
-    defaultValue: 256 * KiB,
-    description: 'maximum bytes of commands per log slot',
-  },
   snapshotEverySlots: {
     flags: '--snapshot-every-slots <n>',
     min: 0,
@@ -98,13 +76,6 @@ export const numberOptions = {
     max: Number.MAX_SAFE_INTEGER,
     defaultValue: defaultSnapshotsOptions.everyBytes,
     description: 'save a snapshot after this many bytes of commands (0 disables this trigger)',
-  },
-  snapshotEveryMs: {
-    flags: '--snapshot-every-ms <ms>',
-    min: 0,
-    max: 2 ** 40,
-    defaultValue: defaultSnapshotsOptions.everyMs,
-    description: 'save a snapshot at this interval unless the group is idle (0 disables this)',
   },
   snapshotKeep: {
     flags: '--snapshot-keep <n>',

@@ -45,6 +45,8 @@ export interface CliActions
   resetTime(client: HostPort): Promise<void>;
 }
 
+const basicHeading = 'Basic options:';
+
 type SlotListSettings = 'skipSlots' | 'unskipSlots';
 
 /** The options as commander parses them, before `resolveSettings`. */
@@ -67,12 +69,14 @@ export function createProgram(actions: CliActions): Command {
   const start = root
     .command('start')
     .description('Runs one replica and serves clients. A new group also needs `init`, once.')
+    .optionsGroup(basicHeading)
     .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
     .option('--listen <host:port>', 'peer listen address (default: from --members)', parseHostPort);
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
     .description('Runs a new replica, which waits until `members add` makes it a member.')
+    .optionsGroup(basicHeading)
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
@@ -113,66 +117,110 @@ function addDoctorCommand(root: Command, checkedCommands: readonly Command[]): v
   }
 }
 
-/** Adds the options that `start` and `join` share. */
+/** Adds the options that `start` and `join` share. `--help` lists them in this order. */
 function addReplicaOptions(command: Command): Command {
-  const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
   command
     .requiredOption('--id <n>', 'ID of this replica (1 to 65535)', parseReplicaId)
     .requiredOption('--client <host:port>', 'listen address for Redis clients', parseHostPort)
     .requiredOption('--data <directory>', 'directory for durable state, created if missing')
-    .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath)
-    .option('--moved', 'pass once after moving --data; never start from the old copy', false)
-    .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
+    .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default');
+  addSecurityOptions(command.optionsGroup('Security:'));
+  addMonitoringOptions(command);
+  addClientOptions(command);
+  addConsensusOptions(command);
+  addStorageOptions(command);
+  command
+    .optionsGroup('RDMA:')
     .addOption(
       new Option('--transport <kind>', 'peer transport; for rdma, write members as ID=rdma:IP:PORT')
         .choices(['tcp', 'rdma', 'both'])
         .default('tcp'),
     )
     .option('--listen-rdma <ip:port>', 'RDMA listen address for --transport both', parseHostPort)
-    .option('--shared-key-file <path>', 'file with the secret key that members share for RDMA')
-    .option('--session-listen <host:port>', 'listen address for library clients', parseHostPort)
-    .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default')
-    .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
-    .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
-    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
+    .option('--shared-key-file <path>', 'file with the secret key that members share for RDMA');
+  command
+    .optionsGroup('Upgrades and recovery:')
     .option(
       '--group-version-max <n>',
       'keep the group at or below this application version; see docs/guide/upgrades.md',
       (text) => parseBoundedInteger(text, 1, applicationVersion, ' (the version of this server)'),
     )
-    .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
-    .addOption(
-      new Option('--isolation <kind>', '"thread" keeps slow commands from delaying consensus')
-        .choices(['inline', 'thread'])
-        .default('inline'),
-    )
-    .option('--snapshot-followers-only', 'only followers save snapshots; leaders copy them', false)
+    .option('--moved', 'pass once after moving --data; never start from the old copy', false)
+    .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
+    .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
+    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, []);
+  return command;
+}
+
+function addMonitoringOptions(command: Command): void {
+  const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
+  addAdminOptions(command.optionsGroup('Monitoring:'));
+  command
     .addOption(
       new Option('--log-level <level>', 'minimum log level').choices(levels).default('info'),
     )
     .addOption(
       new Option('--log-format <format>', 'log format').choices(['json', 'pretty']).default('json'),
     );
+}
+
+function addClientOptions(command: Command): void {
   command
+    .optionsGroup('Clients and memory:')
+    .option('--session-listen <host:port>', 'listen address for library clients', parseHostPort)
+    .option(
+      '--max-memory <size>',
+      'refuse writes once data reaches this size, such as 500mb (default: 1/4 of the usable heap)',
+      parseMaxMemory,
+    );
+  addNumberOptions(command, 'timeoutMs', 'maxConnections', 'maxCommandBytes', 'maxOutputBytes');
+}
+
+function addConsensusOptions(command: Command): void {
+  command
+    .optionsGroup('Consensus and leadership:')
     .option(
       '--priority <n>',
       'the healthy voter with the highest priority leads; -1000 to 1000 (default: 0)',
       parsePriority,
     )
-    .option(
-      '--max-memory <size>',
-      'refuse writes once data reaches this size, such as 500mb (default: 1/4 of the usable heap)',
-      parseMaxMemory,
-    )
-    .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');
-  addAdminOptions(command);
-  addSecurityOptions(command);
-  for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
+    .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`')
+    .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
+    .addOption(
+      new Option('--isolation <kind>', '"thread" keeps slow commands from delaying consensus')
+        .choices(['inline', 'thread'])
+        .default('inline'),
+    );
+  addNumberOptions(command, 'electionTimeoutMs', 'window');
+}
+
+function addStorageOptions(command: Command): void {
+  command
+    .optionsGroup('Log:')
+    .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
+    .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath);
+  addNumberOptions(command, 'logBytes', 'retainSlots', 'retainBytes');
+  command
+    .optionsGroup('Snapshots:')
+    .option('--snapshot-followers-only', 'only followers save snapshots; leaders copy them', false);
+  addNumberOptions(
+    command,
+    'snapshotEverySlots',
+    'snapshotEveryBytes',
+    'snapshotKeep',
+    'snapshotAlarmBytes',
+    'snapshotBytesPerSecond',
+  );
+}
+
+function addNumberOptions(command: Command, ...names: (keyof typeof numberOptions)[]): void {
+  for (const name of names) {
+    const { flags, min, max, defaultValue, description } = numberOptions[name];
     const hint = ` (default: ${defaultValue})`;
     const parse = (text: string): number => parseBoundedInteger(text, min, max, hint);
-    command.option(flags, `${description}; ${min} to ${max}`, parse, defaultValue);
+    const range = max === Number.MAX_SAFE_INTEGER ? '' : `; ${min} to ${max}`;
+    command.option(flags, description + range, parse, defaultValue);
   }
-  return command;
 }
 
 function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartSettings {

@@ -62,14 +62,10 @@ export interface StartSettings extends SecuritySettings {
   readonly maxConnections: number;
   readonly maxCommandBytes: number;
   readonly maxOutputBytes: number;
-  readonly stallMs: number;
   readonly logBytes: number;
   readonly window: number;
-  readonly batchCommands: number;
-  readonly batchBytes: number;
   readonly snapshotEverySlots: number;
   readonly snapshotEveryBytes: number;
-  readonly snapshotEveryMs: number;
   readonly snapshotKeep: number;
   readonly snapshotAlarmBytes: number;
   readonly snapshotBytesPerSecond: number;

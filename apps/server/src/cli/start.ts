@@ -147,11 +147,7 @@ function openNode(
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshotAdmin.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
-    limits: {
-      slotsInFlightMax: settings.window,
-      batchCommandsMax: settings.batchCommands,
-      batchBytesMax: settings.batchBytes,
-    },
+    limits: { slotsInFlightMax: settings.window },
     timings: scaleTimings(settings.electionTimeoutMs),
     slow: scaleSlowThresholds(settings.electionTimeoutMs),
     priority: settings.priority ?? 0,
@@ -167,7 +163,6 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   store: { direct: settings.direct },
   everyBytes: settings.snapshotEveryBytes,
   everySlots: settings.snapshotEverySlots,
-  everyMs: settings.snapshotEveryMs,
   retainBytes: settings.retainBytes,
   retainSlots: settings.retainSlots,
   keep: settings.snapshotKeep,
@@ -207,7 +202,6 @@ function serveRedis(
     connectionsMax: settings.maxConnections,
     commandBytesMax: settings.maxCommandBytes,
     outputBytesMax: settings.maxOutputBytes,
-    stallMs: settings.stallMs,
     timeoutMs: settings.timeoutMs,
   };
   const advertise = (bound: string): string =>

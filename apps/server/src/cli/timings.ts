@@ -2,23 +2,15 @@
 import {
   defaultSlowThresholds,
   defaultTimings,
+  type PrimaryTimings,
   type SlowThresholds,
-  type Timings,
 } from '@rsl/core';
 
-/** Scales the other network timeouts in proportion to the election timeout. */
-export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
-  const { candidateTimeoutMsMin, heartbeatMs, learnRetryMs, learnStallMs } = defaultTimings;
-  const scale = createScaler(electionTimeoutMs);
-  return {
-    electionTimeoutMsMin: electionTimeoutMs,
-    heartbeatMs: scale(heartbeatMs),
-    candidateTimeoutMsMin: scale(candidateTimeoutMsMin),
-    learnRetryMs: scale(learnRetryMs),
-    // This timeout is never reduced, because catching up depends on the disk, not just the network.
-    learnStallMs: Math.max(learnStallMs, scale(learnStallMs)),
-  };
-}
+/** Scales the heartbeat interval, from which the replica derives its other network timeouts. */
+export const scaleTimings = (electionTimeoutMs: number): Partial<PrimaryTimings> => ({
+  electionTimeoutMsMin: electionTimeoutMs,
+  heartbeatMs: createScaler(electionTimeoutMs)(defaultTimings.heartbeatMs),
+});
 
 /** Scales the thresholds for logging slow command execution and slow event loop iterations. */
 export function scaleSlowThresholds(electionTimeoutMs: number): Partial<SlowThresholds> {

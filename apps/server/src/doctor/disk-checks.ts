@@ -78,9 +78,9 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
 }
 
 export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly Finding[]> {
-  const { batchBytes: batchBytesMax, data, log: nvmLog, window: slotsInFlightMax } = settings;
+  const { data, log: nvmLog, window: slotsInFlightMax } = settings;
   if (data === undefined) return [noDataDirectory];
-  const { logReserveBytes } = resolveLimits({ batchBytesMax, slotsInFlightMax });
+  const { logReserveBytes } = resolveLimits({ slotsInFlightMax });
   const snapshotBytes = await newestSnapshotBytes(join(data, 'snapshots'));
   const snapshotVolume = directoryOnVolumeOf(data, 'snapshots');
   const logVolume = nvmLog === undefined ? directoryOnVolumeOf(data, 'log') : undefined;

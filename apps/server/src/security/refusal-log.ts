@@ -12,7 +12,7 @@ const messages = {
   'buffers-full': 'disconnected a client to free memory',
   'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
   'subscriber-dropped': 'disconnected a subscriber that would have missed messages',
-  stalled: 'disconnected a client that made no progress for --stall-ms',
+  stalled: 'disconnected a client that stalled in the middle of a command or reply',
   revoked: 'disconnected a client whose user was removed or changed',
   'admin-denied': 'denied access to the admin port',
   'admin-bad-request': 'refused a request to the admin port',

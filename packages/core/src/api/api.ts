@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { ElectionControls, ElectionOptions } from './election-api.ts';
 import type { RslError } from '../errors/errors.ts';
-import type { Limits, PrimaryLimits, SlowThresholds, Timings } from '../limits.ts';
+import type { Limits, PrimaryLimits, PrimaryTimings, SlowThresholds } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
@@ -43,7 +43,7 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<PrimaryLimits>;
-  readonly timings?: Partial<Timings>;
+  readonly timings?: Partial<PrimaryTimings>;
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;
   /**
@@ -170,7 +170,7 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
   readonly applicationVersion: number | undefined;
-  /** The member's election settings, up to `statusIntervalMs` old. Undefined until it replies. */
+  /** The member's election settings, up to 500 ms old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
   /** Present only in the status of the leader. */
   readonly health?: MemberHealth;
@@ -202,7 +202,7 @@ export interface MemberHealth {
   readonly votePayload: string | undefined;
 }
 
-/** A peer's last reply to the status requests that are sent every `statusIntervalMs`. */
+/** A peer's last reply to the status requests that are sent every 500 ms. */
 export interface PeerReport {
   readonly id: ReplicaId;
   /** The time since the reply arrived. An idle group may suspend requests; see `quiesceAfterMs`. */
@@ -658,7 +658,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Sets an application-defined number, such as this member's load, which the leader shows in this
    * member's `health`. A voter sends it with every vote and heartbeat reply, and an observer sends
-   * it every `statusIntervalMs`. It is 0 after each start. Throws RSL_INVALID_OPTION unless
+   * it every 500 ms. It is 0 after each start. Throws RSL_INVALID_OPTION unless
    * `payload` is an integer from 0 to 2^64 − 1.
    */
   setVotePayload(payload: bigint | number): void;

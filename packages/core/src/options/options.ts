@@ -15,9 +15,10 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import {
   defaultPrimaryLimits,
   defaultSlowThresholds,
-  defaultTimings,
+  defaultPrimaryTimings,
   type DerivedLimits,
   deriveLimits,
+  deriveTimings,
   highestLimits,
   type Limits,
   type PrimaryLimits,
@@ -29,7 +30,12 @@ import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
-import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
+import {
+  allowsInternalOptions,
+  checkOptionNames,
+  type OptionNames,
+  suggestName,
+} from './suggest.ts';
 
 export const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
@@ -151,8 +157,13 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   checkIsolation(options);
   checkLayers(options.layers ?? []);
   const limits = resolveLimits(options.limits);
-  const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
-  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
+  const timings = mergeWithDefaults(
+    'timings',
+    defaultPrimaryTimings,
+    options.timings,
+    deriveTimings,
+  );
+  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow);
   checkTimings(timings);
   if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
     const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
@@ -277,21 +288,30 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
   }
 }
 
-export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
+/**
+ * Returns `defaults` with the values that `options` sets, and the internal settings that `derive`
+ * adds to them. Throws RSL_INVALID_OPTION for an unknown name or a value out of range.
+ */
+export function mergeWithDefaults<Name extends string, Resolved = Record<Name, number>>(
   prefix: string,
-  defaults: T,
-  overrides: Partial<T> | undefined,
-  max: number,
-): { readonly [K in keyof T]: number } {
-  checkOptionNames(overrides ?? {}, defaults, `${prefix}.`);
-  const merged: Record<string, number> = { ...defaults };
-  for (const [name, value] of Object.entries(overrides ?? {})) {
+  defaults: Readonly<Record<Name, number>>,
+  options: Partial<Record<NoInfer<Name>, number>> = {},
+  derive = (primary: Record<Name, number>) => primary as Resolved,
+  highest?: Readonly<Record<NoInfer<Name>, number>>,
+): Resolved {
+  const names = derive(defaults) as object;
+  checkOptionNames(options, defaults, `${prefix}.`, names);
+  const primary: Record<Name, number> = { ...defaults };
+  for (const name of Object.keys(defaults) as Name[]) {
+    const value = options[name];
     if (value === undefined) continue;
-    const isOffByDefault = defaults[name] === 0;
-    checkInteger(`${prefix}.${name}`, value, isOffByDefault ? 0 : 1, max);
-    merged[name] = value;
+    const [min, max] = [defaults[name] === 0 ? 0 : 1, highest?.[name] ?? optionValueMax];
+    primary[name] = checkInteger(`${prefix}.${name}`, value, min, max);
   }
-  return merged as { readonly [K in keyof T]: number };
+  const given = Object.entries(options).filter(
+    ([name, value]) => value !== undefined && Object.hasOwn(names, name),
+  );
+  return { ...derive(primary), ...Object.fromEntries(given) };
 }
 
 const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
@@ -299,7 +319,7 @@ const fixedSizeAdvice =
   'it is large enough for any command or batch, so set only commandBytesMax or batchBytesMax';
 
 /** The advice for a user who sets a derived limit, which is fixed or computed from others. */
-const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
+const adviceByDerivedLimit: Partial<Record<keyof DerivedLimits, string>> = {
   undecidedBytesMax: pipelineAdvice,
   voteAheadSlotsMax: 'set slotsInFlightMax instead',
   frameBytesMax: fixedSizeAdvice,
@@ -313,28 +333,16 @@ const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
   stagedBytesMax: pipelineAdvice,
 };
 
-/** The key under which `overrideLimits` of `@rsl/testing` passes derived limits. */
-export const derivedLimitsKey = Symbol.for('rsl.derivedLimits');
-
 /**
  * Returns the limits that a replica with this `limits` option uses, including the derived ones.
  * Throws RSL_INVALID_OPTION if `options` has an unknown or derived limit, or a value out of range.
  */
 export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
   for (const [name, advice] of Object.entries(adviceByDerivedLimit)) {
-    if (!Object.hasOwn(options ?? {}, name)) continue;
+    if (!Object.hasOwn(options ?? {}, name) || allowsInternalOptions(options)) continue;
     throw new InvalidOptionError(`limits.${name}`, `is derived and cannot be set; ${advice}`);
   }
-  checkOptionNames(options, defaultPrimaryLimits, 'limits.');
-  const primary = { ...defaultPrimaryLimits };
-  for (const name of Object.keys(primary) as (keyof PrimaryLimits)[]) {
-    const value = options[name];
-    if (value === undefined) continue;
-    checkInteger(`limits.${name}`, value, 1, highestLimits[name]);
-    primary[name] = value;
-  }
-  const overrides = Reflect.get(options, derivedLimitsKey) as Partial<DerivedLimits> | undefined;
-  return { ...deriveLimits(primary), ...overrides };
+  return mergeWithDefaults('limits', defaultPrimaryLimits, options, deriveLimits, highestLimits);
 }
 
 function checkTimings(timings: Timings): void {

@@ -30,6 +30,8 @@ export const withInternalOptions = <Options extends object = object>(
   options: NoInfer<Options> | (NoInfer<Options> & Readonly<Record<string, unknown>>),
 ): Options => ({ ...options, [internalOptionsKey]: true });
 
+export const allowsInternalOptions = (options: object): boolean => internalOptionsKey in options;
+
 /**
  * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
  * nested options, `prefix` (such as `'limits.'`) precedes the key in the message. The keys of
@@ -49,8 +51,10 @@ export function checkOptionNames(
   for (const name in options) {
     if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
     const isInternal = name === internalOptionsKey || Object.hasOwn(internal ?? {}, name);
-    if (isInternal && internalOptionsKey in options) continue;
-    const advice = suggestName(name, Object.keys(known));
-    throw new InvalidOptionError(`${prefix}${name}`, `unknown option; ${advice}`);
+    if (isInternal && allowsInternalOptions(options)) continue;
+    const reason = isInternal
+      ? 'is fixed or derived, and cannot be set; remove it'
+      : `unknown option; ${suggestName(name, Object.keys(known))}`;
+    throw new InvalidOptionError(`${prefix}${name}`, reason);
   }
 }

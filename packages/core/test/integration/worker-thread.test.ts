@@ -7,8 +7,9 @@ import {
   silentLogger,
   startReplica,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { defineMachine, type Invocation } from '@rsl/machine';
-import { memoryLog, overrideLimits } from '@rsl/testing';
+import { memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../real-time.ts';
 import {
@@ -72,7 +73,7 @@ test('serves commands, reads, sessions, status and metrics', async () => {
 });
 
 test('executes commands that are larger than the shared rings', async () => {
-  const limits = overrideLimits({ slotRingBytesMax: 65_536, stagedBytesMax: 65_536 });
+  const limits = withInternalOptions({ slotRingBytesMax: 65_536, stagedBytesMax: 65_536 });
   const replica = await start('none', { limits });
   await replica.bootstrap(members);
   const large = { name: 'addLength', args: 'x'.repeat(600_000) };

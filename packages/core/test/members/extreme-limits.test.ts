@@ -1,8 +1,9 @@
 /** Tests groups whose primary limits are at the ends of their ranges, or have been lowered. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { describe, expect, test } from 'vitest';
 import type { PrimaryLimits } from '@rsl/core';
 import type { Factory, LogRecord, LogStore } from '@rsl/core/protocol';
-import { MemoryDisk, memoryLog, overrideLimits } from '@rsl/testing';
+import { MemoryDisk, memoryLog } from '@rsl/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import { highestLimits } from '../../src/limits.ts';
 import { commandOf, MixedGroup, outcomeOf } from './mixed-group.ts';
@@ -98,7 +99,7 @@ function lose2b(group: MixedGroup): void {
 }
 
 test('a leader stops proposing at undecidedBytesMax until slots are decided', async () => {
-  const limits = overrideLimits({ undecidedBytesMax: 30 * KiB, batchBytesMax: KiB });
+  const limits = withInternalOptions({ undecidedBytesMax: 30 * KiB, batchBytesMax: KiB });
   const log = new MeasuredLog();
   const group = await new MixedGroup().bootstrap([{ limits, log }, {}, {}]);
   await group.proposeOnAll();
@@ -126,7 +127,11 @@ test.each(['inline', 'thread'] as const)(
 
     group.delaysOf = () => [0];
     const logQueueBytesMax = 64 * KiB;
-    const limits = overrideLimits({ commandBytesMax: 16, batchBytesMax: 16, logQueueBytesMax });
+    const limits = withInternalOptions({
+      commandBytesMax: 16,
+      batchBytesMax: 16,
+      logQueueBytesMax,
+    });
     for (const [i, log] of logs.entries()) await group.start(i + 1, { log, limits });
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
     await group.replica(1).barrier('linearizable');

@@ -1,6 +1,6 @@
 /** Tests groups whose members have different limits and timings. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { describe, expect, test } from 'vitest';
-import { overrideLimits } from '@rsl/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import {
   commandOf,
@@ -14,7 +14,7 @@ const KiB = 1024;
 const tooLarge = 'RSL_COMMAND_TOO_LARGE';
 
 const sized = (bytes: number): MemberOptions => ({
-  limits: overrideLimits({
+  limits: withInternalOptions({
     commandBytesMax: bytes,
     batchBytesMax: bytes,
     replyValueBytesMax: bytes,
@@ -207,14 +207,14 @@ test('a command executes if its follower has not yet learned of a lower limit', 
 
 test.each<[string, MemberOptions]>([
   ['a short pipeline', { limits: { slotsInFlightMax: 1 } }],
-  ['one command per batch', { limits: { batchCommandsMax: 1 } }],
+  ['one command per batch', { limits: withInternalOptions({ batchCommandsMax: 1 }) }],
   ['quiescence', { timings: { quiesceAfterMs: 400 } }],
   [
     'a long lease',
     { lease: { durationMs: 390, drift: 0.01 }, timings: { electionTimeoutMsMin: 400 } },
   ],
   ['slow heartbeats', { timings: { heartbeatMs: 500, electionTimeoutMsMin: 1_500 } }],
-  ['rare statuses', { timings: { statusIntervalMs: 60_000 } }],
+  ['rare statuses', { timings: withInternalOptions({ statusIntervalMs: 60_000 }) }],
 ])('a group works and keeps its leader if only some members have %s', async (_, options) => {
   const slow = { timings: { electionTimeoutMsMin: 4_000 } };
   for (const members of [

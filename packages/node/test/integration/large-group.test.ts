@@ -1,4 +1,5 @@
 /** Runs 25 nodes over TCP in this process. Set RSL_LONG=1 for more rounds. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { expect, test, vi } from 'vitest';
 import { type BankNode, patiently, TestGroup } from '../test-group.ts';
@@ -10,12 +11,12 @@ const waiting = { timeout: patiently.timeoutMs };
 test('25 nodes agree, and continue after the leader and 11 others have stopped', async () => {
   const group = await TestGroup.create(ids.length);
   // All nodes share one thread, so heartbeats and status requests are spaced out.
-  const timings = {
+  const timings = withInternalOptions({
     tickMs: 50,
     heartbeatMs: 200,
     electionTimeoutMsMin: 1_000,
     statusIntervalMs: 2_000,
-  };
+  });
   for (const id of ids.toReversed()) {
     const storage = { log: memoryLog(), snapshots: { store: memorySnapshots() } };
     await group.start(id, ids, {

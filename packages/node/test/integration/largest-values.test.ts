@@ -1,12 +1,7 @@
 /** Tests the highest size limits against real log files and TCP. */
 import { type PrimaryLimits, silentLogger, startReplica, type StateMachine } from '@rsl/core';
-import {
-  MemoryDisk,
-  memoryLog,
-  MemoryNetwork,
-  memoryTransport,
-  overrideLimits,
-} from '@rsl/testing';
+import { withInternalOptions } from '@rsl/core/internal';
+import { MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '../../src/index.ts';
@@ -16,7 +11,7 @@ import { patiently, TestGroup } from '../test-group.ts';
 const MiB = 1024 * 1024;
 const highest = { commandBytesMax: 16 * MiB, batchBytesMax: 16 * MiB };
 // Handling one value blocks the thread that all replicas share.
-const timings = { electionTimeoutMsMin: 20_000, leaderStallMs: 60_000, learnStallMs: 120_000 };
+const timings = { electionTimeoutMsMin: 20_000, leaderStallMs: 60_000 };
 const waiting = { timeout: patiently.timeoutMs };
 
 test('a client’s command of the largest size is replicated and read back', async () => {
@@ -72,7 +67,7 @@ test('a new leader adopts more undecided votes than the file log takes in one ap
   };
 
   // These limits let the leader build a log that the derived ones would have prevented.
-  const limits = overrideLimits({
+  const limits = withInternalOptions({
     ...highest,
     pendingBytesMax: 256 * MiB,
     undecidedBytesMax: 256 * MiB,

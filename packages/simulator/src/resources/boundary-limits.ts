@@ -4,7 +4,7 @@
  * bytes. Scaling applies to all limits in bytes, including those of the log.
  */
 import { defaultLimits, type Limits, resolveLimits } from '@rsl/core';
-import { frameOverheadBytes, highestLimits } from '@rsl/core/internal';
+import { frameOverheadBytes, highestLimits, withInternalOptions } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { LogBounds } from '../checkers/bounds.ts';
 
@@ -52,18 +52,20 @@ export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): L
   const commandBytesMax = sizes.commandBytesMax * scale;
   const pick = (name: keyof typeof highestLimits, ...extraChoices: number[]): number =>
     random.pick([...extraChoices, defaultLimits[name], highestLimits[name]]);
-  const real = resolveLimits({
-    commandBytesMax,
-    batchBytesMax: pick('batchBytesMax', 1, commandBytesMax - scale, commandBytesMax),
-    batchCommandsMax: pick('batchCommandsMax', 1, 2),
-    slotsInFlightMax: pick('slotsInFlightMax', 1, 2),
-    pendingCommandsMax: pick('pendingCommandsMax', 1, 16),
-    // Listing the maximum again makes it twice as likely.
-    pendingBytesMax: pick('pendingBytesMax', commandBytesMax, highestLimits.pendingBytesMax),
-    pendingReadsMax: pick('pendingReadsMax', 1),
-    cacheBytesMax: pick('cacheBytesMax', 1, commandBytesMax),
-    streamBytesMax: pick('streamBytesMax', 1),
-  });
+  const real = resolveLimits(
+    withInternalOptions({
+      commandBytesMax,
+      batchBytesMax: pick('batchBytesMax', 1, commandBytesMax - scale, commandBytesMax),
+      batchCommandsMax: random.pick([1, 2, defaultLimits.batchCommandsMax, 2 ** 16 - 1]),
+      slotsInFlightMax: pick('slotsInFlightMax', 1, 2),
+      pendingCommandsMax: pick('pendingCommandsMax', 1, 16),
+      // Listing the maximum again makes it twice as likely.
+      pendingBytesMax: pick('pendingBytesMax', commandBytesMax, highestLimits.pendingBytesMax),
+      pendingReadsMax: random.pick([1, defaultLimits.pendingReadsMax, 2 ** 23]),
+      cacheBytesMax: pick('cacheBytesMax', 1, commandBytesMax),
+      streamBytesMax: pick('streamBytesMax', 1),
+    }),
+  );
   return scaleDown(real, scale);
 }
 

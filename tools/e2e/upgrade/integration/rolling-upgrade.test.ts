@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { PeerAddress } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { type Commands, type Invocation, machineCodec } from '@rsl/machine';
 import { type Client, connectClient, machineCalls } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
@@ -66,7 +67,12 @@ class Depositor {
 
   constructor(account: string, addresses: readonly string[], connectTo: 'any' | 'leader') {
     const codec = machineCodec();
-    const options = { addresses, codec, connectTo, timings: { retryMsMax: 100 } };
+    const options = {
+      addresses,
+      codec,
+      connectTo,
+      timings: withInternalOptions({ retryMsMax: 100 }),
+    };
     this.account = account;
     this.client = connectClient({ group: 'ledger', connector: tcpConnector(), ...options });
     this.commands = machineCalls<typeof ledgerV2>(this.client).commands;
