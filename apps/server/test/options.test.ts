@@ -13,7 +13,7 @@ import { leaderActions } from '../src/leader/leader-actions.ts';
 import { membersActions } from '../src/members/members-actions.ts';
 import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
-import { createProgram } from '../src/cli/program.ts';
+import { createProgram, type CliActions } from '../src/cli/program.ts';
 import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';
 import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
@@ -148,6 +148,16 @@ test('a member can have an address for session clients', async () => {
       { addresses: { tcp: 'localhost:7403' } },
     ],
   });
+});
+
+test('the help of start lists the basic flags first, and puts every flag in a group', () => {
+  const start = createProgram({} as CliActions).commands.find(
+    (command) => command.name() === 'start',
+  );
+  const basic = start?.options.slice(0, 6).map(({ long }) => long);
+  expect(basic).toEqual(['--members', '--listen', '--id', '--client', '--data', '--group']);
+  expect(start?.helpInformation()).toMatch(/\n\nBasic options:\n {2}--members/);
+  expect(start?.options.filter((option) => option.helpGroupHeading === undefined)).toEqual([]);
 });
 
 test('network timings scale with the election timeout', () => {

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { nvmLog } from '@rsl/log-nvm';
 import { migrateLog } from '@rsl/node';
-import { type Command, InvalidArgumentError, type Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { hasLog } from '../cli/log-store.ts';
 import { logPathOf } from '../cli-common/offline-log.ts';
 import { parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
@@ -26,6 +26,7 @@ interface MigrateOptions {
 
 /** Adds `migrate` to `root`, reusing the `--log-bytes` option of the `start` command. */
 export function addMigrateCommand(root: Command, start: Command): void {
+  const logBytes = start.options.find(({ long }) => long === '--log-bytes');
   root
     .command('migrate')
     .description('Moves the log of a stopped replica to another store. Rerun it if interrupted.')
@@ -34,7 +35,7 @@ export function addMigrateCommand(root: Command, start: Command): void {
     .option('--group <name>', 'name of its group', parseGroupName, 'default')
     .requiredOption('--from <store>', "current store: 'file' (in --data) or nvm:PATH", parseStore)
     .requiredOption('--to <store>', "new store: 'file' (in --data) or nvm:PATH", parseStore)
-    .addOption(start.options.find(({ long }) => long === '--log-bytes') as Option)
+    .addOption(Object.assign(new Option('--log-bytes'), logBytes, { helpGroupHeading: undefined }))
     .action((options: MigrateOptions) => withProgress(() => migrate(options)));
 }
 

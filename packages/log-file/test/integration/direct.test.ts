@@ -22,7 +22,11 @@ import {
 } from '../fixture.ts';
 import { openGroup, createSharedLog } from '../shared/fixture.ts';
 
-const direct = { direct: true, segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB } as const;
+const direct = withInternalOptions({
+  direct: true,
+  segmentBytes: 256 * KiB,
+  writeBytesMax: 64 * KiB,
+});
 
 /** Independent of the log's own probe, so that a broken probe cannot make these tests skip. */
 function probeDirectIo(): boolean {
@@ -69,9 +73,7 @@ describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) 
   for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
     test(name, () => {
       const directory = createDirectoryOnDisk();
-      return run(() =>
-        fileLog(directory, withInternalOptions({ ...direct, sync })).open(createContext()),
-      );
+      return run(() => fileLog(directory, { ...direct, sync }).open(createContext()));
     });
   }
 

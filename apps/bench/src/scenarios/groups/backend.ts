@@ -9,7 +9,7 @@ import {
   type Runtime,
   type StateMachine,
   startReplica,
-  type Timings,
+  type PrimaryTimings,
 } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { sharedFileLog } from '@rsl/log-file';
@@ -19,7 +19,7 @@ export interface StartReplicaOptions {
   readonly group: string;
   readonly self: number;
   readonly stateMachine: StateMachine;
-  readonly timings: Partial<Timings>;
+  readonly timings: Partial<PrimaryTimings>;
 }
 
 /** Hosts any number of groups in this process, each with three replicas. */

@@ -1,5 +1,5 @@
 /** Starts and closes groups whose replicas all run in this process. */
-import type { Replica, Timings } from '@rsl/core';
+import type { Replica, PrimaryTimings } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import type { GroupBackend } from './backend.ts';
 
@@ -12,7 +12,7 @@ export interface InProcessGroup {
 async function startGroup(
   backend: GroupBackend,
   groupName: string,
-  timings: Partial<Timings>,
+  timings: Partial<PrimaryTimings>,
 ): Promise<InProcessGroup> {
   const members = backend.members();
   const replicas = await Promise.all(
@@ -35,7 +35,7 @@ let groupCount = 0;
 export async function startGroups(
   backend: GroupBackend,
   count: number,
-  timings: Partial<Timings>,
+  timings: Partial<PrimaryTimings>,
   afterBatch: (batch: readonly InProcessGroup[]) => Promise<void> = async () => {},
 ): Promise<InProcessGroup[]> {
   const groups: InProcessGroup[] = [];
