@@ -27,8 +27,11 @@ test('setting a derived limit fails, and names a primary limit to set instead', 
   const derivedNames = Object.keys(defaultLimits).filter((name) => !(name in highestLimits));
   const advice = new RegExp(`is derived .* set (only )?(${primaryNames.join('|')})`);
   expect(derivedNames).toContain('frameBytesMax');
-  for (const name of derivedNames)
-    expect(() => resolveLimits({ [name]: 1 })).toThrow(invalid(name, advice));
+  for (const name of derivedNames) {
+    const hasAlternative = name !== 'pendingReadsMax' && name !== 'streamsMax';
+    const message = hasAlternative ? advice : /cannot be set; remove it/;
+    expect(() => resolveLimits({ [name]: 1 })).toThrow(invalid(name, message));
+  }
 });
 
 const valuesOf = (name: keyof PrimaryLimits) => [1, defaultLimits[name], highestLimits[name]];

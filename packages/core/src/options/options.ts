@@ -320,6 +320,7 @@ const fixedSizeAdvice =
 
 /** The advice for a user who sets a derived limit, which is fixed or computed from others. */
 const adviceByDerivedLimit: Partial<Record<keyof DerivedLimits, string>> = {
+  batchCommandsMax: 'set batchBytesMax instead',
   undecidedBytesMax: pipelineAdvice,
   voteAheadSlotsMax: 'set slotsInFlightMax instead',
   frameBytesMax: fixedSizeAdvice,

@@ -17,7 +17,7 @@ const lowestLimits = Object.fromEntries(
 const extremes: [string, Partial<PrimaryLimits>][] = [
   ['every limit at its minimum', lowestLimits],
   ['every limit at its maximum', highestLimits],
-  ['the smallest batches', { batchBytesMax: 1, batchCommandsMax: 1 }],
+  ['the smallest batches', withInternalOptions({ batchBytesMax: 1, batchCommandsMax: 1 })],
   ['room for one pending command', { pendingCommandsMax: 1 }],
   ['room for one pending byte', { pendingBytesMax: 1 }],
   ['the shortest pipeline and no cache', { slotsInFlightMax: 1, cacheBytesMax: 1 }],
