@@ -1,11 +1,11 @@
 /** Tests the encoding and validation of client protocol messages. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import { readFrame } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,
   clientMessageKinds,
+  connectionLimitsOf,
   type WireError,
   type RequestBody,
   readClientMessage,
@@ -68,7 +68,7 @@ test('round-trips every client protocol message', () => {
   fc.assert(
     fc.property(message, (original) => {
       seen.add(original.kind);
-      expect(readClientMessage(readFrame(frameOf(original)))).toEqual(original);
+      expect(readClientMessage(frameOf(original))).toEqual(original);
     }),
     { numRuns: 400 },
   );
@@ -82,12 +82,16 @@ test('throws only RSL_FRAME_INVALID for a corrupt frame', () => {
       const position = index % frame.length;
       frame[position] = (frame[position] as number) ^ mask;
       try {
-        readClientMessage(readFrame(frame));
+        readClientMessage(frame);
       } catch (error) {
         expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
       }
     }),
   );
+});
+
+test.each([1, 2 ** 23, 2 ** 25])('a frame has room for a command of %i bytes', (commandBytes) => {
+  expect(connectionLimitsOf(commandBytes).frameBytesMax).toBeGreaterThan(commandBytes + 1_024);
 });
 
 test('rejects an unknown or malformed request body', () => {
@@ -101,7 +105,7 @@ test('rejects an unknown or malformed request body', () => {
   ]) {
     const request = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
     const frame = frameOf({ ...request, body: invalid as unknown as RequestBody });
-    expect(() => readClientMessage(readFrame(frame))).toThrow(invalidFrame);
+    expect(() => readClientMessage(frame)).toThrow(invalidFrame);
   }
 });
 
@@ -112,6 +116,6 @@ test('rejects an error without a code, a message and a known outcome', () => {
     { code: 'A', message: 'b', outcome: 'c' },
   ]) {
     const frame = frameOf({ kind: 'denied', number: 1, error: invalid as WireError });
-    expect(() => readClientMessage(readFrame(frame))).toThrow(invalidFrame);
+    expect(() => readClientMessage(frame)).toThrow(invalidFrame);
   }
 });

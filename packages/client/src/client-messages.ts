@@ -12,12 +12,23 @@
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
 import { unreachable } from '@rsl/contracts';
-import type { Outcome, ReadLevel } from '@rsl/core';
-import { channels } from '@rsl/core/internal';
-import { type Frame, frameError, FrameWriter, noGroup } from '@rsl/core/protocol';
+import { type ClientTransportLimits, type Outcome, type ReadLevel } from '@rsl/core';
+import { type Frame, frameError, FrameWriter, noGroup, readFrame } from '@rsl/core/protocol';
 import type { Credentials } from './access/credentials.ts';
 
 export const clientProtocolVersion = 1;
+/** The channel number in the frame header. The core reserves it for this protocol. */
+const clientChannel = 4;
+
+/**
+ * Returns the frame and send queue limits of a client connection. They are lower than between
+ * replicas, because there may be many clients, and their frames hold only new commands and results.
+ */
+export function connectionLimitsOf(commandBytesMax: number): ClientTransportLimits {
+  const headerBytesMax = 64 * 1024;
+  const frameBytesMax = Math.max(8 * 1024 * 1024, commandBytesMax + headerBytesMax);
+  return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
+}
 
 export interface Hello {
   readonly kind: 'hello';
@@ -70,14 +81,15 @@ export interface ClientResults {
   readonly subBatch: Uint8Array;
 }
 
-/**
- * One command failed. Its session is identified by `slot` and `offset`, the position in the log at
- * which the session was opened.
- */
-export interface CommandFailed {
-  readonly kind: 'failed';
+/** Identifies a session by the position in the log at which it was opened. */
+export interface SessionKey {
   readonly slot: number;
   readonly offset: number;
+}
+
+/** One command of a session failed. */
+export interface CommandFailed extends SessionKey {
+  readonly kind: 'failed';
   readonly sequence: number;
   readonly error: WireError;
 }
@@ -173,7 +185,7 @@ const writer = new FrameWriter();
 
 /** Returns the buffers that make up the frame. The caller owns them. */
 export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
-  writer.begin(channels.clients, clientMessageKinds[message.kind], unusedHeaderFields);
+  writer.begin(clientChannel, clientMessageKinds[message.kind], unusedHeaderFields);
   writeFields(message, writer);
   return writer.end();
 }
@@ -231,9 +243,10 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
 }
 
 /** Throws RSL_FRAME_INVALID unless the frame is a valid client protocol message. */
-export function readClientMessage(frame: Frame): ClientMessage {
+export function readClientMessage(bytes: Uint8Array): ClientMessage {
+  const frame = readFrame(bytes);
   const kind = kindOfCode.get(frame.kind);
-  if (frame.channel !== channels.clients || kind === undefined) {
+  if (frame.channel !== clientChannel || kind === undefined) {
     throw frameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
   }
   const message = readFields(kind, frame);

@@ -11,13 +11,11 @@ import {
   sessionLimits,
 } from '@rsl/core';
 import {
-  callOptionNames,
   checkGroup,
   checkInteger,
   checkOptionNames,
   mergeWithDefaults,
   type OptionNames,
-  optionValueMax,
 } from '@rsl/core/internal';
 import { checkCredentials, type Credentials } from './access/credentials.ts';
 
@@ -122,6 +120,7 @@ export interface QueryOptions extends CallOptions {
   readonly consistency?: ReadLevel;
 }
 
+export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const queryOptionNames: OptionNames<QueryOptions> = {
   ...callOptionNames,
   consistency: true,
@@ -175,13 +174,8 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   }
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, optionValueMax);
-  const timings = mergeWithDefaults(
-    'timings',
-    defaultClientTimings,
-    options.timings,
-    optionValueMax,
-  );
+  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits);
+  const timings = mergeWithDefaults('timings', defaultClientTimings, options.timings);
   // After `replicaSideTimeoutMs` the replica reports failure itself, so a longer timeout never
   // fires.
   checkInteger(

@@ -1,31 +1,33 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
+import { tracingChannel } from 'node:diagnostics_channel';
 import {
   type CallOptions,
-  type DiagnosticSource,
   InvalidOptionError,
   type Logger,
   type ProposeOptions,
+  type ReadMessage,
   type ReplicaStatus,
   type ResultListener,
   type SessionId,
   type Slot,
 } from '@rsl/core';
 import {
-  checkCallOptions,
   checkNoDuplicateCore,
-  nameOfCall,
-  noOptions,
-  ProposalApi,
-  rawCodec,
-  readChannel,
+  checkOptionNames,
   resolveLogger,
   systemClock,
   systemRandom,
-  trace,
 } from '@rsl/core/internal';
-import { validateClientOptions, type ClientOptions, type QueryOptions } from './client-options.ts';
+import {
+  callOptionNames,
+  type ClientOptions,
+  type QueryOptions,
+  validateClientOptions,
+} from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
+
+const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
 
 /**
  * A connection to a group. Call its methods only from the thread that created it. Like a socket, a
@@ -108,11 +110,9 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
 }
 
 class RunningClient<C, R> implements Client<C, R> {
-  readonly #proposalApi: ProposalApi<C, R>;
   readonly #queryApi: QueryApi;
-  readonly #dispatcher: RequestDispatcher;
+  readonly #dispatcher: RequestDispatcher<C, R>;
   readonly #logger: Logger;
-  readonly #source: DiagnosticSource;
   readonly #stopTicks: () => void;
   readonly #watchers = new Set<(status: ReplicaStatus) => void>();
   #closing: Promise<void> | undefined;
@@ -121,20 +121,15 @@ class RunningClient<C, R> implements Client<C, R> {
     const resolved = validateClientOptions(options);
     const { clock = systemClock, random = systemRandom } = options;
     const logger = resolveLogger(options.logger, options.group, 'client');
-    const { addresses, connector, group } = options;
-    const codec = options.codec ?? rawCodec<C, R>();
+    const { addresses, codec, connector, group } = options;
     this.#logger = logger;
     const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
-    const context = { addresses, connector, group, clock, logger, random, onStatus };
+    const context = { addresses, codec, connector, group, clock, logger, random, onStatus };
     // Use `Object.assign`, because a spread would give each client's options a different V8 hidden
     // class, which slows down property access.
     this.#dispatcher = new RequestDispatcher(Object.assign(context, resolved));
     const target = this.#dispatcher;
-    const source = { group, replica: undefined };
-    this.#source = source;
-    this.#proposalApi = new ProposalApi({ target, codec, clock, logger, source });
-    const computeDeadline = (timeoutMs?: number) => this.#proposalApi.computeDeadline(timeoutMs);
-    this.#queryApi = new QueryApi({ target, codec, logger, computeDeadline });
+    this.#queryApi = new QueryApi({ target, codec: codec ?? {}, calls: target.calls });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
   }
 
@@ -150,27 +145,30 @@ class RunningClient<C, R> implements Client<C, R> {
     return this.#dispatcher.seenThrough;
   }
 
-  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
+  propose(command: C, options?: ProposeOptions): Promise<R> {
     if (options?.last === true) {
       const reason = 'not available on a client; propose the command on a member of the group';
       return Promise.reject(new InvalidOptionError('last', reason));
     }
-    return this.#proposalApi.propose(command, options);
+    return this.#dispatcher.calls.propose(command, options);
   }
 
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = noOptions,
+    options?: { readonly timeoutMs?: number },
   ): void {
-    this.#proposalApi.proposeMany(commands, results, options);
+    this.#dispatcher.calls.proposeMany(commands, results, options);
   }
 
   query<Q, A>(query: Q, options?: QueryOptions): Promise<A> {
     if (!readChannel.hasSubscribers) return this.#queryApi.query(query, options) as Promise<A>;
     const level = options?.consistency ?? 'linearizable';
-    const message = { ...this.#source, name: nameOfCall(query), level };
-    return trace(readChannel, message, () => this.#queryApi.query(query, options) as Promise<A>);
+    const message = { ...this.#dispatcher.calls.describeCall(query), level };
+    return readChannel.tracePromise(
+      () => this.#queryApi.query(query, options),
+      message,
+    ) as Promise<A>;
   }
 
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions = {}) {
@@ -178,8 +176,8 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   async status(options: CallOptions = {}): Promise<ReplicaStatus> {
-    checkCallOptions(options);
-    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    checkOptionNames(options, callOptionNames);
+    const deadlineMs = this.#dispatcher.calls.computeDeadline(options.timeoutMs);
     const response = await this.#dispatcher.request({ what: 'status' }, deadlineMs, options.signal);
     return parseStatus(response.bytes);
   }

@@ -11,8 +11,7 @@ import {
   type SessionCommandRange,
   silentLogger,
 } from '@rsl/core';
-import { checkSubBatch, encodeSubBatch, iterateCommands } from '@rsl/core/internal';
-import { readFrame } from '@rsl/core/protocol';
+import { checkSubBatch, encodeSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { AccessControl } from './access/access-control.ts';
 import { createUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
@@ -94,7 +93,7 @@ function createFixture(
         const frame = Uint8Array.from(Buffer.concat(parts));
         if (frame.length > state.frameBytesMax) throw new RangeError(`${frame.length} bytes`);
         if (!state.isWritable) return false;
-        sent.push(readClientMessage(readFrame(frame)));
+        sent.push(readClientMessage(frame));
         return true;
       },
       pause: () => void flow.push('pause'),

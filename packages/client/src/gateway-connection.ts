@@ -10,18 +10,8 @@ import {
   type Role,
   RslError,
 } from '@rsl/core';
-import {
-  asRslError,
-  checkRole,
-  checkSubBatch,
-  commandOffsetsOf,
-  encodeSessionKey,
-  parseSessionId,
-  type SubBatchSession,
-  sessionIdOf,
-  type SessionKey,
-} from '@rsl/core/internal';
-import { frameError, readFrame } from '@rsl/core/protocol';
+import { checkRole, decodeSubBatch, encodeSessionId } from '@rsl/core/internal';
+import { frameError } from '@rsl/core/protocol';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
 import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
 import {
@@ -34,6 +24,7 @@ import {
   type LeaderHint,
   type RequestBody,
   readClientMessage,
+  type SessionKey,
 } from './client-messages.ts';
 import { replicaSideTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
@@ -134,7 +125,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   frame(bytes: Uint8Array): void {
-    const message = readClientMessage(readFrame(bytes));
+    const message = readClientMessage(bytes);
     if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
     const principal = this.#principal;
     if (principal === undefined)
@@ -251,10 +242,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   #onLoginFailed(thrown: unknown): void {
     if (this.#isClosed) return;
     const { access, connection } = this.#context;
-    const error = asRslError(thrown);
+    const error = toWireError(thrown);
     const fields = { certificate: connection.identity?.name, error: error.message };
     access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
-    this.#sendOrQueue({ kind: 'denied', number: helloRequestNumber, error: toWireError(error) });
+    this.#sendOrQueue({ kind: 'denied', number: helloRequestNumber, error });
     this.end();
   }
 
@@ -330,14 +321,14 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
   #onCommands(message: ClientCommands, principal: Principal): void {
     const { subBatch, timeoutMs } = message;
-    const header = checkSubBatch(subBatch);
+    const commands = decodeSubBatch(subBatch);
+    const { header, sessionId: id } = commands;
     const { session } = header;
-    if (session === undefined || header.bytes !== subBatch.length || header.count === 0) {
+    if (!session || !id || header.bytes !== subBatch.length || header.count === 0) {
       throw frameError('expected one non-empty sub-batch of session commands');
     }
     if (header.placement === 'last')
       throw frameError("a client cannot send a command that ends the leader's term");
-    const id = sessionIdOf(session);
     const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
     if (
       isAuthenticatedWriter &&
@@ -345,7 +336,6 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.lookUp(id) === 'unknown'
     )
       return void this.#holdUntil(session.slot, message, principal);
-    const commands = { bytes: subBatch, offsets: commandOffsetsOf(subBatch, header) };
     this.#updatePending(header.count);
     const { firstSequence, acknowledged } = session;
     const isExclusive = header.placement === 'exclusive';
@@ -420,8 +410,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       case 'open': {
         checkRole(role, 'read-write', 'opening a session');
         const openOptions = owner === undefined ? options : { ...options, owner };
-        const key = parseSessionId(await relay.open(body.ttlMs, openOptions));
-        return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
+        return { slot: 0, bytes: encodeSessionId(await relay.open(body.ttlMs, openOptions)) };
       }
       case 'use':
         await relay.keepAlive(body.session, body.acknowledged, options);
@@ -573,7 +562,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { connection } = this.#context;
     this.#results.flush(
       (parts) => connection.send(parts),
-      (result) => this.#onResultTooLarge(result),
+      (session, sequence) => this.#onResultTooLarge(session, sequence),
     );
     this.#hasUnsentResults = !this.#results.isEmpty;
     if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
@@ -582,7 +571,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#resumeNextQuery();
   }
 
-  #onResultTooLarge({ firstSequence: sequence, offset, slot }: SubBatchSession): void {
+  #onResultTooLarge({ slot, offset }: SessionKey, sequence: number): void {
     const error = new RslError(
       'RSL_RESULT_GONE',
       'the command executed, but its result does not fit in a frame',

@@ -25,4 +25,3 @@ export type {
   ClientTransportLimits,
   Role,
 } from '@rsl/core';
-export { hasRole, roles } from '@rsl/core/internal';

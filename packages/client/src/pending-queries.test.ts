@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { RslError } from '@rsl/core';
-import { checkSubBatch, iterateCommands } from '@rsl/core/internal';
+import { checkSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { bytes, text } from '../test/request-dispatcher-fixture.ts';
 import type { ClientRequest } from './client-messages.ts';
 import { type ClientLimits, defaultClientLimits } from './client-options.ts';

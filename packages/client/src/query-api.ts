@@ -3,18 +3,12 @@ import { isUint8Array } from 'node:util/types';
 import {
   type CommandCodec,
   InvalidOptionError,
-  type Logger,
   type ResultListener,
   type RslError,
 } from '@rsl/core';
 import { abortedError } from '@rsl/core/protocol';
 import { copyBytes } from '@rsl/bytes';
-import {
-  checkInteger,
-  checkOptionNames,
-  GuardedResultListener,
-  suggestName,
-} from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, suggestName } from '@rsl/core/internal';
 import { type QueryOptions, queryOptionNames } from './client-options.ts';
 import type { Consistency, PendingQuery } from './pending-queries.ts';
 
@@ -27,8 +21,11 @@ export interface QueryApiOptions {
     addQuery(query: PendingQuery): void;
   };
   readonly codec: QueryCodec;
-  readonly logger: Logger;
-  readonly computeDeadline: (timeoutMs: number | undefined) => number;
+  /** The handling of timeouts and listeners, which queries share with commands. */
+  readonly calls: {
+    computeDeadline(timeoutMs: number | undefined): number;
+    guardListener(results: ResultListener): Required<ResultListener>;
+  };
 }
 
 export class QueryApi {
@@ -40,9 +37,9 @@ export class QueryApi {
 
   query(query: unknown, options: QueryOptions | undefined): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const { codec, computeDeadline, target } = this.#options;
+      const { calls, codec, target } = this.#options;
       const consistency = checkQueryOptions(options);
-      const deadlineMs = computeDeadline(options?.timeoutMs);
+      const deadlineMs = calls.computeDeadline(options?.timeoutMs);
       // Copy a raw query, because it is sent later and the caller may reuse its buffer meanwhile.
       const bytes =
         codec.encodeQuery === undefined
@@ -57,14 +54,13 @@ export class QueryApi {
   }
 
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions): void {
-    const { computeDeadline, logger, target } = this.#options;
+    const { calls, target } = this.#options;
     const consistency = checkQueryOptions(options);
-    const deadlineMs = computeDeadline(options.timeoutMs);
+    const deadlineMs = calls.computeDeadline(options.timeoutMs);
     let bytes = 0;
     for (const query of queries) bytes += checkBytes(query).length;
     target.checkRoomForQueries(queries.length, bytes);
-    const noLatencySampler = undefined;
-    const listener = new GuardedResultListener(results, noLatencySampler, logger);
+    const listener = calls.guardListener(results);
     for (let i = 0; i < queries.length; i += 1) {
       const query = queries[i] as Uint8Array;
       target.addQuery(
@@ -121,7 +117,7 @@ class ListenerQuery implements PendingQuery {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   container: PendingQuery['container'] = undefined;
-  readonly #listener: GuardedResultListener;
+  readonly #listener: Required<ResultListener>;
   readonly #index: number;
 
   constructor(
@@ -129,7 +125,7 @@ class ListenerQuery implements PendingQuery {
     consistency: Consistency,
     deadlineMs: number,
     signal: AbortSignal | undefined,
-    listener: GuardedResultListener,
+    listener: Required<ResultListener>,
     index: number,
   ) {
     this.bytes = bytes;

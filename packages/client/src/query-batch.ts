@@ -7,13 +7,7 @@ import { inspect } from 'node:util';
 import { RslError } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
-import {
-  checkSubBatch,
-  checkSubBatches,
-  commandOffsetsOf,
-  encodeSubBatch,
-  iterateCommands,
-} from '@rsl/core/internal';
+import { decodeSubBatch, SubBatchWriter } from '@rsl/core/internal';
 import { checkWireError, parseJsonObject } from './client-messages.ts';
 import { SubBatchBuilder } from './sub-batch-builder.ts';
 import { fromWireError, toWireError } from './wire-error.ts';
@@ -28,8 +22,12 @@ const responseBytesMax = 256 * 1024;
 
 const errorMessageLengthMax = 8_192;
 
-export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
-  encodeSubBatch(blankHeader, queries);
+export function encodeQueries(queries: readonly Uint8Array[]): Uint8Array {
+  const bytes = queries.reduce((sum, { length }) => sum + length, 0);
+  const writer = new SubBatchWriter(blankHeader, queries.length, bytes);
+  for (const query of queries) writer.add(query, 0, query.length);
+  return writer.end();
+}
 
 /**
  * Runs the queries in a sub-batch and returns the encoded response. Results are copied, so
@@ -39,10 +37,9 @@ export function executeQueryBatch(
   queries: Uint8Array,
   runQuery: (bytes: Uint8Array) => Uint8Array,
 ): Uint8Array {
-  const header = checkSubBatch(queries);
+  const { header, offsets } = decodeSubBatch(queries);
   if (header.count === 0) throw frameError('empty query batch');
   const response = new ResponseBuilder();
-  const offsets = commandOffsetsOf(queries, header);
   const view = plainViewOf(queries);
   for (let i = 0; i < header.count && !response.isFull; i += 1) {
     try {
@@ -89,19 +86,20 @@ export interface QueryResponse {
  * Parses a response with at most `countMax` results. Throws RSL_FRAME_INVALID if it is malformed.
  */
 export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse {
-  const [header, failuresHeader] = checkSubBatches(bytes);
-  if (header === undefined || header.count === 0 || header.count > countMax) {
+  const { header, offsets } = decodeSubBatch(bytes);
+  if (header.count === 0 || header.count > countMax)
     throw frameError(`expected 1 to ${countMax} query results`);
-  }
   const failures = new Map<number, RslError>();
-  if (failuresHeader !== undefined) {
-    for (const encoded of iterateCommands(bytes.subarray(header.bytes), failuresHeader)) {
-      const failure = parseJsonObject(encoded);
+  if (header.bytes < bytes.length) {
+    const list = decodeSubBatch(bytes.subarray(header.bytes));
+    if (list.header.bytes < list.bytes.length) throw frameError('trailing bytes in a response');
+    for (let i = 0; i < list.header.count; i += 1) {
+      const failure = parseJsonObject(list.bytes.subarray(list.offsets[i], list.offsets[i + 1]));
       if (typeof failure.at !== 'number') throw frameError('a query failure has no index');
       failures.set(failure.at, fromWireError(checkWireError(failure)));
     }
   }
-  return { count: header.count, offsets: commandOffsetsOf(bytes, header), failures };
+  return { count: header.count, offsets, failures };
 }
 
 class ResponseBuilder {
@@ -128,8 +126,8 @@ class ResponseBuilder {
   }
 
   encode(): Uint8Array {
-    const results = this.#results.encode(blankHeader);
+    const results = this.#results.encode();
     if (this.#failures.count === 0) return results;
-    return Buffer.concat([results, this.#failures.encode(blankHeader)]);
+    return Buffer.concat([results, this.#failures.encode()]);
   }
 }

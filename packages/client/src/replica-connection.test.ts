@@ -1,7 +1,7 @@
 /** Tests the handshake, reconnect backoff and leader following of ReplicaConnection. */
 import { expect, test } from 'vitest';
 import type { ClientConnection, ClientConnectionEvents, Clock } from '@rsl/core';
-import { frameError, readFrame } from '@rsl/core/protocol';
+import { frameError } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import {
   encodeClientMessage,
@@ -34,7 +34,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
       remote: address,
       queuedBytes: 0,
       send: (parts) => {
-        entry.received.push(readClientMessage(readFrame(Buffer.concat(parts))));
+        entry.received.push(readClientMessage(Buffer.concat(parts)));
         return true;
       },
       pause: () => undefined,

@@ -9,7 +9,7 @@ import {
   type Random,
   type RslError,
 } from '@rsl/core';
-import { frameError, readFrame } from '@rsl/core/protocol';
+import { frameError } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,
@@ -274,7 +274,7 @@ export class ReplicaConnection {
   }
 
   #onFrame(bytes: Uint8Array): void {
-    const message = readClientMessage(readFrame(bytes));
+    const message = readClientMessage(bytes);
     if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
     if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
     if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {

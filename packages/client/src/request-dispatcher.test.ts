@@ -1,7 +1,7 @@
 /** Tests sessions, resending and error handling in RequestDispatcher, against fake replicas. */
 import { expect, test } from 'vitest';
 import type { Outcome } from '@rsl/core';
-import { checkSubBatch } from '@rsl/core/internal';
+import { checkSubBatch } from '../../core/src/codec/sub-batch.ts';
 import {
   sendResults,
   createConnectedFixture,
@@ -135,7 +135,6 @@ test('never reports a command as not executed once a copy of it may execute', as
     ...['INVALID_ARGUMENT', 'VERSION_NOT_ACTIVE', 'COMMAND_UNREADABLE', 'RETIRED'].map((code) =>
       reject(`RSL_${code}`),
     ),
-    async ({ dispatcher }: Fixture) => dispatcher.cancel(1, 'aborted'),
     async ({ dispatcher }: Fixture) => dispatcher.close(),
     ({ wait }: Fixture) => wait(5_000),
     async ({ replicas, wait }: Fixture) => {
@@ -153,6 +152,16 @@ test('never reports a command as not executed once a copy of it may execute', as
       await end(fixture);
       expect(fixture.outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
     }
+    const fixture = await createConnectedFixture();
+    const abort = new AbortController();
+    const result = fixture.dispatcher.calls.propose(Uint8Array.of(1), { signal: abort.signal });
+    await fixture.turn();
+    await openSession(fixture.replicas.last, fixture.turn);
+    await loseFirstCopy(fixture);
+    await fixture.turn();
+    await reject('RSL_OVERLOADED')(fixture);
+    abort.abort();
+    await expect(result).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN' });
   }
 });
 

@@ -2,34 +2,19 @@
  * Sends a client's commands, queries and other requests, and resends those that are unanswered
  * after a reconnect. The client's session ensures that a resent command executes at most once.
  *
- * Commands wait in a `ProposalQueue`, as they do on a replica. The queue resends commands when the
- * ballot increases, so each new connection is given a higher, made-up ballot.
- *
  * IDs such as (L6) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import {
   type Clock,
-  type CommandList,
   type Logger,
   type Random,
-  type ResultListener,
   RslError,
   type SessionId,
-  sessionLimits,
   type Slot,
 } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
-import {
-  checkSubBatch,
-  commandOffsetsOf,
-  decodeSessionKey,
-  type Placement,
-  ProposalQueue,
-  type ProposalSink,
-  sessionIdOf,
-  type SessionRef,
-} from '@rsl/core/internal';
+import { decodeSubBatch, SessionSender } from '@rsl/core/internal';
 import type {
   ClientRequest,
   ClientResponse,
@@ -41,7 +26,6 @@ import type {
   Welcome,
 } from './client-messages.ts';
 import {
-  type ClientLimits,
   type ClientOptions,
   replicaSideTimeoutMs,
   type ResolvedClientOptions,
@@ -52,9 +36,10 @@ import { fromWireError } from './wire-error.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { PendingRequests } from './pending-requests.ts';
 
-export interface RequestDispatcherOptions
+export interface RequestDispatcherOptions<C, R>
   extends ResolvedClientOptions,
     Pick<ClientOptions, 'addresses' | 'connector' | 'group'> {
+  readonly codec?: ClientOptions<C, R>['codec'] | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -76,21 +61,17 @@ const retryableCodes: ReadonlySet<string> = new Set([
   'RSL_STORAGE_FULL',
 ]);
 
-export class RequestDispatcher implements ProposalSink {
-  readonly #options: RequestDispatcherOptions;
+export class RequestDispatcher<C, R> {
+  /** Accepts commands, and validates the options that all calls have. */
+  readonly calls: SessionSender<C, R>['api'];
+  readonly #options: RequestDispatcherOptions<C, R>;
   readonly #connection: ReplicaConnection;
-  readonly #proposals: ProposalQueue;
+  readonly #sender: SessionSender<C, R>;
   readonly #requests: PendingRequests;
   readonly #queries: PendingQueries;
   readonly #responseTimeout: ResponseTimeout;
-  /** The client's limits, with `commandBytesMax` capped at the connected replica's limit. */
-  readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
-  /** The log position at which the session was opened. `slot` is 0 if there is no session. */
-  readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
-  #connectionCount = 0;
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
-  #replicaQueueLimits = { pendingBytesMax: 0, pendingCommandsMax: 0 };
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
@@ -102,13 +83,22 @@ export class RequestDispatcher implements ProposalSink {
   #isAcceptingCalls = true;
   #isClosed = false;
 
-  constructor(options: RequestDispatcherOptions) {
+  constructor(options: RequestDispatcherOptions<C, R>) {
     this.#options = options;
-    const { clock, limits, logger } = options;
-    this.#effectiveLimits = { ...limits };
+    const { clock, codec, group, limits, logger } = options;
     this.#responseTimeout = new ResponseTimeout(options.timings);
-    // `self` and `runId` identify a replica, so a client passes 0.
-    this.#proposals = new ProposalQueue({ self: 0, runId: 0, limits: this.#effectiveLimits });
+    const throwIfClosed = (): void => this.#throwIfClosed();
+    const onQueued = (): void => this.#scheduleSend();
+    this.#sender = new SessionSender({
+      group,
+      codec,
+      limits,
+      clock,
+      logger,
+      throwIfClosed,
+      onQueued,
+    });
+    this.calls = this.#sender.api;
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
@@ -127,7 +117,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   get session(): SessionId | undefined {
-    return this.#sessionRef.slot === 0 ? undefined : sessionIdOf(this.#sessionRef);
+    return this.#sender.session;
   }
 
   /** The highest slot reported in any response to a query. */
@@ -137,21 +127,8 @@ export class RequestDispatcher implements ProposalSink {
 
   // ---- calls from the client
 
-  propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
+  #throwIfClosed(): void {
     if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
-    const { nextSequence } = this.#proposals;
-    const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
-    this.#scheduleSend();
-    return first;
-  }
-
-  /** Sets whether a command that has not been sent yet may share its slot with other commands. */
-  setPlacement(sequence: number, placement: Placement): void {
-    this.#proposals.setPlacement(sequence, placement);
-  }
-
-  cancel(sequence: number, reason: unknown): void {
-    this.#proposals.cancel(sequence, reason);
   }
 
   async request(
@@ -159,7 +136,7 @@ export class RequestDispatcher implements ProposalSink {
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
-    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
+    this.#throwIfClosed();
     const response = this.#requests.add(body, deadlineMs, signal);
     this.#scheduleSend();
     return response;
@@ -167,7 +144,7 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
   checkRoomForQueries(count: number, bytes: number): void {
-    if (!this.#isAcceptingCalls) throw closedError(/* mayExecute */ false);
+    this.#throwIfClosed();
     this.#queries.checkSpace(count, bytes);
   }
 
@@ -205,18 +182,18 @@ export class RequestDispatcher implements ProposalSink {
     const errorFor = memoizeErrors(createError);
     this.#requests.failAll(errorFor(/* mayExecute */ false));
     this.#queries.failAll(errorFor(/* mayExecute */ false));
-    this.#proposals.rejectAll(errorFor);
+    this.#sender.pending.rejectEach(errorFor);
   }
 
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
     this.#responseTimeout.onProgress(
-      this.#proposals.doneThrough,
+      this.#sender.pending.doneThrough,
       this.#connection.partialFrameBytes,
     );
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
     if (isOverdue) this.#connection.disconnect('response timed out');
-    const callCount = this.#proposals.pendingCount + this.#queries.count + this.#requests.count;
+    const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
     if (callCount > 0) this.#connection.redialIfRefused();
     this.#connection.onTick();
     if (callCount > 0) this.#expire(nowMs);
@@ -226,7 +203,7 @@ export class RequestDispatcher implements ProposalSink {
 
   #expire(nowMs: number): void {
     const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
-    this.#proposals.expire(nowMs, errorFor);
+    this.#sender.pending.expire(nowMs, errorFor);
     this.#requests.expire(nowMs, () => errorFor(/* mayExecute */ false));
     // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
@@ -239,30 +216,23 @@ export class RequestDispatcher implements ProposalSink {
   // ---- the connection
 
   get #isAwaitingResponse(): boolean {
-    const { pendingCount, queuedCount } = this.#proposals;
+    const { count, queuedCount } = this.#sender.pending;
     const hasRequests = this.#queries.hasInFlight || this.#requests.hasInFlight;
-    return this.#connection.isUp && (pendingCount > queuedCount || hasRequests);
+    return this.#connection.isUp && (count > queuedCount || hasRequests);
   }
 
-  #onUp({ commandBytesMax, pendingBytesMax, pendingCommandsMax }: Welcome): void {
+  #onUp(welcome: Welcome): void {
     // The replica accepts all commands of a frame or none, so a frame must fit into its queue.
-    this.#frameBytesMax = Math.min(this.#options.limits.frameCommandBytesMax, pendingBytesMax);
-    this.#replicaQueueLimits = { pendingBytesMax, pendingCommandsMax };
-    this.#connectionCount += 1;
-    this.#effectiveLimits.commandBytesMax = Math.min(
-      this.#options.limits.commandBytesMax,
-      commandBytesMax,
+    this.#frameBytesMax = Math.min(
+      this.#options.limits.frameCommandBytesMax,
+      welcome.pendingBytesMax,
     );
     this.#unsentFrame = undefined;
-    this.#proposals.resendFromOlderBallots(this.#connectionBallot);
+    this.#sender.onConnected(welcome);
     this.#requests.requeueAll();
     this.#queries.requeueAll();
     if (this.#isWatching) this.#sendWatch();
     this.#scheduleSend();
-  }
-
-  get #connectionBallot(): { configuration: number; round: number; proposer: number } {
-    return { configuration: 1, round: this.#connectionCount, proposer: 0 };
   }
 
   #onMessage(message: ClientMessage): void {
@@ -298,46 +268,41 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Resolves consecutive commands with the results that are encoded in `subBatch`. */
   #onResults(subBatch: Uint8Array): void {
-    const header = checkSubBatch(subBatch);
-    const { session } = header;
+    const results = decodeSubBatch(subBatch);
+    const { count, session } = results.header;
     if (session === undefined) throw frameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
-    if (!this.#isCurrentSession(session)) return;
+    if (!this.#sender.isCurrentSession(session)) return;
     // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
     // sending a command does not: the replica may reject the command before it enters the log.
     this.#sessionUsedAtMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
-    for (let i = 0; i < header.count; i += 1) this.#checkWasSent(firstSequence + i);
-    const results = { bytes: subBatch, offsets: commandOffsetsOf(subBatch, header) };
-    this.#proposals.resolveRange(firstSequence, header.count, results);
+    for (let i = 0; i < count; i += 1) this.#checkWasSent(firstSequence + i);
+    this.#sender.pending.resolveRange(firstSequence, count, results);
     this.#scheduleSend();
   }
 
   #onFailed(message: CommandFailed): void {
-    if (!this.#isCurrentSession(message)) return;
+    if (!this.#sender.isCurrentSession(message)) return;
     this.#checkWasSent(message.sequence);
     const error = fromWireError(message.error);
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
       this.#responseTimeout.onResponse();
-      this.#proposals.reject(message.sequence, error);
+      this.#sender.pending.reject(message.sequence, error);
       return this.#scheduleSend();
     }
-    if (error.outcome === 'not-executed') this.#proposals.requeueNotExecuted(message.sequence);
-    else this.#proposals.requeuePossiblyExecuted(message.sequence);
+    const attempt = error.outcome === 'not-executed' ? 'not-executed' : 'unknown';
+    this.#sender.pending.requeue(message.sequence, attempt);
     this.#connection.onRetryableError(error);
     this.#backOff();
   }
 
   #checkWasSent(sequence: number): void {
-    if (!this.#proposals.isUnsent(sequence)) return;
+    if (!this.#sender.pending.isUnsent(sequence)) return;
     throw frameError(`received a response for command ${sequence}, which was not sent`);
-  }
-
-  #isCurrentSession({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
-    return slot === this.#sessionRef.slot && offset === this.#sessionRef.offset;
   }
 
   // ---- the session
@@ -350,9 +315,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#requests.add({ what: 'open', ttlMs }, deadlineMs).then(
       ({ bytes }) => {
         this.#isOpeningSession = false;
-        const { slot, offset } = decodeSessionKey(bytes);
-        this.#sessionRef.slot = slot;
-        this.#sessionRef.offset = offset;
+        this.#sender.onSessionOpened(bytes);
         this.#sessionUsedAtMs = clock.nowMs();
         this.#scheduleSend();
       },
@@ -372,7 +335,7 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Rejects all pending commands when no session can be opened. None of them has been sent yet. */
   #rejectCommands(error: RslError): void {
-    this.#proposals.rejectAll(() => error);
+    this.#sender.pending.rejectEach(() => error);
     this.#scheduleSend();
   }
 
@@ -381,7 +344,7 @@ export class RequestDispatcher implements ProposalSink {
     if (session === undefined) return;
     const { clock, ttlMs } = this.#options;
     this.#sessionUsedAtMs = clock.nowMs();
-    const acknowledged = this.#proposals.doneThrough;
+    const acknowledged = this.#sender.pending.doneThrough;
     const body = { what: 'use', session, acknowledged } as const;
     this.#requests.add(body, this.#sessionUsedAtMs + ttlMs).catch((error: unknown) => {
       const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
@@ -389,7 +352,6 @@ export class RequestDispatcher implements ProposalSink {
     });
   }
 
-  /** Fails the commands sent in the expired session, because their outcome cannot be determined. */
   #onSessionExpired(error: RslError): void {
     // Log the expiry too, because there may be no pending command through which to report it.
     this.#options.logger.warn(
@@ -397,9 +359,8 @@ export class RequestDispatcher implements ProposalSink {
       'the session has expired, which releases anything tied to it, such as locks; the next ' +
         'command opens a new session',
     );
-    this.#sessionRef.slot = 0;
     this.#unsentFrame = undefined;
-    this.#proposals.rejectSent(error);
+    this.#sender.onSessionExpired(error);
     this.#scheduleSend();
   }
 
@@ -417,7 +378,7 @@ export class RequestDispatcher implements ProposalSink {
   #sendPending(): void {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
-    if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
+    if (this.session === undefined && this.#sender.pending.count > 0) this.#openSession();
     // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
     // keep filling the replica's queue, and the retried commands would never get in.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
@@ -433,33 +394,13 @@ export class RequestDispatcher implements ProposalSink {
         if (!this.#sendOrReject(this.#unsentFrame)) return;
         this.#unsentFrame = undefined;
       }
-      this.#sessionRef.acknowledged = this.#proposals.doneThrough;
-      const windowEnd = this.#sessionRef.acknowledged + this.#windowSize;
-      const windowRemaining = windowEnd + 1 - this.#proposals.firstQueued;
-      if (windowRemaining <= 0) return;
-      const countMax = Math.min(windowRemaining, this.#options.limits.frameCommandsMax);
-      const subBatch = this.#proposals.takeSubBatch(
-        this.#connectionBallot,
-        countMax,
-        this.#frameBytesMax,
-      );
+      const { frameCommandsMax } = this.#options.limits;
+      const subBatch = this.#sender.takeSubBatch(frameCommandsMax, this.#frameBytesMax);
       if (subBatch === undefined) return;
-      const sentThrough = this.#proposals.firstQueued - 1;
+      const sentThrough = this.#sender.pending.firstQueued - 1;
       this.#responseTimeout.onCommandsSent(subBatch.length, sentThrough);
       this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch };
     }
-  }
-
-  /**
-   * The number of commands that may be sent past the last acknowledged result. More would be
-   * refused, because they would exceed the session's window or overflow the replica's queue.
-   */
-  get #windowSize(): number {
-    const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueueLimits;
-    const { pendingBytes, pendingCount } = this.#proposals;
-    const averageBytes = Math.max(1, pendingBytes / Math.max(1, pendingCount));
-    const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
-    return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
   }
 
   /**
@@ -471,11 +412,12 @@ export class RequestDispatcher implements ProposalSink {
       return this.#connection.send(message);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      const { count, firstSequence } = checkSubBatch(message.subBatch);
-      if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
+      const { count, firstSequence } = decodeSubBatch(message.subBatch).header;
+      if (count === 1) this.#sender.pending.reject(firstSequence, tooLargeError(error));
       else {
         this.#frameBytesMax = message.subBatch.length >> 1;
-        for (let i = 0; i < count; i += 1) this.#proposals.requeueNotExecuted(firstSequence + i);
+        for (let i = 0; i < count; i += 1)
+          this.#sender.pending.requeue(firstSequence + i, 'not-executed');
       }
       return true;
     }

@@ -1,7 +1,6 @@
 /** Tests how ResultQueue packs results into frames. */
 import { expect, test } from 'vitest';
-import { checkSubBatch, iterateCommands } from '@rsl/core/internal';
-import { readFrame } from '@rsl/core/protocol';
+import { checkSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { readClientMessage } from './client-messages.ts';
 import { ResultQueue } from './result-queue.ts';
 
@@ -13,7 +12,7 @@ function framesOf(queue: ResultQueue, framesMax = Infinity): string[] {
   const frames: string[] = [];
   const send = (parts: readonly Uint8Array[]): boolean => {
     if (frames.length >= framesMax) return false;
-    const message = readClientMessage(readFrame(Buffer.concat(parts)));
+    const message = readClientMessage(Buffer.concat(parts));
     if (message.kind !== 'results') throw new Error('no results');
     const header = checkSubBatch(message.subBatch);
     const results = [...iterateCommands(message.subBatch, header)].map((r) =>

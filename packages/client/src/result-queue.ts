@@ -1,6 +1,5 @@
 /** Buffers the results for one client, and packs consecutive ones into a single frame. */
-import type { SubBatchSession, SessionKey } from '@rsl/core/internal';
-import { encodeClientMessage } from './client-messages.ts';
+import { encodeClientMessage, type SessionKey } from './client-messages.ts';
 import { SubBatchBuilder } from './sub-batch-builder.ts';
 
 /** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
@@ -14,25 +13,23 @@ const endOffsetBytes = 4;
 
 /** The results of consecutive commands of one session, which become one frame. */
 class ResultRun extends SubBatchBuilder {
-  readonly session: SubBatchSession;
+  readonly session: SessionKey;
+  readonly firstSequence: number;
 
-  /** A session is identified by the slot and offset of the command that opened it. */
-  constructor({ slot, offset }: SessionKey, firstSequence: number) {
+  constructor(session: SessionKey, firstSequence: number) {
     super();
-    this.session = { slot, offset, firstSequence, acknowledged: 0 };
+    this.session = session;
+    this.firstSequence = firstSequence;
   }
 
   isFollowedBy({ slot, offset }: SessionKey, sequence: number): boolean {
-    const { session } = this;
-    const next = session.firstSequence + this.count;
-    return session.slot === slot && session.offset === offset && next === sequence;
+    const { count, firstSequence, session } = this;
+    return session.slot === slot && session.offset === offset && firstSequence + count === sequence;
   }
 
   toFrame(): readonly Uint8Array[] {
-    const { session } = this;
-    // Results use the same encoding as commands, but have no use for `origin` and `runId`.
-    const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
-    return encodeClientMessage({ kind: 'results', subBatch: this.encode(header) });
+    const subBatch = this.encode(this.session, this.firstSequence);
+    return encodeClientMessage({ kind: 'results', subBatch });
   }
 
   split(): readonly ResultRun[] {
@@ -41,7 +38,7 @@ class ResultRun extends SubBatchBuilder {
   }
 
   #slice(from: number, to: number): ResultRun {
-    const part = new ResultRun(this.session, this.session.firstSequence + from);
+    const part = new ResultRun(this.session, this.firstSequence + from);
     this.copyInto(part, from, to);
     return part;
   }
@@ -85,7 +82,7 @@ export class ResultQueue {
    */
   flush(
     send: (parts: readonly Uint8Array[]) => boolean,
-    onTooLarge: (session: SubBatchSession) => void,
+    onTooLarge: (session: SessionKey, sequence: number) => void,
   ): void {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {
@@ -98,7 +95,7 @@ export class ResultQueue {
           this.#runs.splice(sent, 1, ...run.split());
           continue;
         }
-        onTooLarge(run.session);
+        onTooLarge(run.session, run.firstSequence);
         sent += 1;
       }
     }

@@ -14,7 +14,6 @@ import {
   checkInteger,
   checkNoDuplicateCore,
   checkOptionNames,
-  clientConnectionLimitsOf,
   type OptionNames,
   resolveLogger,
   systemClock,
@@ -23,7 +22,7 @@ import {
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
-import type { LeaderHint } from './client-messages.ts';
+import { connectionLimitsOf, type LeaderHint } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 import { WorkShare } from './work-share.ts';
 
@@ -95,7 +94,7 @@ export async function serveClients<C, R>(
   const users = resolveUsers(options.users);
   const { group } = replica.status();
   const self = replica.id;
-  const limits = { ...replica.limits, ...clientConnectionLimitsOf(replica.limits) };
+  const limits = { ...replica.limits, ...connectionLimitsOf(replica.limits.commandBytesMax) };
   const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);

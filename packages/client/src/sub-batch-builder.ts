@@ -1,6 +1,7 @@
 /** Collects command or query results, and encodes them as a sub-batch (a list of byte strings). */
 import { copyTo } from '@rsl/bytes';
-import { type SubBatchFields, SubBatchWriter } from '@rsl/core/internal';
+import { SubBatchWriter } from '@rsl/core/internal';
+import type { SessionKey } from './client-messages.ts';
 
 /** The size of the largest typed array that V8 allocates cheaply on its heap. */
 const initialBytes = 64;
@@ -34,9 +35,11 @@ export class SubBatchBuilder {
     }
   }
 
-  /** For command results, `headerFields` gives the session and the first sequence number. */
-  encode(headerFields: SubBatchFields): Uint8Array {
-    const writer = new SubBatchWriter(headerFields, this.count, this.usedBytes);
+  /** For command results, pass their session and the number of the first command. */
+  encode(key?: SessionKey, firstSequence = 0): Uint8Array {
+    const session = key && { slot: key.slot, offset: key.offset, firstSequence, acknowledged: 0 };
+    const header = { origin: 0, runId: 0, firstSequence, session };
+    const writer = new SubBatchWriter(header, this.count, this.usedBytes);
     this.copyInto(writer, 0, this.count);
     return writer.end();
   }

@@ -17,8 +17,8 @@ import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { encodeControl } from '../../core/src/sessions/control.ts';
-import { encodeSubBatch, parseSessionId } from '@rsl/core/internal';
-import { readFrame } from '@rsl/core/protocol';
+import { encodeSubBatch } from '../../core/src/codec/sub-batch.ts';
+import { parseSessionId } from '../../core/src/sessions/session-key.ts';
 import type { ScryptJob } from '../src/access/scrypt-thread.ts';
 import {
   type ClientMessage,
@@ -113,7 +113,7 @@ async function startGroup(options: GroupOptions = { users: usersFile() }) {
     const raw = { received: [] as ClientMessage[], isOpen: false, isClosed: false };
     const connection = network.connector(clock).connect(address, {
       open: () => void (raw.isOpen = true),
-      frame: (bytes) => void raw.received.push(readClientMessage(readFrame(bytes))),
+      frame: (bytes) => void raw.received.push(readClientMessage(bytes)),
       drain() {},
       closed: () => void (raw.isClosed = true),
     });

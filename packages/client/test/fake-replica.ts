@@ -1,6 +1,5 @@
 /** A fake client transport that lets a test act as the replicas that a client connects to. */
 import type { ClientConnection, ClientConnectionEvents, ClientConnector } from '@rsl/core';
-import { readFrame } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,
@@ -69,7 +68,7 @@ export class FakeConnector implements ClientConnector {
         const bytes = parts.reduce((sum, part) => sum + part.length, 0);
         if (bytes > replica.frameBytesMax) throw new RangeError(`a frame of ${bytes} bytes`);
         if (!replica.isWritable) return false;
-        replica.received.push(readClientMessage(readFrame(Uint8Array.from(Buffer.concat(parts)))));
+        replica.received.push(readClientMessage(Uint8Array.from(Buffer.concat(parts))));
         return true;
       },
       pause: () => undefined,

@@ -1,11 +1,7 @@
 /** Sets up a RequestDispatcher with fake replicas and a manually advanced clock. */
 import { type Clock, type Outcome, silentLogger } from '@rsl/core';
-import {
-  checkSubBatch,
-  encodeSubBatch,
-  encodeSessionKey,
-  iterateCommands,
-} from '@rsl/core/internal';
+import { checkSubBatch, encodeSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
+import { encodeSessionKey } from '../../core/src/sessions/control.ts';
 import { SeededRandom } from '@rsl/testing';
 import { type FakeReplica, FakeConnector } from './fake-replica.ts';
 import { defaultClientLimits, defaultClientTimings } from '../src/client-options.ts';
@@ -49,14 +45,14 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     dispatcher.onTick();
     await turn();
   };
-  const propose = (...commands: string[]): number => {
+  const propose = (...commands: string[]): void => {
     const listener = {
       result: (i: number, result: Uint8Array) =>
         void outcomes.push(`${commands[i]}: ${text(result)}`),
       error: (i: number, { code }: { code: string }) =>
         void outcomes.push(`${commands[i]}: ${code}`),
     };
-    return dispatcher.propose(commands.map(bytes), listener, nowMs + timeoutMs);
+    dispatcher.calls.proposeMany(commands.map(bytes), listener, { timeoutMs });
   };
   return { dispatcher, outcomes, propose, replicas, turn, wait };
 }

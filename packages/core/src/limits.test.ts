@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import {
   alwaysFitsBytes,
-  clientConnectionLimitsOf,
   defaultLimits,
   frameOverheadBytes,
   highestLimits,
@@ -54,7 +53,6 @@ test.each(combinations)('the limits derived from %o fit together', (primary) => 
   expect(logQueueBytesMax).toBeGreaterThan(resolveLimits(highestLimits).sendQueueBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(limits.undecidedBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(2 * alwaysFitsBytes);
-  expect(clientConnectionLimitsOf(limits).frameBytesMax).toBeGreaterThan(limits.commandBytesMax);
   // The file log takes 128 MiB in one append, and the rings use 32-bit offsets.
   expect(logQueueBytesMax + frameBytesMax).toBeLessThanOrEqual(128 * MiB);
   expect(Math.max(limits.slotRingBytesMax, 2 * limits.stagedBytesMax)).toBeLessThan(2 ** 30);

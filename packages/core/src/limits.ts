@@ -180,17 +180,6 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   };
 }
 
-/**
- * Returns the frame and send queue limits of a client connection. They are lower than between
- * replicas, because there may be many clients, and their frames hold only new commands and results.
- */
-export function clientConnectionLimitsOf({
-  commandBytesMax,
-}: PrimaryLimits): Pick<Limits, 'frameBytesMax' | 'sendQueueBytesMax'> {
-  const frameBytesMax = Math.max(8 * MiB, commandBytesMax + frameOverheadBytes);
-  return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
-}
-
 /** The defaults of all limits. Not valid as the `limits` option, which excludes derived limits. */
 export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 

@@ -138,4 +138,4 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
-export { roles } from './ports/roles.ts';
+export { hasRole, roles } from './ports/roles.ts';

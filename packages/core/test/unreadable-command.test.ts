@@ -3,7 +3,7 @@ import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { LocalSessionRelay } from '../src/application/session-relay.ts';
-import type { SessionTag } from '../src/proposals/proposal-api.ts';
+import type { ProposalTag } from '../src/proposals/proposal-ring.ts';
 import { sessionIdOf } from '../src/sessions/session-key.ts';
 import { Cluster, until } from './cluster.ts';
 
@@ -38,7 +38,7 @@ test('the relay proposes the commands around an undecodable one, but not that on
   const proposed: unknown[] = [];
   const api = {
     guardListener: (results: unknown) => results,
-    proposeMany: (run: Uint8Array[], _results: unknown, _options: unknown, tag: SessionTag) =>
+    proposeMany: (run: Uint8Array[], _results: unknown, _options: unknown, tag: ProposalTag) =>
       void proposed.push([tag.firstSessionSequence, ...run.map(([byte]) => byte)]),
   };
   const decodeCommand = ([byte]: Uint8Array): void => expect(byte).not.toBe(0);

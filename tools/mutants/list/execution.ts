@@ -56,28 +56,22 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P9: delivers results of commands from an earlier start',
     file: 'packages/core/src/application/result-dispatcher.ts',
-    find: 'header.origin === this.#self && header.runId === this.#proposals.runId;',
+    find: 'header.origin === this.#self && header.runId === this.#runId;',
     replace: 'header.origin === this.#self;',
     killer: 'packages/core/src/application/state-machine-runner.test.ts',
   },
   {
     name: 'P9: also requeues commands that were sent in the current ballot',
-    file: 'packages/core/src/proposals/proposal-queue.ts',
-    find: 'this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);',
-    replace: 'this.#sentRanges;',
+    file: 'packages/core/src/proposals/sent-ballots.ts',
+    find: 'const older = this.#ranges.filter(isOlder);',
+    replace: 'const older = this.#ranges;',
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',
   },
   {
     name: 'P9: reports a sent command as not executed when it times out',
-    file: 'packages/core/src/proposals/proposal-queue.ts',
-    find: `this.#fail(s, (state) => errorFor(state !== stateQueued));
-  }
-
-  cancel`,
-    replace: `this.#fail(s, () => errorFor(false));
-  }
-
-  cancel`,
+    file: 'packages/core/src/proposals/pending-commands.ts',
+    find: 'this.#fail(s, errorFor(!this.isUnsent(s)));',
+    replace: 'this.#fail(s, errorFor(false));',
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',
   },
   {
@@ -103,9 +97,9 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P9: treats commands resent after reconnecting as never sent',
-    file: 'packages/client/src/request-dispatcher.ts',
-    find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
-    replace: 'this.#proposals.abandonOlderBallots(this.#connectionBallot);',
+    file: 'packages/core/src/proposals/pending-commands.ts',
+    find: "this.requeue(s, 'unknown');",
+    replace: "this.requeue(s, 'not-executed');",
     killer: 'packages/client/src/request-dispatcher.test.ts',
   },
   {

@@ -25,9 +25,9 @@ export const versionMutants: readonly Mutant[] = [
   },
   {
     name: "V4: accepts a command above the group's size limit",
-    file: 'packages/core/src/proposals/proposal-queue.ts',
-    find: 'largest > (this.#groupBytesMax ?? Infinity) &&',
-    replace: 'largest < 0 &&',
+    file: 'packages/core/src/proposals/command-size-limit.ts',
+    find: 'if (error !== undefined) throw error;',
+    replace: '',
     killer: 'packages/core/test/members/limits.test.ts',
   },
 ];

@@ -3,7 +3,7 @@
  * encoded Redis commands).
  */
 import type { Role } from '@rsl/core';
-import { hasRole } from '@rsl/client';
+import { hasRole } from '@rsl/core/protocol';
 import type { Cursor } from '../encoding.ts';
 import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';

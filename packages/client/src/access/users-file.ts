@@ -3,7 +3,6 @@
  * Errors never quote the file, because a misplaced field may be a password.
  */
 import { InvalidOptionError, type Role } from '@rsl/core';
-import { isRole } from '@rsl/core/internal';
 import { roles } from '@rsl/core/protocol';
 import { hashFormatText, type PasswordHash, parsePasswordHash } from './password-hash.ts';
 
@@ -39,14 +38,15 @@ export function parseUsersFile(contents: string | Uint8Array): Map<string, UserR
 }
 
 function parseLine(fields: readonly string[], line: number): UserRecord {
-  const [name = '', role, hashText = ''] = fields;
+  const [name = '', roleText, hashText = ''] = fields;
   if (fields.length !== 3) {
     const mayBePath = line === 1 && fields.length === 1;
     const advice = mayBePath ? "; if this is a path, pass the file's contents instead" : '';
     throw lineError(line, `expected 3 fields (NAME ROLE HASH), got ${fields.length}${advice}`);
   }
   if (!isValidUsername(name)) throw lineError(line, `the name must be ${usernameFormatText}`);
-  if (!isRole(role)) throw lineError(line, `the role must be one of ${roles.join(', ')}`);
+  const role = roles.find((known) => known === roleText);
+  if (role === undefined) throw lineError(line, `the role must be one of ${roles.join(', ')}`);
   const hash = parsePasswordHash(hashText);
   if (hash === undefined)
     throw lineError(line, `the third field must be a password hash of the form ${hashFormatText}`);

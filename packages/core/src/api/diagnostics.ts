@@ -1,10 +1,5 @@
 /** The `node:diagnostics_channel` channels; see docs/reference/diagnostics.md. */
-import {
-  type Channel,
-  channel,
-  type TracingChannel,
-  tracingChannel,
-} from 'node:diagnostics_channel';
+import { type Channel, channel, tracingChannel } from 'node:diagnostics_channel';
 import type { Alarm, ReadLevel } from './api.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EventObserver, EventPayload, ReportedEvent } from './events.ts';
@@ -83,17 +78,6 @@ const leadershipDiagnostics = channel('rsl:leadership');
 const membershipDiagnostics = channel('rsl:membership');
 const alarmDiagnostics = channel('rsl:alarm');
 const stopDiagnostics = channel('rsl:stop');
-
-export const trace = <M extends object, T>(
-  tracing: TracingChannel<unknown, M>,
-  message: M,
-  run: () => Promise<T>,
-): Promise<T> => tracing.tracePromise(run, message);
-
-export function nameOfCall(call: unknown): string | undefined {
-  const name = (call as { readonly name?: unknown } | null | undefined)?.name;
-  return typeof name === 'string' ? name : undefined;
-}
 
 export const isSameAlarm = (a: Alarm, b: Alarm): boolean =>
   a.kind === b.kind && a.member === b.member;

@@ -88,6 +88,16 @@ test('rejects pending and new calls with RSL_CLOSED after a close', async () => 
   );
 });
 
+test('fails sent and unsent commands with different outcomes on close', () => {
+  const { application } = setUp();
+  const codes: string[] = [];
+  const commands = [Uint8Array.of(1), Uint8Array.of(2)];
+  application.propose(commands, { ...sink, error: (_, { code }) => codes.push(code) }, 1e9);
+  application.commands.takeSubBatch({ configuration: 1, round: 1, proposer: 1 }, 1, 1_000);
+  application.close(undefined);
+  expect(codes).toEqual(['RSL_OUTCOME_UNKNOWN', 'RSL_CLOSED']);
+});
+
 test('delays reads until a snapshot has loaded completely', async () => {
   const source = setUp().application;
   for (let slot = 1; slot <= 3; slot += 1) source.execute(slot, batch);

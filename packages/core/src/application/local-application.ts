@@ -7,7 +7,6 @@
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
-import type { Placement } from '../codec/sub-batch.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
   commandUnreadableError,
@@ -34,7 +33,7 @@ import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine } from '../boundary.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
-import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
+import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
 import {
   deadlineError,
   ProposalQueue,
@@ -111,7 +110,6 @@ export class LocalApplication implements Application, ProposalSink {
       runId,
       limits,
       versionOf: createVersionReader(stateMachine),
-      awaitsCommandSizeLimit: true,
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
@@ -132,7 +130,7 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   get pending(): { readonly commands: number; readonly bytes: number } {
-    return { commands: this.#proposals.pendingCount, bytes: this.#proposals.pendingBytes };
+    return { commands: this.#proposals.pending.count, bytes: this.#proposals.pending.bytes };
   }
 
   /** True while the replica loads a snapshot or waits for one. No slot may execute meanwhile. */
@@ -151,7 +149,7 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   get isIdle(): boolean {
-    return this.#proposals.pendingCount === 0 && this.#barriers.waiterCount === 0;
+    return this.#proposals.pending.count === 0 && this.#barriers.waiterCount === 0;
   }
 
   get awaitsDecisions(): boolean {
@@ -164,17 +162,15 @@ export class LocalApplication implements Application, ProposalSink {
     commands: CommandList,
     listener: ResultListener,
     deadlineMs: number,
-    session?: SessionRef | typeof controlMarker,
-    firstSessionSequence?: number,
+    tag?: ProposalTag,
   ): number {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
-    if (session !== controlMarker) this.throwIfDiverged();
+    if (tag?.session !== controlMarker) this.throwIfDiverged();
     if (this.#engine()?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
-      const proposals = this.#proposals;
-      const first = proposals.add(commands, listener, deadlineMs, session, firstSessionSequence);
+      const first = this.#proposals.add(commands, listener, deadlineMs, tag);
       this.#engine()?.wake();
       return first;
     } catch (error) {
@@ -191,13 +187,8 @@ export class LocalApplication implements Application, ProposalSink {
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
-  /** Sets whether a command that has not been sent yet may share its slot with other commands. */
-  setPlacement(sequence: number, placement: Placement): void {
-    this.#proposals.setPlacement(sequence, placement);
-  }
-
   cancel(sequence: number, reason: unknown): void {
-    this.#proposals.cancel(sequence, reason);
+    this.#proposals.pending.cancel(sequence, reason);
   }
 
   /** Resolves when reading the local state machine is linearizable. */
@@ -375,7 +366,7 @@ export class LocalApplication implements Application, ProposalSink {
     let connections: string | undefined;
     const explain = (): string | undefined =>
       (connections ??= this.#engine()?.describeConnections());
-    this.#proposals.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
+    this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
     return this.#barriers.expire(nowMs, explain);
   }
 
@@ -385,13 +376,14 @@ export class LocalApplication implements Application, ProposalSink {
   /** Rejects new calls and unsent commands. Commands that were sent may still get their results. */
   beginClosing(): void {
     this.#isClosing = true;
-    this.#proposals.rejectUnsent(closedError(undefined));
+    const error = closedError(undefined);
+    this.#proposals.pending.rejectEach((mayExecute) => (mayExecute ? undefined : error));
   }
 
   close(failure: RslError | undefined): void {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
-    this.#proposals.onReplicaStopped(failure);
+    this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
     if (this.#layers !== undefined) this.#layers.failure = failure;
     this.#runner.executedSlots.close(failure);
@@ -424,9 +416,13 @@ function recordedDivergenceError({
   return new DivergedError({ slot, subject, verdict: 'unknown', others: [] }, remedy);
 }
 
-function closedError(failure: RslError | undefined): RslError {
+/** `mayExecute` is true for a command that has been sent to a leader. */
+function closedError(failure: RslError | undefined, mayExecute = false): RslError {
   const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
-  return new RslError('RSL_CLOSED', `the replica ${reason}`, { cause: failure });
+  const options = failure === undefined ? undefined : { cause: failure };
+  if (!mayExecute) return new RslError('RSL_CLOSED', `the replica ${reason}`, options);
+  const message = `the replica ${reason}; the command may still execute`;
+  return new RslError('RSL_OUTCOME_UNKNOWN', message, options);
 }
 
 /**

@@ -41,15 +41,16 @@ class Fixture {
         commands: readonly Uint8Array[],
         sink: ResultListener,
         _: number,
-        ref: SessionRef,
-        firstSequence: number,
+        {
+          session: ref,
+          firstSessionSequence,
+        }: { session: SessionRef; firstSessionSequence: number },
       ): number => {
         if (this.refusal !== undefined) throw this.refusal;
         this.ref = ref;
-        this.sent.push({ count: commands.length, firstSequence, sink });
+        this.sent.push({ count: commands.length, firstSequence: firstSessionSequence, sink });
         return this.sent.length;
       },
-      setPlacement: () => undefined,
       cancel: () => undefined,
     } as ProposalSink;
     const clock: Clock = {

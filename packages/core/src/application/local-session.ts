@@ -14,9 +14,8 @@ import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
-import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
-import type { SessionRef } from '../proposals/proposal-ring.ts';
-import { noOptions } from '../options/options.ts';
+import type { ProposalApi } from '../proposals/proposal-api.ts';
+import type { ProposalTag, SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
 
@@ -60,9 +59,9 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#endedController.signal;
   }
 
-  async propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
+  async propose(command: C, options?: ProposeOptions): Promise<R> {
     let sequence = 0;
-    const reserve = (): SessionTag => {
+    const reserve = (): ProposalTag => {
       sequence = this.#reserve(1);
       return { session: this.#session, firstSessionSequence: sequence };
     };
@@ -79,7 +78,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = noOptions,
+    options?: { readonly timeoutMs?: number },
   ): void {
     const firstSessionSequence = this.#reserve(commands.length);
     const listener: ResultListener = {

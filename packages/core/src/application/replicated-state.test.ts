@@ -277,7 +277,7 @@ test('a command sent before a load has an unknown outcome and is not resent', as
   runner.install(9, { timeMs: 5, highestBatchBallot: ballot(4), ...defaultState, sessions });
   proposals.abandonOlderBallots(runner.highestBatchBallot);
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN']);
-  expect(proposals.queuedCount).toBe(1);
+  expect(proposals.pending.queuedCount).toBe(1);
 });
 
 test('streams of executed slots restart after a loaded snapshot', async () => {

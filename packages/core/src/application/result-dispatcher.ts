@@ -25,8 +25,9 @@ export class ResultDispatcher implements BatchResults {
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
-  readonly #proposals: ProposalQueue;
-  /** For each command, its sequence number in `#proposals`, or 0 if no local caller awaits it. */
+  readonly #runId: number;
+  readonly #pending: ProposalQueue['pending'];
+  /** For each command, its sequence number in `#pending`, or 0 if no local caller awaits it. */
   #sequences = new Float64Array(16);
   #hasLocalCommands = false;
   /** True if every replica hashes the results of this slot. */
@@ -54,7 +55,8 @@ export class ResultDispatcher implements BatchResults {
     this.#self = self;
     this.#reader = reader;
     this.#plan = plan;
-    this.#proposals = proposals;
+    this.#runId = proposals.runId;
+    this.#pending = proposals.pending;
   }
 
   /**
@@ -129,7 +131,7 @@ export class ResultDispatcher implements BatchResults {
         this.#settle(sequence, this.#errors.get(position));
       } else if (this.#plan.hasResult(position)) {
         const count = hasErrors ? 1 : this.#countConsecutiveResults(position);
-        this.#proposals.resolveRange(sequence, count, this.#plan.results, position);
+        this.#pending.resolveRange(sequence, count, this.#plan.results, position);
         position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
@@ -151,12 +153,12 @@ export class ResultDispatcher implements BatchResults {
   /** Resolves a local proposal with its result, or rejects it with the matching error. */
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined) return;
-    if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);
+    if (outcome instanceof RslError) this.#pending.reject(sequence, outcome);
     else if (outcome === 'gone' && this.#hasSkippedSlots)
-      this.#proposals.reject(sequence, maybeSkippedError());
+      this.#pending.reject(sequence, maybeSkippedError());
     else if (typeof outcome === 'string')
-      this.#proposals.reject(sequence, rejectionError(outcome, this.#plan.version));
-    else this.#proposals.resolve(sequence, outcome);
+      this.#pending.reject(sequence, rejectionError(outcome, this.#plan.version));
+    else this.#pending.resolve(sequence, outcome);
   }
 
   #isLocal(position: number): boolean {
@@ -168,7 +170,7 @@ export class ResultDispatcher implements BatchResults {
    * commands that were proposed before a restart do not count as local.
    */
   readonly isLocalSubBatch = (header: { origin: number; runId: number }): boolean =>
-    header.origin === this.#self && header.runId === this.#proposals.runId;
+    header.origin === this.#self && header.runId === this.#runId;
 
   /** Fills `#sequences`. */
   #findLocalCommands(): void {
@@ -183,7 +185,7 @@ export class ResultDispatcher implements BatchResults {
       const isLocal = isLocalSubBatch(subBatch);
       for (let i = 0; i < subBatch.count; i += 1) {
         const sequence = firstSequence + i;
-        this.#sequences[offset + i] = isLocal && this.#proposals.isPending(sequence) ? sequence : 0;
+        this.#sequences[offset + i] = isLocal && this.#pending.isPending(sequence) ? sequence : 0;
       }
       offset += subBatch.count;
     }

@@ -22,6 +22,7 @@ import {
   type SessionControl,
   decodeSessionKey,
   encodeControl,
+  encodeSessionKey,
   isValidOwner,
 } from '../sessions/control.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
@@ -31,9 +32,9 @@ import {
   type SessionKey,
   parseSessionId,
 } from '../sessions/session-key.ts';
-import { type ProposalApi, type SessionTag, timeoutOf } from '../proposals/proposal-api.ts';
+import { type ProposalApi, timeoutOf } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
-import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
+import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
@@ -145,7 +146,7 @@ export class LocalSessionRelay implements SessionRelay {
     if (count === 0) return;
     const { firstSequence, options, results, session } = call;
     const placement = call.isExclusive ? 'exclusive' : undefined;
-    const tag: SessionTag = { session, firstSessionSequence: firstSequence + from, placement };
+    const tag: ProposalTag = { session, firstSessionSequence: firstSequence + from, placement };
     try {
       this.#api.proposeMany(
         range,
@@ -184,7 +185,7 @@ export class LocalSessionRelay implements SessionRelay {
     decode: (result: Uint8Array) => T,
     options: CallOptions,
   ): Promise<T> {
-    const tag = (): SessionTag => ({ session: controlMarker });
+    const tag = (): ProposalTag => ({ session: controlMarker });
     return this.#api.proposeEncoded(() => encodeControl(control), decode, options, tag);
   }
 }
@@ -215,6 +216,9 @@ const shiftIndexes = (results: Required<ResultListener>, by: number): ResultList
   resultRange: (i, bytes, start, end) => results.resultRange(by + i, bytes, start, end),
   error: (i, error) => results.error(by + i, error),
 });
+
+/** Encodes a session's ID for a remote client, which passes it to `SessionSender`. */
+export const encodeSessionId = (id: SessionId): Uint8Array => encodeSessionKey(parseKey(id));
 
 function parseKey(session: SessionId): SessionKey {
   const key = parseSessionId(session);

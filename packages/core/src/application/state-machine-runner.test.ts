@@ -106,7 +106,7 @@ test('delivers results to local callers, ignoring commands from an earlier run',
   expect(results).toEqual([]);
   runner.execute(2, sealBatch(1, ballot(1), [earlier, current]), true);
   expect(results).toEqual(['0 2.1', '1 2.2']);
-  expect(proposals.pendingCount).toBe(0);
+  expect(proposals.pending.count).toBe(0);
 });
 
 test('fails on a malformed batch', () => {

@@ -19,11 +19,11 @@ import type {
   SessionOptions,
 } from '../api/api.ts';
 import { metadataBytesMax } from '../codec/status-codec.ts';
-import { type DiagnosticSource, readChannel, trace } from '../api/diagnostics.ts';
+import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
-import { ProposalApi, type SessionTag } from '../proposals/proposal-api.ts';
-import { controlMarker } from '../proposals/proposal-ring.ts';
+import { ProposalApi } from '../proposals/proposal-api.ts';
+import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
 import { encodeControl } from '../sessions/control.ts';
 import { ElectionSettings } from '../application/election-settings.ts';
 import { streamExecutedSlots } from '../application/executed-stream.ts';
@@ -126,14 +126,14 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return this.#options.stateMachine;
   }
 
-  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
+  propose(command: C, options?: ProposeOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
 
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = noOptions,
+    options?: { readonly timeoutMs?: number },
   ): void {
     this.#proposalApi.proposeMany(commands, results, options);
   }
@@ -167,7 +167,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   barrier(level: ReadLevel, options: CallOptions = noOptions): Promise<Slot> {
     if (!readChannel.hasSubscribers) return this.#barrier(level, options);
     const message = { ...this.#context.source, name: undefined, level };
-    return trace(readChannel, message, () => this.#barrier(level, options));
+    return readChannel.tracePromise(() => this.#barrier(level, options), message);
   }
 
   async #barrier(level: ReadLevel, options: CallOptions): Promise<Slot> {
@@ -235,7 +235,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async resetTime(options: CallOptions = {}): Promise<void> {
     const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
     // The tag marks a command that the library executes itself, instead of the state machine.
-    const tag = (): SessionTag => ({ session: controlMarker });
+    const tag = (): ProposalTag => ({ session: controlMarker });
     const { application, logger } = this.#context;
     const { progress } = application;
     const before = { timeMs: progress.timeMs, wakeAtMs: this.#wakeAtMs };

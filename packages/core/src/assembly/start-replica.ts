@@ -27,7 +27,7 @@ import { systemRandom } from '../ports/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
 import { resolveLogger } from '../ports/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import { rawCodec } from './raw-codec.ts';
+import { rawCodec } from '../proposals/raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
 import { ReplicaDiagnostics } from '../api/diagnostics.ts';

@@ -30,7 +30,8 @@ const checksumOffset = 4;
 const headLengthOffset = 24;
 const frameLengthOffset = 28;
 
-export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3, clients: 4 } as const;
+/** Channel 4 belongs to the protocol of @rsl/client. */
+export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3 } as const;
 export type Channel = (typeof channels)[keyof typeof channels];
 
 export type WireCode = readonly [channel: number, kind: number];

@@ -31,7 +31,7 @@ import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 
-export const optionValueMax = 2 ** 31;
+const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
@@ -151,8 +151,8 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   checkIsolation(options);
   checkLayers(options.layers ?? []);
   const limits = resolveLimits(options.limits);
-  const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
-  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
+  const timings = mergeWithDefaults('timings', defaultTimings, options.timings);
+  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow);
   checkTimings(timings);
   if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
     const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
@@ -281,14 +281,13 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   prefix: string,
   defaults: T,
   overrides: Partial<T> | undefined,
-  max: number,
 ): { readonly [K in keyof T]: number } {
   checkOptionNames(overrides ?? {}, defaults, `${prefix}.`);
   const merged: Record<string, number> = { ...defaults };
   for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
     const isOffByDefault = defaults[name] === 0;
-    checkInteger(`${prefix}.${name}`, value, isOffByDefault ? 0 : 1, max);
+    checkInteger(`${prefix}.${name}`, value, isOffByDefault ? 0 : 1, optionValueMax);
     merged[name] = value;
   }
   return merged as { readonly [K in keyof T]: number };

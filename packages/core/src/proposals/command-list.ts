@@ -1,7 +1,9 @@
 /** Accessors for both forms of `CommandList`: an array of commands, or one packed buffer. */
 import { isUint8Array, isUint32Array } from 'node:util/types';
 import type { CommandList, PackedCommands } from '../api/api.ts';
+import { checkSubBatch, commandOffsetsOf, type SubBatchHeader } from '../codec/sub-batch.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
+import { type SessionId, sessionIdOf } from '../sessions/session-key.ts';
 
 export const commandCountOf = (commands: CommandList): number =>
   isPacked(commands) ? commands.offsets.length - 1 : commands.length;
@@ -48,6 +50,19 @@ export const commandAt = (commands: CommandList, i: number): Uint8Array =>
   isPacked(commands)
     ? commands.bytes.subarray(commands.offsets[i], commands.offsets[i + 1])
     : (commands[i] as Uint8Array);
+
+interface DecodedSubBatch extends PackedCommands {
+  readonly header: SubBatchHeader;
+  /** The ID of `header.session`, if the commands belong to a session. */
+  readonly sessionId: SessionId | undefined;
+}
+
+/** Reads the sub-batch (run of commands) at the start of `bytes`. Throws RSL_FRAME_INVALID. */
+export function decodeSubBatch(bytes: Uint8Array): DecodedSubBatch {
+  const header = checkSubBatch(bytes);
+  const sessionId = header.session && sessionIdOf(header.session);
+  return { bytes, offsets: commandOffsetsOf(bytes, header), header, sessionId };
+}
 
 function lengthOf(command: unknown): number {
   // `instanceof` is faster, but is false for an array from another `vm` context.

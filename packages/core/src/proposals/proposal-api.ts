@@ -1,11 +1,11 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api/api.ts';
-import type { Placement } from '../codec/sub-batch.ts';
-import { commandChannel, type DiagnosticSource, nameOfCall, trace } from '../api/diagnostics.ts';
+import { commandChannel, type DiagnosticSource } from '../api/diagnostics.ts';
 import { abortedError } from '../errors/errors.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
   checkCallOptions,
+  noOptions,
   placementFromOptions,
   proposeManyOptionNames,
 } from '../options/options.ts';
@@ -15,7 +15,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { AwaitedResult } from './awaited-result.ts';
 import { commandCountOf } from './command-list.ts';
 import { GuardedResultListener, type LatencySampler } from './guarded-results.ts';
-import type { controlMarker, SessionRef } from './proposal-ring.ts';
+import type { ProposalTag } from './proposal-ring.ts';
 
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
@@ -26,15 +26,6 @@ export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
   return timeoutMs;
 }
 
-/** The client session that a proposal belongs to. */
-export interface SessionTag {
-  /** The session, or `controlMarker` for a built-in command such as opening a session. */
-  readonly session: SessionRef | typeof controlMarker;
-  readonly firstSessionSequence?: number;
-  /** Set if a remote client asked for its command to be the only one in its slot. */
-  readonly placement?: Placement | undefined;
-}
-
 /** Accepts encoded commands and reports their results. Implemented by replicas and clients. */
 export interface ProposalSink {
   /** Proposes the commands. Returns the first command's sequence number, for use with `cancel`. */
@@ -42,11 +33,8 @@ export interface ProposalSink {
     commands: CommandList,
     listener: ResultListener,
     deadlineMs: number,
-    session?: SessionRef | typeof controlMarker,
-    firstSessionSequence?: number,
+    tag?: ProposalTag,
   ): number;
-  /** Gives the command that was just proposed as `sequence` a slot of its own. */
-  setPlacement(sequence: number, placement: Placement): void;
   cancel(sequence: number, reason: unknown): void;
 }
 
@@ -79,27 +67,30 @@ export class ProposalApi<C, R> {
   }
 
   /** Proposes one command. In a session, `tag()` assigns the command its number in that session. */
-  propose(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
+  propose(command: C, options: ProposeOptions = noOptions, tag?: () => ProposalTag): Promise<R> {
     return commandChannel.hasSubscribers
       ? this.#proposeTraced(command, options, tag)
-      : this.#proposeCommand(command, options, tag);
+      : this.#proposeWithCodec(command, this.#codec, options, tag);
   }
 
   /** A separate method, because a closure in `propose` would allocate even when tracing is off. */
-  #proposeTraced(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
-    const message = { ...this.#source, name: nameOfCall(command), command };
-    return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
+  #proposeTraced(command: C, options: ProposeOptions, tag?: () => ProposalTag): Promise<R> {
+    const message = { ...this.describeCall(command), command };
+    const run = (): Promise<R> => this.#proposeWithCodec(command, this.#codec, options, tag);
+    return commandChannel.tracePromise(run, message);
   }
 
-  #proposeCommand(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
-    return this.#proposeWithCodec(command, this.#codec, options, tag);
+  /** Returns the fields that identify a command or query on a diagnostics channel. */
+  describeCall(call: unknown): DiagnosticSource & { readonly name: string | undefined } {
+    const name = (call as { readonly name?: unknown } | null | undefined)?.name;
+    return { ...this.#source, name: typeof name === 'string' ? name : undefined };
   }
 
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
     options: CallOptions,
-    tag?: () => SessionTag,
+    tag?: () => ProposalTag,
   ): Promise<T> {
     checkCallOptions(options);
     const codec = { encodeCommand: encode, decodeResult: decode };
@@ -114,7 +105,7 @@ export class ProposalApi<C, R> {
     command: A,
     codec: CommandCodec<A, T>,
     options: ProposeOptions,
-    tag?: () => SessionTag,
+    tag?: () => ProposalTag,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       const placement = placementFromOptions(options);
@@ -123,8 +114,8 @@ export class ProposalApi<C, R> {
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = codec.encodeCommand(command);
       const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);
-      const sequence = this.#propose([bytes], listener, deadlineMs, tag?.());
-      if (placement !== undefined) this.#target.setPlacement(sequence, placement);
+      const fullTag = placement === undefined ? tag?.() : { ...tag?.(), placement };
+      const sequence = this.#propose([bytes], listener, deadlineMs, fullTag);
       if (signal) listener.cancelOn(signal, this.#target, sequence);
     });
   }
@@ -132,8 +123,8 @@ export class ProposalApi<C, R> {
   proposeMany(
     commands: CommandList,
     results: ResultListener,
-    options: { readonly timeoutMs?: number },
-    tag?: SessionTag,
+    options: { readonly timeoutMs?: number } = noOptions,
+    tag?: ProposalTag,
   ): void {
     checkCallOptions(options, proposeManyOptionNames);
     const deadlineMs = this.computeDeadline(options.timeoutMs);
@@ -142,8 +133,7 @@ export class ProposalApi<C, R> {
       this.#startSample(commandCountOf(commands)),
       this.#logger,
     );
-    const sequence = this.#propose(commands, listener, deadlineMs, tag);
-    if (tag?.placement !== undefined) this.#target.setPlacement(sequence, tag.placement);
+    this.#propose(commands, listener, deadlineMs, tag);
   }
 
   /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
@@ -174,10 +164,9 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     listener: ResultListener,
     deadlineMs: number,
-    tag?: SessionTag,
+    tag?: ProposalTag,
   ): number {
     if (this.#flushHeldCommands !== undefined) this.#runPendingFlush();
-    const firstSequence = tag?.firstSessionSequence;
-    return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
+    return this.#target.propose(commands, listener, deadlineMs, tag);
   }
 }

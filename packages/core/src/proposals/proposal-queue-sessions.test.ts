@@ -5,7 +5,7 @@ import { checkSubBatch, iterateCommands } from '../codec/sub-batch.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { controlMarker, type SessionRef } from './proposal-ring.ts';
-import { ProposalQueue } from './proposal-queue.ts';
+import { deadlineError, ProposalQueue } from './proposal-queue.ts';
 
 const ballot = (round: number) => ({ configuration: 1, round, proposer: 1 });
 const noListener: ResultListener = { result: () => undefined, error: () => undefined };
@@ -38,9 +38,12 @@ function add(
   queue: ProposalQueue,
   texts: string,
   session?: SessionRef | typeof controlMarker,
-  first?: number,
+  firstSessionSequence?: number,
 ): number {
-  return queue.add(texts.split(' ').map(bytesOf), noListener, 1e9, session, first);
+  return queue.add(texts.split(' ').map(bytesOf), noListener, 1e9, {
+    session,
+    firstSessionSequence,
+  });
 }
 
 test('uses separate sub-batches for each session, control commands and plain commands', () => {
@@ -88,7 +91,7 @@ test('does not reuse the session sequence of a cancelled command', () => {
   const queue = createQueue();
   const sessionA = sessionRef(8);
   const first = add(queue, 'a b c', sessionA, 1);
-  queue.cancel(first + 1, 'enough');
+  queue.pending.cancel(first + 1, 'enough');
   expect(takeAll(queue)).toEqual([
     ['8.1 from 1, has 0', 1, 'a'],
     ['8.1 from 3, has 0', 3, 'c'],
@@ -114,7 +117,7 @@ test('keeps sub-batches within both limits, including their headers', () => {
   expect(queue.takeSubBatches(ballot(1), 100, 4 * 72 - 1)).toHaveLength(3);
   expect(queue.takeSubBatches(ballot(1), 5, 1e6)).toHaveLength(5);
   expect(queue.takeSubBatches(ballot(1), 100, 1), 'at least one').toHaveLength(1);
-  expect(queue.queuedCount).toBe(8);
+  expect(queue.pending.queuedCount).toBe(8);
 });
 
 test('rejects a command once and releases its bytes', () => {
@@ -124,15 +127,15 @@ test('rejects a command once and releases its bytes', () => {
     ...noListener,
     error: (i, { code }) => void errors.push(`${i} ${code}`),
   };
-  const first = queue.add(['a', 'b'].map(bytesOf), sink, 1e9, sessionRef(8), 1);
+  const first = queue.add(['a', 'b'].map(bytesOf), sink, 1e9, { session: sessionRef(8) });
   takeAll(queue);
-  queue.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
-  queue.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
+  queue.pending.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
+  queue.pending.reject(first + 1, new RslError('RSL_RESULT_GONE', 'gone'));
   expect(errors).toEqual(['1 RSL_RESULT_GONE']);
-  expect([queue.pendingCount, queue.pendingBytes]).toEqual([1, 1]);
+  expect([queue.pending.count, queue.pending.bytes]).toEqual([1, 1]);
   queue.abandonOlderBallots(ballot(2));
-  queue.reject(first, new RslError('RSL_RESULT_GONE', 'gone'));
-  expect([queue.pendingCount, queue.queuedCount]).toEqual([0, 0]);
+  queue.pending.reject(first, new RslError('RSL_RESULT_GONE', 'gone'));
+  expect([queue.pending.count, queue.pending.queuedCount]).toEqual([0, 0]);
   expect(takeAll(queue, 2)).toEqual([]);
 });
 
@@ -144,9 +147,9 @@ test('after a snapshot install, resends session commands and fails plain ones', 
     error: (i, { code, outcome }) => errors.push(`${i} ${code} ${outcome}`),
   };
   const session = sessionRef(8);
-  queue.add([bytesOf('a'), bytesOf('b')], sink, 1e9, session, 1);
+  queue.add([bytesOf('a'), bytesOf('b')], sink, 1e9, { session });
   queue.add([bytesOf('c')], sink, 1e9);
-  queue.add([bytesOf('d')], sink, 1e9, controlMarker);
+  queue.add([bytesOf('d')], sink, 1e9, { session: controlMarker });
   takeAll(queue);
   queue.add([bytesOf('e')], sink, 1e9);
   queue.onSnapshotInstalled();
@@ -163,18 +166,19 @@ test('after a snapshot install, resends session commands and fails plain ones', 
 
 test('a command that a snapshot may include is never reported as not executed', () => {
   const endings = [
-    (queue: ProposalQueue) => queue.reject(1, new OverloadedError('sessionWindowMax', 'full')),
+    (queue: ProposalQueue) =>
+      queue.pending.reject(1, new OverloadedError('sessionWindowMax', 'full')),
     (queue: ProposalQueue) => {
       // This rules out the second copy, but not the first.
       queue.abandonOlderBallots(ballot(2));
-      queue.expire(1e9);
+      queue.pending.expire(1e9, deadlineError);
     },
   ];
   for (const end of endings) {
     const queue = createQueue();
     const outcomes: string[] = [];
     const listener: ResultListener = { ...noListener, error: (_, e) => outcomes.push(e.outcome) };
-    queue.add([bytesOf('a')], listener, 1e9, sessionRef(8), 1);
+    queue.add([bytesOf('a')], listener, 1e9, { session: sessionRef(8) });
     takeAll(queue);
     queue.onSnapshotInstalled();
     takeAll(queue);

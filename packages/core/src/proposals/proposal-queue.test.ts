@@ -5,7 +5,7 @@ import { checkSubBatch } from '../codec/sub-batch.ts';
 import type { RslError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import { ProposalQueue } from './proposal-queue.ts';
+import { deadlineError, ProposalQueue } from './proposal-queue.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
 const noBytes = new Uint8Array(0);
@@ -60,9 +60,9 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
   const first = proposals.add(commands(6), caller, 100);
   proposals.takeSubBatch(ballot(1), 2, 10_000);
   proposals.takeSubBatch(ballot(2), 2, 10_000);
-  proposals.resolve(first, noBytes);
+  proposals.pending.resolve(first, noBytes);
   proposals.abandonOlderBallots(ballot(2));
-  expect(proposals.queuedCount).toBe(3);
+  expect(proposals.pending.queuedCount).toBe(3);
   // Sequence 2 is requeued, 3 and 4 are in flight in ballot 2, and 5 and 6 were never sent.
   expect(headerOf(proposals.takeSubBatch(ballot(2), 10, 10_000))).toMatchObject({
     firstSequence: first + 1,
@@ -73,17 +73,17 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
     count: 2,
   });
   proposals.abandonOlderBallots(ballot(2));
-  expect(proposals.queuedCount).toBe(0);
+  expect(proposals.pending.queuedCount).toBe(0);
 });
 
 test('delivers a duplicate result only once', () => {
   const { proposals, caller } = setUp();
   const first = proposals.add(commands(1), caller, 100);
   proposals.takeSubBatch(ballot(1), 1, 1_000);
-  proposals.resolve(first, noBytes);
-  proposals.resolve(first, noBytes);
+  proposals.pending.resolve(first, noBytes);
+  proposals.pending.resolve(first, noBytes);
   expect(caller.results).toEqual([0]);
-  expect(proposals.pendingBytes).toBe(0);
+  expect(proposals.pending.bytes).toBe(0);
 });
 
 test('a deadline error says whether the command was sent', () => {
@@ -91,40 +91,31 @@ test('a deadline error says whether the command was sent', () => {
   proposals.add(commands(2), caller, 100);
   proposals.add(commands(1), caller, 200);
   proposals.takeSubBatch(ballot(1), 1, 1_000);
-  proposals.expire(99);
+  proposals.pending.expire(99, deadlineError);
   expect(caller.errors).toEqual([]);
-  proposals.expire(100);
+  proposals.pending.expire(100, deadlineError);
   expect(caller.errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_NOT_LEADER not-executed']);
-  proposals.expire(200);
+  proposals.pending.expire(200, deadlineError);
   expect(caller.errors).toHaveLength(3);
-  expect(proposals.queuedCount).toBe(0);
+  expect(proposals.pending.queuedCount).toBe(0);
 });
 
 test('lets a listener cancel another expired command', () => {
   const { proposals, caller } = setUp();
   const canceller = new Caller();
-  canceller.error = () => proposals.cancel(second, 'the first was late');
+  canceller.error = () => proposals.pending.cancel(second, 'the first was late');
   proposals.add(commands(1), canceller, 100);
   const second = proposals.add(commands(1), caller, 100);
-  proposals.expire(100);
+  proposals.pending.expire(100, deadlineError);
   expect(caller.errors).toEqual(['0 RSL_ABORTED not-executed']);
-  expect([proposals.pendingCount, proposals.pendingBytes]).toEqual([0, 0]);
-});
-
-test('fails sent and unsent commands with different outcomes on close', () => {
-  const { proposals, caller } = setUp();
-  proposals.add(commands(2), caller, 100);
-  proposals.takeSubBatch(ballot(1), 1, 1_000);
-  proposals.onReplicaStopped(undefined);
-  expect(caller.errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_CLOSED not-executed']);
-  expect(proposals.pendingCount).toBe(0);
+  expect([proposals.pending.count, proposals.pending.bytes]).toEqual([0, 0]);
 });
 
 test('rejects a whole call that exceeds a limit', () => {
   const { proposals, caller } = setUp({ pendingCommandsMax: 3, pendingBytesMax: 100 });
   expect(() => proposals.add(commands(4), caller, 1)).toThrowError(/pendingCommandsMax/);
   expect(() => proposals.add(commands(2, 60), caller, 1)).toThrowError(/pendingBytesMax/);
-  expect(proposals.pendingCount).toBe(0);
+  expect(proposals.pending.count).toBe(0);
   proposals.add(commands(3), caller, 1);
 });
 
@@ -134,13 +125,13 @@ test('preserves pending commands when the ring grows', () => {
   for (let round = 0; round < 50; round += 1) {
     proposals.add(commands(100), caller, 1e9);
     proposals.takeSubBatch(ballot(1), 60, 1e6);
-    for (let i = 0; i < 40; i += 1) proposals.resolve(sequence + i, noBytes);
+    for (let i = 0; i < 40; i += 1) proposals.pending.resolve(sequence + i, noBytes);
     sequence += 40;
   }
   while (proposals.takeSubBatch(ballot(1), 1_000, 1e6) !== undefined);
-  for (; sequence <= 5_000; sequence += 1) proposals.resolve(sequence, noBytes);
+  for (; sequence <= 5_000; sequence += 1) proposals.pending.resolve(sequence, noBytes);
   expect(caller.results).toHaveLength(5_000);
-  expect(proposals.pendingCount).toBe(0);
+  expect(proposals.pending.count).toBe(0);
 });
 
 test('lets a listener propose from its result callback', () => {
@@ -156,14 +147,13 @@ test('lets a listener propose from its result callback', () => {
   proposals.add(commands(1), listener, 1e9);
   for (let sequence = 1; remaining > 0; sequence += 1) {
     proposals.takeSubBatch(ballot(1), 1, 1e6);
-    proposals.resolve(sequence, noBytes);
+    proposals.pending.resolve(sequence, noBytes);
   }
   expect(remaining).toBe(0);
 });
 
 test("keeps sub-batches small enough for any member until the group's size limit is known", () => {
-  const options = { self: 3, runId: 7, limits: defaultLimits, awaitsCommandSizeLimit: true };
-  const proposals = new ProposalQueue(options);
+  const { proposals } = setUp();
   proposals.add(commands(100, 1_000), new Caller(), 1_000);
   expect(headerOf(proposals.takeSubBatch(ballot(1), 100, 1_000_000)).count).toBe(31);
   proposals.setGroupSizeLimit(1_000_000);
@@ -190,11 +180,16 @@ test('a range of results spans calls, and skips the commands that have already e
     proposals.add(commands(3), listener, 100);
   }
   proposals.takeSubBatch(ballot(1), 6, 10_000);
-  proposals.cancel(5, 'aborted');
+  proposals.pending.cancel(5, 'aborted');
   const bytes = Uint8Array.of(9, 1, 2, 3, 4, 5, 6);
-  proposals.resolveRange(1, 6, { bytes, offsets: Uint32Array.of(0, 1, 2, 3, 4, 5, 6, 7) }, 1);
+  proposals.pending.resolveRange(
+    1,
+    6,
+    { bytes, offsets: Uint32Array.of(0, 1, 2, 3, 4, 5, 6, 7) },
+    1,
+  );
   expect(outcomes).toEqual(['b1 failed', 'a0=1', 'a1=2', 'a2=3', 'b0=4', 'b2=6']);
-  expect(proposals).toMatchObject({ doneThrough: 6, pendingCount: 500, pendingBytes: 0 });
+  expect(proposals.pending).toMatchObject({ doneThrough: 6, count: 500, bytes: 0 });
 });
 
 test.each([
@@ -207,5 +202,5 @@ test.each([
   expect(() => proposals.add({ bytes: new Uint8Array(4), offsets }, caller, Infinity)).toThrow(
     expect.objectContaining({ code: 'RSL_INVALID_OPTION' }),
   );
-  expect(proposals.pendingCount).toBe(0);
+  expect(proposals.pending.count).toBe(0);
 });

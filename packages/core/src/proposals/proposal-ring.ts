@@ -4,7 +4,7 @@
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
-import { type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
+import { type Placement, type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
 import { isPacked } from './command-list.ts';
 
 /** A client session. `slot` and `offset` locate the command that opened the session. */
@@ -18,6 +18,16 @@ export interface SessionRef {
 /** Used in place of a `SessionRef` for control commands, which the library itself executes. */
 export const controlMarker = 'control';
 
+/** How the commands of one call differ from plain commands. */
+export interface ProposalTag {
+  /** Their client session, or `controlMarker` for a built-in command such as opening a session. */
+  readonly session?: SessionRef | typeof controlMarker | undefined;
+  /** The first command's number in its session. Defaults to its sequence number in the ring. */
+  readonly firstSessionSequence?: number | undefined;
+  /** Set if the call is a single command that needs a slot to itself. */
+  readonly placement?: Placement | undefined;
+}
+
 /** The commands that were added together, which have the sequence numbers [from, to). */
 export interface Call {
   readonly from: number;
@@ -27,13 +37,14 @@ export interface Call {
   readonly session: SessionRef | typeof controlMarker | undefined;
   /** Add this to a command's sequence number in the ring to get its number in the session. */
   readonly sessionSequenceDelta: number;
+  readonly placement: Placement;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;
 }
 
 export class ProposalRing {
-  /** Whether each command is queued, sent or done; see the constants in proposal-queue.ts. */
+  /** Whether each command is queued, sent or done; see the constants in pending-commands.ts. */
   states = new Uint8Array(0);
   /** The application version that each command requires; 0 for any. */
   versions = new Uint32Array(0);

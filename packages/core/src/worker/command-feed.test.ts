@@ -94,7 +94,7 @@ test('binds commands to the current leader and holds them while there is none', 
   propose(1);
   feed.pump();
   expect(drain()).toEqual([]);
-  expect(application.commands.queuedCount).toBe(1);
+  expect(application.commands.pending.queuedCount).toBe(1);
   setLeader(1);
   feed.pump();
   setLeader(2);
@@ -134,7 +134,7 @@ test('sends no more than the staging limit and keeps the rest queued', () => {
   for (let i = 0; i < 10; i += 1) propose(400);
   feed.pump();
   expect(drain()).toHaveLength(3);
-  expect(application.commands.queuedCount).toBe(7);
+  expect(application.commands.pending.queuedCount).toBe(7);
   feed.pump();
   expect(drain()).toEqual([]);
   staged.takeSubBatches(ballot(1), 1, 1);

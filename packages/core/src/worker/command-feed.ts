@@ -112,7 +112,11 @@ export class CommandFeed {
     const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
     commands.abandonOlderBallots(progress.highestBatchBallot);
-    while (this.#flushSubBatches() && commands.queuedCount > 0 && credit.availableBytes > 0) {
+    while (
+      this.#flushSubBatches() &&
+      commands.pending.queuedCount > 0 &&
+      credit.availableBytes > 0
+    ) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;
       const { payloadBytesMax } = progress.settings;

@@ -51,9 +51,9 @@ test('a resolved command is not resent with the commands around it (P9)', () => 
   const { proposals, listener } = createFixture();
   proposals.add([command, command, command], listener, Infinity);
   proposals.takeSubBatch(ballot(1, 2), 3, 100);
-  proposals.resolve(2, command);
+  proposals.pending.resolve(2, command);
   proposals.abandonOlderBallots(ballot(2, 3));
-  expect(proposals.queuedCount).toBe(2);
+  expect(proposals.pending.queuedCount).toBe(2);
   const sent = [1, 2].map(() => proposals.takeSubBatch(ballot(2, 3), 3, 100));
   const sequences = sent.map((bytes) => bytes && checkSubBatch(bytes).firstSequence);
   expect(sequences).toEqual([1, 3]);
@@ -63,7 +63,7 @@ test('cancelling a command reports an unknown outcome if it was already sent', (
   const { proposals, listener, outcomes } = createFixture();
   proposals.add([command, command], listener, Infinity);
   proposals.takeSubBatch(ballot(1, 2), 1, 100);
-  for (const sequence of [1, 2]) proposals.cancel(sequence, 'cancelled');
+  for (const sequence of [1, 2]) proposals.pending.cancel(sequence, 'cancelled');
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_ABORTED not-executed']);
 });
 

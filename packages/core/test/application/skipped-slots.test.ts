@@ -57,7 +57,7 @@ test('rejects a pending command in a skipped slot as not executed', () => {
   const localSubBatch = proposals.takeSubBatch(ballot(1, 1), 1, 100) as Uint8Array;
   runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSubBatch('x'), localSubBatch]), true);
   expect(outcomes).toEqual(['0 RSL_SLOT_SKIPPED not-executed']);
-  expect([proposals.pendingCount, proposals.queuedCount]).toEqual([1, 1]);
+  expect([proposals.pending.count, proposals.pending.queuedCount]).toEqual([1, 1]);
 });
 
 test('reports an unknown outcome for a resent session command from a skipped slot', () => {
@@ -69,7 +69,7 @@ test('reports an unknown outcome for a resent session command from a skipped slo
   const session = { slot: 1, offset: 0, firstSequence: 1, acknowledged: 0 };
   const header = { origin: 2, runId: 3, firstSequence: 2, session };
   runner.execute(2, sealBatch(0, ballot(1, 2), [encodeSubBatch(header, [command('a')])]), false);
-  proposals.add([command('a')], listener, Infinity, session, 1);
+  proposals.add([command('a')], listener, Infinity, { session });
   const resent = proposals.takeSubBatch(ballot(1, 2), 1, 100) as Uint8Array;
   runner.execute(3, sealBatch(0, ballot(1, 2), [resent]), true);
   expect(executed.filter((text) => text.includes('a'))).toEqual([]);

@@ -68,7 +68,7 @@ testViolation('proposals-1: a sub-batch has at least one command', () => {
 testViolation('proposals-2: only a sent command has a result', () => {
   const queue = createQueue();
   const sequence = queue.add([new Uint8Array(8)], ignoreResults, 100);
-  queue.resolve(sequence, new Uint8Array(0));
+  queue.pending.resolve(sequence, new Uint8Array(0));
 });
 
 testViolation('executed-1: slots execute in order (P7)', () => {

@@ -147,7 +147,7 @@ test(
           );
         }
         // Every command was eventually sent. Without an election, all of them must have arrived.
-        assert.equal(fixture.proposals.queuedCount, 0);
+        assert.equal(fixture.proposals.pending.queuedCount, 0);
         if (fixture.taken.size === 1 && !history.some((a) => a.kind === 'elect')) {
           assert.deepEqual(
             received,

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api/api.ts';
 import { checkSubBatch } from '../../src/codec/sub-batch.ts';
 import type { RslError } from '../../src/errors/errors.ts';
-import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { deadlineError, ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
@@ -90,7 +90,7 @@ class QueueTester {
     if (action.kind === 'cancel') {
       const command = this.#commands[action.index % Math.max(1, this.#commands.length)];
       if (command === undefined) return;
-      this.#proposals.cancel(command.sequence, 'canceled by the test');
+      this.#proposals.pending.cancel(command.sequence, 'canceled by the test');
       this.#settle(command, abortOutcomeOf(command));
     }
     if (action.kind === 'requeue') {
@@ -101,7 +101,7 @@ class QueueTester {
     }
     if (action.kind === 'expire') {
       this.#nowMs += action.ms;
-      this.#proposals.expire(this.#nowMs);
+      this.#proposals.pending.expire(this.#nowMs, deadlineError);
       for (const c of this.#commands) {
         if (c.deadlineMs <= this.#nowMs) this.#settle(c, abortOutcomeOf(c));
       }
@@ -110,7 +110,7 @@ class QueueTester {
   }
 
   close(): void {
-    this.#proposals.onReplicaStopped(undefined);
+    this.#proposals.pending.rejectEach((mayExecute) => deadlineError(mayExecute));
     for (const c of this.#commands) this.#settle(c, abortOutcomeOf(c));
     this.#compare();
   }
@@ -191,8 +191,8 @@ class QueueTester {
     const sent = this.#commands.filter((c) => c.round > 0);
     const command = sent[sentIndex % Math.max(1, sent.length)];
     if (command === undefined || command.state === 'queued') return;
-    assert.equal(this.#proposals.isPending(command.sequence), command.state !== 'done');
-    this.#proposals.resolve(command.sequence, new Uint8Array(0));
+    assert.equal(this.#proposals.pending.isPending(command.sequence), command.state !== 'done');
+    this.#proposals.pending.resolve(command.sequence, new Uint8Array(0));
     this.#settle(command, 'result');
   }
 
@@ -206,10 +206,13 @@ class QueueTester {
     const mismatch = this.#commands.find((c) => c.reportedOutcome !== c.expectedOutcome);
     assert.equal(mismatch, undefined, 'a caller did not receive the expected outcome');
     const pending = this.#commands.filter((c) => c.state !== 'done');
-    assert.equal(this.#proposals.pendingCount, pending.length);
-    assert.equal(this.#proposals.queuedCount, pending.filter((c) => c.state === 'queued').length);
+    assert.equal(this.#proposals.pending.count, pending.length);
     assert.equal(
-      this.#proposals.pendingBytes,
+      this.#proposals.pending.queuedCount,
+      pending.filter((c) => c.state === 'queued').length,
+    );
+    assert.equal(
+      this.#proposals.pending.bytes,
       pending.reduce((sum, c) => sum + c.bytes, 0),
     );
   }

@@ -292,7 +292,8 @@ class History {
     const { session } = headerFieldsOf(modelSubBatch);
     const sessionOrMarker = modelSubBatch.kind === 'control' ? controlMarker : session;
     const { proposals } = this.local;
-    proposals.add(commands, sink, 1e9, sessionOrMarker, session?.firstSequence);
+    const tag = { session: sessionOrMarker, firstSessionSequence: session?.firstSequence } as const;
+    proposals.add(commands, sink, 1e9, tag);
     return proposals.takeSubBatch(batchBallot, commands.length, 1e6) as Uint8Array;
   }
 }

@@ -1,0 +1,350 @@
+/**
+ * Holds each command until its result arrives, with no object, promise or closure per command. A
+ * command gets a sequence number ("sequence"), is queued, and is then sent, possibly several times.
+ * Commands added together form a *call*. Both replicas and remote clients use this class.
+ *
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
+ */
+import { copyBytes } from '@rsl/bytes';
+import { ensures, requires } from '@rsl/contracts';
+import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts';
+import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
+import type { Limits } from '../limits.ts';
+import { commandCountOf, isPacked } from './command-list.ts';
+import { type Call, controlMarker, ProposalRing, type ProposalTag } from './proposal-ring.ts';
+
+const stateDone = 0;
+/** Waiting to be sent, and known not to have executed. */
+const stateQueued = 1;
+/** Sent, so it may execute. */
+const stateSent = 2;
+/** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
+const stateResend = 3;
+
+const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
+
+export interface PendingCommandsOptions {
+  readonly limits: Pick<Limits, 'pendingBytesMax' | 'pendingCommandsMax'>;
+  /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
+  readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
+}
+
+export class PendingCommands {
+  readonly ring = new ProposalRing();
+  readonly #options: PendingCommandsOptions;
+  /** The lowest sequence that is not done. */
+  #head = 1;
+  /** The next sequence to assign. */
+  #tail = 1;
+  /** Where the search for the next command to send starts. No lower sequence is queued. */
+  #cursor = 1;
+  #queuedCount = 0;
+  #count = 0;
+  #bytes = 0;
+  #nextDeadlineMs = Infinity;
+  /**
+   * The pending commands that were resent although an earlier attempt may have executed, or may
+   * still execute.
+   */
+  readonly #possiblyExecuted = new Set<number>();
+
+  constructor(options: PendingCommandsOptions) {
+    this.#options = options;
+  }
+
+  get queuedCount(): number {
+    return this.#queuedCount;
+  }
+
+  /** Every sequence up to this one has been resolved or rejected. */
+  get doneThrough(): number {
+    return this.#head - 1;
+  }
+
+  /** The lowest queued sequence. If no command is queued, the next sequence to be assigned. */
+  get firstQueued(): number {
+    if (this.#queuedCount === 0) return this.#tail;
+    while (!this.isQueued(this.#cursor)) this.#cursor += 1;
+    return this.#cursor;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /**
+   * Adds all commands, whose total size is `bytes`, and returns the first sequence. If they do not
+   * fit, adds none and throws RSL_OVERLOADED.
+   */
+  add(
+    commands: CommandList,
+    bytes: number,
+    listener: ResultListener,
+    deadlineMs: number,
+    tag: ProposalTag | undefined,
+  ): number {
+    const count = commandCountOf(commands);
+    this.#checkRoom(count, bytes);
+    const first = this.#tail;
+    if (count === 0) return first;
+    const call: Call = {
+      from: first,
+      to: first + count,
+      listener,
+      deadlineMs,
+      session: tag?.session,
+      sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
+      placement: tag?.placement ?? 'shared',
+      packed: isPacked(commands) ? commands.bytes : undefined,
+      pendingCount: count,
+    };
+    this.ring.ensureCapacity(this.#head, this.#tail, count);
+    this.ring.put(call, commands, stateQueued);
+    if (call.session !== controlMarker) this.#readVersions(call);
+    this.#tail += count;
+    this.#queuedCount += count;
+    this.#count += count;
+    this.#bytes += bytes;
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
+    return first;
+  }
+
+  #readVersions(call: Call): void {
+    const { versionOf } = this.#options;
+    if (versionOf === undefined) return;
+    try {
+      this.ring.readVersions(call, versionOf);
+    } catch (error) {
+      this.ring.release(call, call.from, call.to, stateDone);
+      throw error;
+    }
+  }
+
+  #checkRoom(count: number, bytes: number): void {
+    const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
+    // An empty queue accepts a single command even above `pendingBytesMax`. Otherwise such a
+    // command could never run.
+    const isOnlyCommand = count === 1 && this.#count === 0;
+    // The error advises splitting an oversized call, which is impossible with a single command.
+    const splittableBytes = count > 1 ? bytes : 0;
+    if (this.#bytes + bytes > pendingBytesMax && !isOnlyCommand)
+      throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
+    // Finished commands still occupy the ring until all older commands have finished too.
+    if (this.#tail - this.#head + count > pendingCommandsMax)
+      throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
+  }
+
+  isPending(sequence: number): boolean {
+    return this.#stateOf(sequence) !== stateDone;
+  }
+
+  /** True if the command is waiting to be sent or resent. */
+  isQueued(sequence: number): boolean {
+    return isQueued(this.#stateOf(sequence));
+  }
+
+  /**
+   * True if the command was never sent, or was requeued as not executed. A result for such a
+   * command would be a protocol error.
+   */
+  isUnsent(sequence: number): boolean {
+    return sequence >= this.#tail || this.#stateOf(sequence) === stateQueued;
+  }
+
+  #stateOf(sequence: number): number {
+    if (sequence < this.#head || sequence >= this.#tail) return stateDone;
+    return this.ring.states[this.ring.indexOf(sequence)] as number;
+  }
+
+  /** Marks the commands [from, to) as sent. They must be the first queued commands. */
+  markSent(from: number, to: number): void {
+    for (let s = from; s < to; s += 1) this.ring.states[this.ring.indexOf(s)] = stateSent;
+    this.#queuedCount -= to - from;
+    this.#cursor = to;
+  }
+
+  /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */
+  resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
+    if (!this.isPending(sequence)) return;
+    requires(() => !this.isUnsent(sequence), 'proposals-2: only a sent command has a result');
+    if (this.isQueued(sequence)) this.#queuedCount -= 1;
+    const call = this.ring.callOf(sequence);
+    this.#finish(call, sequence, sequence + 1);
+    deliver(call.listener, sequence - call.from, bytes, start, end);
+  }
+
+  /**
+   * Like `resolve`, for `count` commands from `first` on. Their results are adjacent in `bytes`,
+   * starting at `offsets[firstResult]`. Commands of the same call are all marked as done before any
+   * result is delivered. A listener that closes the replica therefore still receives the remaining
+   * results.
+   */
+  resolveRange(
+    first: number,
+    count: number,
+    { bytes, offsets }: PackedCommands,
+    firstResult = 0,
+  ): void {
+    for (let s = first, i = firstResult, end = first + count; s < end; ) {
+      const to = this.#endOfSentRun(s, end);
+      if (to === s) {
+        this.resolve(s, bytes, offsets[i], offsets[i + 1]);
+        s += 1;
+        i += 1;
+        continue;
+      }
+      const call = this.ring.callOf(s);
+      this.#finish(call, s, to);
+      for (; s < to; s += 1, i += 1)
+        deliver(
+          call.listener,
+          s - call.from,
+          bytes,
+          offsets[i] as number,
+          offsets[i + 1] as number,
+        );
+    }
+  }
+
+  /**
+   * Returns the exclusive end of the run of sent commands that starts at `from`. The run stays
+   * within one call, and ends at `to` at the latest.
+   */
+  #endOfSentRun(from: number, to: number): number {
+    if (!this.isPending(from)) return from;
+    const ring = this.ring;
+    const end = Math.min(to, ring.callOf(from).to);
+    let s = from;
+    while (s < end && ring.states[ring.indexOf(s)] === stateSent) s += 1;
+    return s;
+  }
+
+  /**
+   * Fails a command whose latest attempt was refused. If an earlier attempt may have executed, a
+   * `not-executed` error is replaced by an error with an unknown outcome.
+   */
+  reject(sequence: number, error: RslError): void {
+    if (!this.isPending(sequence)) return;
+    // RSL_SLOT_SKIPPED means that an operator chose to skip the command's slot.
+    // After that error, no other attempt can execute either: the session has recorded the
+    // command's number as used.
+    const isLatestAttemptOnly =
+      error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
+    const isUnknown = isLatestAttemptOnly && this.#possiblyExecuted.has(sequence);
+    this.#fail(sequence, isUnknown ? earlierAttemptError(error) : error);
+  }
+
+  /**
+   * Queues a command again, if it is currently sent. Unless the latest attempt is known never to
+   * execute, the command must have a session.
+   */
+  requeue(sequence: number, latestAttempt: 'not-executed' | 'unknown'): void {
+    if (this.#stateOf(sequence) !== stateSent) return;
+    requires(
+      () => latestAttempt === 'not-executed' || this.ring.callOf(sequence).session !== undefined,
+      'proposals-5: a command that may have executed is resent only under a session (P9)',
+    );
+    if (latestAttempt === 'unknown') this.#possiblyExecuted.add(sequence);
+    const state = this.#possiblyExecuted.has(sequence) ? stateResend : stateQueued;
+    this.ring.states[this.ring.indexOf(sequence)] = state;
+    this.#queuedCount += 1;
+    this.#cursor = Math.min(this.#cursor, sequence);
+  }
+
+  /** Requeues the sent commands that have a session or are the library's own. */
+  resendSessionCommands(): void {
+    for (let s = this.#head; s < this.#tail; s += 1)
+      if (this.isPending(s) && this.ring.callOf(s).session !== undefined)
+        this.requeue(s, 'unknown');
+  }
+
+  /** Fails overdue commands. `errorFor` is told whether the command may execute. */
+  expire(nowMs: number, errorFor: (mayExecute: boolean) => RslError): void {
+    if (nowMs < this.#nextDeadlineMs) return;
+    let next = Infinity;
+    const expired: number[] = [];
+    for (let s = this.#head; s < this.#tail; s += 1) {
+      if (!this.isPending(s)) continue;
+      const { deadlineMs } = this.ring.callOf(s);
+      if (deadlineMs <= nowMs) expired.push(s);
+      else next = Math.min(next, deadlineMs);
+    }
+    this.#nextDeadlineMs = next;
+    // A listener may synchronously cancel other commands, so check each one again.
+    for (const s of expired) if (this.isPending(s)) this.#fail(s, errorFor(!this.isUnsent(s)));
+  }
+
+  cancel(sequence: number, reason: unknown): void {
+    if (!this.isPending(sequence)) return;
+    const message = 'aborted after the command was proposed; it may still execute';
+    if (this.isUnsent(sequence)) this.#fail(sequence, abortedError(reason));
+    else this.#fail(sequence, new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: reason }));
+  }
+
+  /** Fails each pending command for which `errorFor` returns an error. */
+  rejectEach(errorFor: (mayExecute: boolean, sequence: number) => RslError | undefined): void {
+    for (let s = this.#head, end = this.#tail; s < end; s += 1) {
+      const error = this.isPending(s) ? errorFor(!this.isUnsent(s), s) : undefined;
+      if (error !== undefined) this.#fail(s, error);
+    }
+  }
+
+  #fail(sequence: number, error: RslError): void {
+    if (this.isQueued(sequence)) this.#queuedCount -= 1;
+    const call = this.ring.callOf(sequence);
+    this.#finish(call, sequence, sequence + 1);
+    call.listener.error(sequence - call.from, error);
+  }
+
+  /** Marks the commands [from, to) as done. They must be pending and belong to `call`. */
+  #finish(call: Call, from: number, to: number): void {
+    this.#bytes -= this.ring.release(call, from, to, stateDone);
+    this.#count -= to - from;
+    for (let s = from; s < to && this.#possiblyExecuted.size > 0; s += 1)
+      this.#possiblyExecuted.delete(s);
+    if (this.#head === from) this.#head = to;
+    while (this.#head < this.#tail && !this.isPending(this.#head)) this.#head += 1;
+    this.#cursor = Math.max(this.#cursor, this.#head);
+    ensures(() => this.#count >= 0 && this.#bytes >= 0, 'proposals-3: each command finishes once');
+    ensures(
+      () => this.#bytes === 0,
+      'proposals-4: no bytes are pending when no commands are',
+      () => this.#count === 0,
+    );
+  }
+}
+
+function deliver(
+  listener: ResultListener,
+  index: number,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): void {
+  if (listener.resultRange === undefined) listener.result(index, copyBytes(bytes, start, end));
+  else listener.resultRange(index, bytes, start, end);
+}
+
+const earlierAttemptError = (cause: RslError): RslError =>
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
+    `the resent command was rejected, but an earlier attempt may have executed: ${cause.message}`,
+    { cause },
+  );
+
+/**
+ * Returns the error for a full queue. `callSize` is the size of the refused call, in the same unit
+ * as `max`. If the call alone exceeds `max`, a retry cannot help, so the message advises a smaller
+ * call.
+ */
+function pendingLimitError(limit: string, max: number, callSize: number): OverloadedError {
+  const message =
+    callSize > max
+      ? `the commands of one call exceed ${limit} (${callSize} > ${max}); submit fewer at a time`
+      : `too many pending commands (${limit} = ${max}); retry with backoff`;
+  return new OverloadedError(limit, message);
+}

@@ -1,0 +1,123 @@
+/**
+ * The sending side of a remote client's commands. Numbers the commands within the client's session,
+ * and hands them out as *sub-batches* (encoded runs of commands). The session ensures that a resent
+ * command executes at most once. @rsl/client does the I/O, and decides when to retry.
+ */
+import type { CommandList, ResultListener } from '../api/api.ts';
+import { commandTooLargeError, type RslError } from '../errors/errors.ts';
+import type { Limits } from '../limits.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
+import { decodeSessionKey } from '../sessions/control.ts';
+import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
+import { sessionLimits } from '../sessions/session-limits.ts';
+import { commandSizesOf } from './command-list.ts';
+import { PendingCommands } from './pending-commands.ts';
+import { ProposalApi, type ProposalSink } from './proposal-api.ts';
+import type { ProposalTag } from './proposal-ring.ts';
+import { rawCodec } from './raw-codec.ts';
+import { SubBatchPacker } from './sub-batch-packer.ts';
+
+type QueueLimits = Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
+
+interface SessionSenderOptions<C, R> {
+  readonly group: string;
+  /** Defaults to raw bytes. */
+  readonly codec?: CommandCodec<C, R> | undefined;
+  readonly limits: QueueLimits;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly throwIfClosed: () => void;
+  readonly onQueued: () => void;
+}
+
+export class SessionSender<C, R> implements ProposalSink {
+  /** Accepts the calls of the client's user, exactly as on a replica. */
+  readonly api: ProposalApi<C, R>;
+  /** The commands that await an outcome, by their numbers in the session. */
+  readonly pending: PendingCommands;
+  readonly #options: SessionSenderOptions<C, R>;
+  readonly #packer: SubBatchPacker;
+  /** Shared by all calls, so unsent commands move to the next session. `slot` is 0 if none. */
+  readonly #tag = { session: { slot: 0, offset: 0, acknowledged: 0 } };
+  /** The limits of the replica that the client last connected to. */
+  #replicaLimits: QueueLimits;
+
+  constructor(options: SessionSenderOptions<C, R>) {
+    const { clock, codec = rawCodec<C, R>(), group, limits, logger } = options;
+    this.#options = options;
+    this.#replicaLimits = limits;
+    this.pending = new PendingCommands({ limits });
+    // The origin and the run ID identify a replica, so a client has neither.
+    this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
+    const source = { group, replica: undefined };
+    this.api = new ProposalApi({ target: this, codec, clock, logger, source });
+  }
+
+  get session(): SessionId | undefined {
+    return this.#tag.session.slot === 0 ? undefined : sessionIdOf(this.#tag.session);
+  }
+
+  isCurrentSession({ slot, offset }: SessionKey): boolean {
+    return slot === this.#tag.session.slot && offset === this.#tag.session.offset;
+  }
+
+  propose(
+    commands: CommandList,
+    listener: ResultListener,
+    deadlineMs: number,
+    tag?: ProposalTag,
+  ): number {
+    const { limits, onQueued, throwIfClosed } = this.#options;
+    throwIfClosed();
+    const [bytes, largest] = commandSizesOf(commands);
+    const bytesMax = Math.min(limits.commandBytesMax, this.#replicaLimits.commandBytesMax);
+    if (largest > bytesMax) throw commandTooLargeError(largest, bytesMax);
+    const sessionTag = tag === undefined ? this.#tag : { ...tag, ...this.#tag };
+    const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
+    onQueued();
+    return first;
+  }
+
+  cancel(sequence: number, reason: unknown): void {
+    this.pending.cancel(sequence, reason);
+  }
+
+  /** Requeues the commands that were sent on earlier connections, where they may have executed. */
+  onConnected(replicaLimits: QueueLimits): void {
+    this.#replicaLimits = replicaLimits;
+    this.pending.resendSessionCommands();
+  }
+
+  /** `key` is the result of `encodeSessionId`. Throws RSL_FRAME_INVALID if it is malformed. */
+  onSessionOpened(key: Uint8Array): void {
+    Object.assign(this.#tag.session, decodeSessionKey(key));
+  }
+
+  /** Fails the commands sent in the expired session, because their outcome cannot be determined. */
+  onSessionExpired(error: RslError): void {
+    this.#tag.session.slot = 0;
+    this.pending.rejectEach((mayExecute) => (mayExecute ? error : undefined));
+  }
+
+  /** Encodes the next commands and marks them as sent. Call it only while there is a session. */
+  takeSubBatch(commandsMax: number, bytesMax: number): Uint8Array | undefined {
+    const { doneThrough, firstQueued, queuedCount } = this.pending;
+    this.#tag.session.acknowledged = doneThrough;
+    const windowRemaining = doneThrough + this.#windowSize + 1 - firstQueued;
+    if (queuedCount === 0 || windowRemaining <= 0) return undefined;
+    return this.#packer.pack(Math.min(windowRemaining, commandsMax), bytesMax);
+  }
+
+  /**
+   * The number of commands that may be sent past the last acknowledged result. More would be
+   * refused, because they would exceed the session's window or overflow the replica's queue.
+   */
+  get #windowSize(): number {
+    const { pendingBytesMax, pendingCommandsMax } = this.#replicaLimits;
+    const averageBytes = Math.max(1, this.pending.bytes / Math.max(1, this.pending.count));
+    const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
+    return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
+  }
+}
