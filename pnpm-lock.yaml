@@ -403,6 +403,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../../packages/contracts
+      '@rsl/peering':
+        specifier: workspace:*
+        version: link:../../packages/peering
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
@@ -726,6 +729,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/storage':
+        specifier: workspace:*
+        version: link:../storage
 
   packages/transport-rdma:
     dependencies:

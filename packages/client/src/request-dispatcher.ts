@@ -34,7 +34,7 @@ import { ReplicaConnection } from './replica-connection.ts';
 import { ResponseTimeout } from './response-timeout.ts';
 import { fromWireError } from './wire-error.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
-import { PendingRequests } from './pending-requests.ts';
+import { PendingRequests, tooLargeError } from './pending-requests.ts';
 
 export interface RequestDispatcherOptions<C, R>
   extends ResolvedClientOptions,
@@ -85,19 +85,11 @@ export class RequestDispatcher<C, R> {
 
   constructor(options: RequestDispatcherOptions<C, R>) {
     this.#options = options;
-    const { clock, codec, group, limits, logger } = options;
+    const { clock, limits, logger } = options;
     this.#responseTimeout = new ResponseTimeout(options.timings);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const onQueued = (): void => this.#scheduleSend();
-    this.#sender = new SessionSender({
-      group,
-      codec,
-      limits,
-      clock,
-      logger,
-      throwIfClosed,
-      onQueued,
-    });
+    this.#sender = new SessionSender(options, { throwIfClosed, onQueued });
     this.calls = this.#sender.api;
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
@@ -413,7 +405,7 @@ export class RequestDispatcher<C, R> {
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       const { count, firstSequence } = decodeSubBatch(message.subBatch).header;
-      if (count === 1) this.#sender.pending.reject(firstSequence, tooLargeError(error));
+      if (count === 1) this.#sender.pending.reject(firstSequence, tooLargeError('command', error));
       else {
         this.#frameBytesMax = message.subBatch.length >> 1;
         for (let i = 0; i < count; i += 1)
@@ -459,10 +451,3 @@ function slotNotReachedError(slot: number): RslError {
   const advice = 'increase the timeout or read from another replica';
   return new RslError('RSL_SLOT_NOT_REACHED', `timed out waiting for slot ${slot}; ${advice}`);
 }
-
-const tooLargeError = (cause: Error): RslError =>
-  new RslError(
-    'RSL_COMMAND_TOO_LARGE',
-    `the command is too large for this connection: ${cause.message}`,
-    { cause },
-  );

@@ -5,6 +5,7 @@
  */
 export { ReplicaEventQueue } from './api/events.ts';
 export type { MulticallTarget } from './api/multicall-target.ts';
+export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
 export { checkUnchangedSinceSaveBegan, currentChangeStamp } from './application/late-freeze.ts';
@@ -42,21 +43,23 @@ export {
   mergeWithDefaults,
   type ResolvedOptions,
 } from './options/options.ts';
-export { checkOptionNames, type OptionNames, suggestName } from './options/suggest.ts';
+export {
+  checkOptionNames,
+  type OptionNames,
+  suggestName,
+  withInternalOptions,
+} from './options/suggest.ts';
 export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
 export { sameInitialState } from './paxos/membership.ts';
 export { Quorum } from './paxos/quorum.ts';
-export { callListener, guardLogger } from './ports/guarded-logger.ts';
-export { startHelperProcess } from './ports/helper-process.ts';
-export { LogSink } from './ports/log-sink.ts';
-export { checkRole } from './ports/roles.ts';
-export { resolveLogger } from './ports/stderr-logger.ts';
-export { systemClock } from './ports/system-clock.ts';
-export { systemRandom } from './ports/system-random.ts';
-export { resolveWorkerModule, workerEntryOf } from './ports/worker-entry.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
 export { SessionSender } from './proposals/session-sender.ts';
+export { callListener } from './system/guarded-logger.ts';
+export { resolveLogger } from './system/stderr-logger.ts';
+export { systemClock } from './system/system-clock.ts';
+export { systemRandom } from './system/system-random.ts';
+export { resolveWorkerModule, workerEntryOf } from './system/worker-entry.ts';
 export { EngineWorker } from './worker/engine-worker.ts';
 export { startWorkerEngine } from './worker/start-worker-engine.ts';
 export { transferListOf } from './worker/transfer-list.ts';

@@ -49,41 +49,32 @@ export interface ProposalApiOptions<C, R> {
 }
 
 export class ProposalApi<C, R> {
-  readonly #target: ProposalSink;
-  readonly #codec: CommandCodec<C, R>;
-  readonly #clock: Clock;
-  readonly #logger: Logger;
-  readonly #source: DiagnosticSource;
-  readonly #startSample: (count: number) => LatencySampler | undefined;
+  readonly #options: ProposalApiOptions<C, R>;
   #flushHeldCommands: (() => void) | undefined;
 
-  constructor({ target, codec, clock, logger, source, startSample }: ProposalApiOptions<C, R>) {
-    this.#target = target;
-    this.#codec = codec;
-    this.#clock = clock;
-    this.#logger = logger;
-    this.#source = source;
-    this.#startSample = startSample ?? (() => undefined);
+  constructor(options: ProposalApiOptions<C, R>) {
+    this.#options = options;
   }
 
   /** Proposes one command. In a session, `tag()` assigns the command its number in that session. */
   propose(command: C, options: ProposeOptions = noOptions, tag?: () => ProposalTag): Promise<R> {
     return commandChannel.hasSubscribers
       ? this.#proposeTraced(command, options, tag)
-      : this.#proposeWithCodec(command, this.#codec, options, tag);
+      : this.#proposeWithCodec(command, this.#options.codec, options, tag);
   }
 
   /** A separate method, because a closure in `propose` would allocate even when tracing is off. */
   #proposeTraced(command: C, options: ProposeOptions, tag?: () => ProposalTag): Promise<R> {
     const message = { ...this.describeCall(command), command };
-    const run = (): Promise<R> => this.#proposeWithCodec(command, this.#codec, options, tag);
+    const run = (): Promise<R> =>
+      this.#proposeWithCodec(command, this.#options.codec, options, tag);
     return commandChannel.tracePromise(run, message);
   }
 
   /** Returns the fields that identify a command or query on a diagnostics channel. */
   describeCall(call: unknown): DiagnosticSource & { readonly name: string | undefined } {
     const name = (call as { readonly name?: unknown } | null | undefined)?.name;
-    return { ...this.#source, name: typeof name === 'string' ? name : undefined };
+    return { ...this.#options.source, name: typeof name === 'string' ? name : undefined };
   }
 
   proposeEncoded<T>(
@@ -113,10 +104,10 @@ export class ProposalApi<C, R> {
       if (signal?.aborted) throw abortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = codec.encodeCommand(command);
-      const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);
+      const listener = new AwaitedResult(codec, this.#options.startSample?.(1), resolve, reject);
       const fullTag = placement === undefined ? tag?.() : { ...tag?.(), placement };
       const sequence = this.#propose([bytes], listener, deadlineMs, fullTag);
-      if (signal) listener.cancelOn(signal, this.#target, sequence);
+      if (signal) listener.cancelOn(signal, this.#options.target, sequence);
     });
   }
 
@@ -130,15 +121,15 @@ export class ProposalApi<C, R> {
     const deadlineMs = this.computeDeadline(options.timeoutMs);
     const listener = new GuardedResultListener(
       results,
-      this.#startSample(commandCountOf(commands)),
-      this.#logger,
+      this.#options.startSample?.(commandCountOf(commands)),
+      this.#options.logger,
     );
     this.#propose(commands, listener, deadlineMs, tag);
   }
 
   /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
   guardListener(results: ResultListener): Required<ResultListener> {
-    return new GuardedResultListener(results, undefined, this.#logger);
+    return new GuardedResultListener(results, undefined, this.#options.logger);
   }
 
   /**
@@ -157,7 +148,7 @@ export class ProposalApi<C, R> {
   }
 
   computeDeadline(timeoutMs?: number): number {
-    return this.#clock.nowMs() + timeoutOf(timeoutMs);
+    return this.#options.clock.nowMs() + timeoutOf(timeoutMs);
   }
 
   #propose(
@@ -167,6 +158,6 @@ export class ProposalApi<C, R> {
     tag?: ProposalTag,
   ): number {
     if (this.#flushHeldCommands !== undefined) this.#runPendingFlush();
-    return this.#target.propose(commands, listener, deadlineMs, tag);
+    return this.#options.target.propose(commands, listener, deadlineMs, tag);
   }
 }

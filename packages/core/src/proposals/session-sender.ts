@@ -28,8 +28,12 @@ interface SessionSenderOptions<C, R> {
   readonly limits: QueueLimits;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly throwIfClosed: () => void;
-  readonly onQueued: () => void;
+}
+
+/** Called before and after each call's commands are queued. */
+interface SessionSenderHooks {
+  throwIfClosed(): void;
+  onQueued(): void;
 }
 
 export class SessionSender<C, R> implements ProposalSink {
@@ -37,16 +41,18 @@ export class SessionSender<C, R> implements ProposalSink {
   readonly api: ProposalApi<C, R>;
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
-  readonly #options: SessionSenderOptions<C, R>;
+  readonly #commandBytesMax: number;
+  readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
   /** Shared by all calls, so unsent commands move to the next session. `slot` is 0 if none. */
   readonly #tag = { session: { slot: 0, offset: 0, acknowledged: 0 } };
   /** The limits of the replica that the client last connected to. */
   #replicaLimits: QueueLimits;
 
-  constructor(options: SessionSenderOptions<C, R>) {
+  constructor(options: SessionSenderOptions<C, R>, hooks: SessionSenderHooks) {
     const { clock, codec = rawCodec<C, R>(), group, limits, logger } = options;
-    this.#options = options;
+    this.#commandBytesMax = limits.commandBytesMax;
+    this.#hooks = hooks;
     this.#replicaLimits = limits;
     this.pending = new PendingCommands({ limits });
     // The origin and the run ID identify a replica, so a client has neither.
@@ -69,14 +75,13 @@ export class SessionSender<C, R> implements ProposalSink {
     deadlineMs: number,
     tag?: ProposalTag,
   ): number {
-    const { limits, onQueued, throwIfClosed } = this.#options;
-    throwIfClosed();
+    this.#hooks.throwIfClosed();
     const [bytes, largest] = commandSizesOf(commands);
-    const bytesMax = Math.min(limits.commandBytesMax, this.#replicaLimits.commandBytesMax);
+    const bytesMax = Math.min(this.#commandBytesMax, this.#replicaLimits.commandBytesMax);
     if (largest > bytesMax) throw commandTooLargeError(largest, bytesMax);
     const sessionTag = tag === undefined ? this.#tag : { ...tag, ...this.#tag };
     const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
-    onQueued();
+    this.#hooks.onQueued();
     return first;
   }
 

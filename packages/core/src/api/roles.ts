@@ -1,15 +1,13 @@
 /** The order of the roles that a client can have. */
 import { RslError } from '../errors/errors.ts';
-import type { Role } from './client-transport.ts';
+import type { Role } from '../ports/client-transport.ts';
 
 /** Every role. Each one includes the rights of those before it. */
 export const roles: readonly Role[] = ['read-only', 'read-write', 'admin'];
 
-export const isRole = (value: unknown): value is Role => roles.includes(value as Role);
-
 /** True if `role` has the rights of `required`. False if `required` is not a known role. */
 export const hasRole = (role: Role, required: Role): boolean =>
-  isRole(required) && roles.indexOf(role) >= roles.indexOf(required);
+  roles.includes(required) && roles.indexOf(role) >= roles.indexOf(required);
 
 /**
  * Throws RSL_PERMISSION_DENIED unless `role` has the rights of `required`. `action` is the subject
