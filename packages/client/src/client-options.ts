@@ -11,7 +11,6 @@ import {
   sessionLimits,
 } from '@rsl/core';
 import {
-  callOptionNames,
   checkGroup,
   checkInteger,
   checkOptionNames,
@@ -127,6 +126,7 @@ export interface QueryOptions extends CallOptions {
   readonly consistency?: ReadLevel;
 }
 
+export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const queryOptionNames: OptionNames<QueryOptions> = {
   ...callOptionNames,
   consistency: true,
@@ -157,6 +157,9 @@ export interface ResolvedClientOptions {
   readonly allowPlaintext?: boolean | undefined;
 }
 
+const addFixedLimits = <T>(limits: T) => ({ ...fixedClientLimits, ...limits });
+const addFixedTimings = <T>(timings: T) => ({ ...defaultClientTimings, ...timings });
+
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
   checkOptionNames(options, clientOptionNames);
@@ -180,19 +183,13 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   }
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, (primary) => ({
-    ...fixedClientLimits,
-    ...primary,
-  }));
+  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, addFixedLimits);
   const { connectTimeoutMs } = defaultClientTimings;
   const timings = mergeWithDefaults(
     'timings',
     { connectTimeoutMs },
     options.timings,
-    (primary) => ({
-      ...defaultClientTimings,
-      ...primary,
-    }),
+    addFixedTimings,
   );
   const { allowPlaintext, auth } = options;
   return { limits, timings, ttlMs, connectTo, auth: auth && { ...auth }, allowPlaintext };

@@ -139,4 +139,4 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
-export { roles } from './api/roles.ts';
+export { hasRole, roles } from './api/roles.ts';

@@ -221,14 +221,8 @@ export function* iterateCommands(
   subBatch: Uint8Array,
   header: SubBatchHeader,
 ): Iterable<Uint8Array> {
-  const endOffsetsStart = subBatchHeaderBytesOf(header);
-  const commandsStart = endOffsetsStart + 4 * header.count;
-  let previousEnd = commandsStart;
-  for (let i = 0; i < header.count; i += 1) {
-    const end = commandsStart + u32At(subBatch, endOffsetsStart + 4 * i);
-    yield subBatch.subarray(previousEnd, end);
-    previousEnd = end;
-  }
+  const offsets = commandOffsetsOf(subBatch, header);
+  for (let i = 0; i < header.count; i += 1) yield subBatch.subarray(offsets[i], offsets[i + 1]);
 }
 
 /** Returns the start offset of each command, followed by the end offset of the last. */

@@ -37,7 +37,7 @@ import {
   suggestName,
 } from './suggest.ts';
 
-export const optionValueMax = 2 ** 31;
+const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
