@@ -3,4 +3,4 @@ import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 const entry = { main: 'src/main.ts', 'routed-tcp': 'src/scenarios/shared/routed-tcp.ts' };
 
-export default defineConfig(createBuildConfig({ entry, dts: false }));
+export default defineConfig(createBuildConfig({ entry }));

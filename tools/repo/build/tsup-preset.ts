@@ -1,5 +1,7 @@
 /** The tsup configuration that every published package shares. */
-import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import type { Options } from 'tsup';
 
 export type PackageBuildOptions = {
@@ -7,43 +9,67 @@ export type PackageBuildOptions = {
   readonly entry: Readonly<Record<string, string>>;
   /** Dependencies to bundle. Their licences are copied to dist/licenses. */
   readonly bundle?: readonly string[];
-  /** Whether to emit type declarations. Defaults to true. */
-  readonly dts?: boolean;
   readonly esbuildPlugins?: Options['esbuildPlugins'];
 };
 
 /**
- * Builds dist/production (without contracts), dist/development (with them) and dist/types.
- * `tsup --out-dir dist/production` builds only that folder.
+ * Builds the folder that `tsup --out-dir` names: dist/production (without contracts),
+ * dist/development (with them) or dist/types.
  */
 export function createBuildConfig(
   buildOptions: PackageBuildOptions,
-): (commandLine: Options) => Options[] {
-  const builds = [
-    configureJavaScript('production', buildOptions),
-    configureJavaScript('development', buildOptions),
-  ];
-  if (buildOptions.dts !== false) builds.push(configureDeclarations(buildOptions));
-  return ({ outDir }) => builds.filter((build) => outDir === undefined || build.outDir === outDir);
+): (commandLine: Options) => Options {
+  return ({ outDir }) => {
+    if (outDir === 'dist/production') return configureJavaScript('production', buildOptions);
+    if (outDir === 'dist/development') return configureJavaScript('development', buildOptions);
+    if (outDir === 'dist/types') return configureDeclarations(buildOptions);
+    throw new Error(`cannot build the folder ${outDir}; run \`npm run build\``);
+  };
 }
 
+/**
+ * TypeScript 7 emits the declarations, and tsup only bundles them. Given the sources, tsup would
+ * take ten times as long, because it compiles them again for each folder with an entry point.
+ */
 function configureDeclarations({ entry }: PackageBuildOptions): Options {
-  const compilerOptions = {
-    // Read other packages' declarations instead of checking their sources again.
-    customConditions: [],
-    // This package is not published, so the types that others re-export from it must be inlined.
-    paths: { '@rsl/storage/inspect': ['../storage/src/inspect/index.ts'] },
-    // TypeScript 6 warns about the baseUrl that tsup sets.
-    ignoreDeprecations: '6.0',
+  const root = resolve('../..');
+  // Git and all tools ignore this folder.
+  const outDir = resolve('.turbo/declarations');
+  const declarationOf = (source: string): string =>
+    join(outDir, relative(root, source)).replace(/\.ts$/, '.d.ts');
+  // This package is not published, so the types that others re-export from it must be inlined.
+  const inlined = join(root, 'packages/storage/src/inspect/index.ts');
+  const project = {
+    extends: resolve('tsconfig.json'),
+    include: [],
+    files: Object.values(entry).map((source) => resolve(source)),
+    compilerOptions: {
+      noEmit: false,
+      // `npm run typecheck` reports type errors.
+      noCheck: true,
+      declaration: true,
+      emitDeclarationOnly: true,
+      rootDir: root,
+      outDir,
+      // Read other packages' declarations instead of their sources.
+      customConditions: [],
+      paths: { '@rsl/storage/inspect': [inlined] },
+    },
   };
-  const dts = { only: true, compilerOptions };
+  rmSync(outDir, { recursive: true, force: true });
+  mkdirSync(outDir, { recursive: true });
+  writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(project));
+  const tsc = join(root, 'node_modules/typescript7/bin/tsc');
+  execFileSync(process.execPath, [tsc, '-p', outDir], { stdio: 'inherit' });
+
+  const declarations = Object.entries(entry).map(([name, file]) => [name, declarationOf(file)]);
+  const paths = { '@rsl/storage/inspect': [declarationOf(inlined)] };
   return {
-    entry: { ...entry },
-    outDir: 'dist/types',
+    entry: Object.fromEntries(declarations),
     format: 'esm',
     clean: true,
     silent: true,
-    dts,
+    dts: { only: true, compilerOptions: { customConditions: [], paths } },
   };
 }
 
@@ -54,7 +80,6 @@ function configureJavaScript(
   const bundle = buildOptions.bundle ?? [];
   return {
     entry: { ...buildOptions.entry },
-    outDir: `dist/${name}`,
     format: ['esm'],
     platform: 'node',
     target: 'node20',
