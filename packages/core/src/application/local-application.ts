@@ -404,12 +404,8 @@ export class LocalApplication implements Application, ProposalSink {
    */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
-    return {
-      ...this.#counts,
-      commands: commandsExecuted,
-      skips: skippedBatches,
-      voids: voidBatches,
-    };
+    const batchCounts = { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
+    return Object.assign({}, this.#counts, batchCounts);
   }
 }
 

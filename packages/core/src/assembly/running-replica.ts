@@ -343,7 +343,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   #combineCounters(engineCounters: Readonly<Record<string, number>>): Record<string, number> {
     const { application, logger } = this.#context;
     const logLinesDropped = (engineCounters.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
-    return { ...engineCounters, ...application.counters(), logLinesDropped };
+    return Object.assign({}, engineCounters, application.counters(), { logLinesDropped });
   }
 
   async close(options: CloseOptions = noOptions): Promise<void> {

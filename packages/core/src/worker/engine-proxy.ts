@@ -145,7 +145,7 @@ export class EngineProxy implements Engine {
   }
 
   counters(): Record<string, number> {
-    return { ...this.#readStatus().status.counters, ...this.#options.counters.counts };
+    return Object.assign({}, this.#readStatus().status.counters, this.#options.counters.counts);
   }
 
   metrics(reset: boolean): EngineMetrics {

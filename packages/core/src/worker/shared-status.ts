@@ -130,6 +130,7 @@ export class SharedStatusReader extends SharedStatus {
   #leaderInfo = noLeader;
   #version = 0;
   #lastUpdate: StatusUpdate | undefined;
+  #lastBytes = Buffer.alloc(0);
 
   readLeaderInfo(): LeaderInfo {
     for (let attempt = 0; attempt < readAttemptsMax; attempt += 1) {
@@ -159,10 +160,11 @@ export class SharedStatusReader extends SharedStatus {
     for (let attempt = 1; !this.tryLock(); attempt += 1) {
       if (attempt === readAttemptsMax) return this.#lastUpdate;
     }
-    const length = this.load('length');
-    const bytes = Buffer.from(this.bytes.subarray(0, length));
+    const bytes = this.bytes.subarray(0, this.load('length'));
+    const hasChanged = !this.#lastBytes.equals(bytes);
+    if (hasChanged) this.#lastBytes = Buffer.from(bytes);
     this.store('lock', 0);
-    if (length > 0) this.#lastUpdate = deserialize(bytes) as StatusUpdate;
+    if (hasChanged) this.#lastUpdate = deserialize(this.#lastBytes) as StatusUpdate;
     return this.#lastUpdate;
   }
 }
