@@ -15,7 +15,7 @@ const onBuild = (...args) => node(...loader, ...args);
 
 const turbo = (...args) => ['turbo', 'run', ...args, '--output-logs=errors-only'];
 const buildAll = { setup: 'Building all packages', command: turbo('build') };
-/** Builds everything needed to run the packages. Type declarations take most of a full build. */
+/** Builds everything needed to run the packages. */
 const buildCode = {
   setup: 'Building all packages, without type declarations',
   command: turbo('build:production', 'build:development', 'build:native'),
@@ -105,7 +105,8 @@ function bench(args) {
   if (args[0] === 'chart') return [buildCode, onBuild('tools/compare/chart.ts')];
   // The message benchmark needs the test fakes of transport-rdma, which are not published either.
   if (args[0] === 'messages') {
-    return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
+    const program = 'packages/transport-rdma/test/message-cost/messages.ts';
+    return [buildCode, onBuild(program, ...args.slice(1))];
   }
   const cRaft = args[0] === 'efficiency' ? ['--c-raft', 'tools/compare/craft/run.sh'] : [];
   return [buildCode, node('apps/bench/dist/production/main.js', ...args, ...cRaft)];

@@ -8,8 +8,8 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import type { Endpoint } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
-import { createPortContext } from '../test/context.ts';
-import { buildFakeVerbs } from '../test/fake-verbs.ts';
+import { createPortContext } from '../context.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
 import type { TrafficResult, TrafficOptions } from './messages.ts';
 
 const traffic = (isMainThread ? JSON.parse(process.argv[2] ?? '') : workerData) as TrafficOptions;
