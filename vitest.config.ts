@@ -2,7 +2,7 @@
  * The vitest configuration for every package. `npm test -- packages/core` filters by path.
  *
  * Tests in a folder named `integration` run only with `npm test -- --integration`, which sets
- * RSL_TIER. See docs/internals/testing.md.
+ * RSL_TIER. Files named *.long.test.ts also need RSL_LONG=1. See docs/internals/testing.md.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -17,11 +17,13 @@ import { TotalsReporter } from './tools/repo/test/totals-reporter.ts';
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
 const isIntegration = process.env['RSL_TIER'] === 'integration';
+const isLong = process.env['RSL_LONG'] === '1';
 const isCoverage = process.env['RSL_WITHOUT_CONTRACTS'] !== undefined;
 
 const tests = allFiles()
   .filter((file) => /^(packages|apps|tools)\/.*\.test\.ts$/.test(file))
-  .filter((file) => file.includes('/integration/') === isIntegration);
+  .filter((file) => file.includes('/integration/') === isIntegration)
+  .filter((file) => isLong || !file.endsWith('.long.test.ts'));
 const mocking = tests.filter((file) => /^vi\.mock\(/m.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
 const others = tests.filter((file) => !mocking.includes(file) && !native.includes(file));

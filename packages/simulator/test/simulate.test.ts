@@ -6,13 +6,7 @@ import { expect, test } from 'vitest';
 
 const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000 };
 
-test('the same seed produces the same report', async () => {
-  const first = await new Simulation({ seed: 7, ...shortRun }).run();
-  const second = await new Simulation({ seed: 7, ...shortRun }).run();
-  expect(second).toEqual(first);
-});
-
-test('both settle modes produce the same report', async () => {
+test('the same seed produces the same report, in both settle modes', async () => {
   // `as-needed` skips turns of the real event loop, yet promises must still settle between events.
   const asNeeded = await new Simulation({ seed: 15, ...shortRun }).run();
   const always = await new Simulation({ seed: 15, ...shortRun, settle: 'always' }).run();

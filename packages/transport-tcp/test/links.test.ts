@@ -18,7 +18,7 @@ import { seededRandom } from './context.ts';
 afterEach(closeAll);
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-const seeds = Number(process.env['RSL_TCP_SIMULTANEOUS_DIAL_SEEDS'] ?? 150);
+const seeds = process.env['RSL_LONG'] === '1' ? 150 : 50;
 
 async function exchange(peer1: TestPeer, peer2: TestPeer, text: string): Promise<void> {
   expect(peer1.send(peer2.id, text)).toBe(true);

@@ -72,7 +72,9 @@ test('reports a missing RDMA device without a stack trace', async () => {
   );
 }, 60_000);
 
-test.each(['linearizable', 'at-least', 'local'])(
+const isLong = process.env['RSL_LONG'] === '1';
+
+test.each(isLong ? ['linearizable', 'at-least', 'local'] : ['linearizable'])(
   'measures %s reads',
   async (level) => {
     const summary = await measure('--store', 'memory', '--reads', level, '--in-flight', '300');

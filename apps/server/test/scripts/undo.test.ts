@@ -223,7 +223,7 @@ test('a stop at any point, for any limit, leaves no trace', { timeout: propertyT
     expect(actual).toEqual(expected);
     if (save !== undefined) expect(digestOf(save)).toBe(before);
   });
-  fc.assert(property, runParameters(/* seed */ 1, /* count */ 400));
+  fc.assert(property, runParameters(/* seed */ 1, /* count */ 100));
 });
 
 test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs }, () => {

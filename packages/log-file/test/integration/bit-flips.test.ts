@@ -1,4 +1,4 @@
-/** Flips a bit in each byte of a small log. Each time, the log must open safely or not at all. */
+/** Flips bits throughout a small log. Each time, the log must open safely or not at all. */
 import fs from 'node:fs';
 import { expect, test } from 'vitest';
 import { segmentFile } from '../../src/format/directory.ts';
@@ -7,11 +7,14 @@ import { blockBytes, writeGroupAlignment } from '../../src/format/record.ts';
 import { openAndRecover, type RecoveredLog } from '../fixture.ts';
 import { createSmallLog, finalValues, metadata } from '../small-log.ts';
 
+/** An odd stride reaches every bit position within a byte. */
+const stride = process.env['RSL_LONG'] === '1' ? 1 : 7;
+
 /** The offsets in the write groups, without the zeros that pad each to a whole block. */
 function* usedOffsets(segment: Buffer): Generator<number> {
   for (let line = blockBytes; line < segment.length; line += writeGroupAlignment) {
     if (segment.subarray(line, line + writeGroupAlignment).every((byte) => byte === 0)) continue;
-    for (let at = line; at < line + writeGroupAlignment; at += 1) yield at;
+    for (let at = line; at < line + writeGroupAlignment; at += stride) yield at;
   }
 }
 

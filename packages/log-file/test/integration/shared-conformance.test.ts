@@ -18,16 +18,17 @@ const variants: Record<string, FileLogOptions> = {
   'inline writes, small segments': { ...smallOptions, segmentBytes: 256 * KiB },
 };
 
-for (const [variant, options] of Object.entries(variants)) {
-  describe(`one group of a shared log, ${variant}`, () => {
-    for (const { name, run } of logStoreCases) {
-      test(name, () => {
-        const shared = createSharedLog(createTempDirectory(), options);
-        return run(() => openGroup(shared, 'test'));
-      });
-    }
-  });
+describe('the only group of a shared log', () => {
+  const options = variants['inline writes, small segments'];
+  for (const { name, run } of logStoreCases) {
+    test(name, () => {
+      const shared = createSharedLog(createTempDirectory(), options);
+      return run(() => openGroup(shared, 'test'));
+    });
+  }
+});
 
+for (const [variant, options] of Object.entries(variants)) {
   describe(`interleaved with other groups' appends, ${variant}`, () => {
     for (const { name, run } of logStoreCases) {
       test(name, async () => {

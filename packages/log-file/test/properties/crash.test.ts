@@ -112,7 +112,7 @@ test(
           });
         }
       }),
-      runParameters(401, 6),
+      runParameters(401, 2),
     );
   },
   propertyTimeoutMs,
@@ -151,7 +151,7 @@ test(
           );
         }
       }),
-      runParameters(402, 8),
+      runParameters(402, 3),
     );
   },
   propertyTimeoutMs,

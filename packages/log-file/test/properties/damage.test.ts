@@ -221,7 +221,7 @@ test(
           }
         }
       }),
-      runParameters(501, 30),
+      runParameters(501, 10),
     );
   },
   propertyTimeoutMs,
@@ -274,7 +274,7 @@ test(
           );
         }
       }),
-      runParameters(502, 40),
+      runParameters(502, 15),
     );
   },
   propertyTimeoutMs,

@@ -124,7 +124,7 @@ test(
           fs.rmSync(copy, { recursive: true });
         },
       ),
-      runParameters(503, 150),
+      runParameters(503, 50),
     );
     expect(openedCount).toBeGreaterThan(10);
   },

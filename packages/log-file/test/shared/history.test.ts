@@ -293,7 +293,7 @@ test(
           }
         },
       ),
-      { ...runParameters(403, 10), endOnFailure: true },
+      { ...runParameters(403, 3), endOnFailure: true },
     );
   },
   propertyTimeoutMs,

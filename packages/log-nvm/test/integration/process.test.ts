@@ -5,12 +5,14 @@ import { openLog, recoverRecords, createTempFilePath, vote } from '../fixture.ts
 
 vi.setConfig({ testTimeout: 120_000 });
 
+const rounds = process.env['RSL_LONG'] === '1' ? 6 : 2;
+
 test.each([true, false])(
   'recovers every acknowledged append after kill -9 (assumePmem: %s)',
   async (assumePmem) => {
     const file = createTempFilePath();
     let acknowledged = 0;
-    for (let round = 1; round <= 6; round += 1) {
+    for (let round = 1; round <= rounds; round += 1) {
       const script = new URL('../child.ts', import.meta.url);
       const child = fork(script, [file, String(assumePmem)], { execArgv: process.execArgv });
       const exited = new Promise((resolve) => child.once('exit', resolve));

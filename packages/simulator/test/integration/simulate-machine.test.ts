@@ -19,8 +19,9 @@ describe('a correct machine passes', () => {
   test('on many seeds, and with the same report each time', async () => {
     const options = { ...bankOptions, replicas: 5, seeds: 1 };
     expect(await simulateMachine(bank, options)).toEqual(await simulateMachine(bank, options));
-    vi.stubEnv('RSL_SEEDS', '15');
-    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(15);
+    const seeds = process.env['RSL_LONG'] === '1' ? 15 : 4;
+    vi.stubEnv('RSL_SEEDS', String(seeds));
+    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(seeds);
   });
 
   test.each([{}, { wrongClock: 3 }] as const)('timers, with the faults %j', async (faults) => {

@@ -30,10 +30,11 @@ test('a soak run with rare faults passes', async () => {
   expect(report.faults['crash']).toBeGreaterThan(0);
 });
 
-test('seeds 1 to 20 pass with worker engines', async () => {
+test('the same seeds pass with worker engines', async () => {
+  const seeds = process.env['RSL_LONG'] === '1' ? 20 : 4;
   // These buffers are small enough to fill up whenever a state machine stalls.
   const limits = { slotRingBytesMax: 4_096, stagedBytesMax: 4_096 };
-  for (let seed = 1; seed <= 20; seed += 1) {
+  for (let seed = 1; seed <= seeds; seed += 1) {
     const report = await new Simulation({ seed, ...shortRun, useWorker: true, limits }).run();
     if (!report.safetyOnly) expect(report.acknowledged, `seed ${seed}`).toBeGreaterThan(20);
   }

@@ -148,10 +148,11 @@ describe('corruption', () => {
     const directory = await createSampleDirectory();
     const file = fileOf(directory, 3);
     const before = fs.readFileSync(file);
+    const stride = process.env['RSL_LONG'] === '1' ? 1 : 5;
     for (
       let offset = 0;
       offset < before.length;
-      offset += offset < 600 || offset > 4_000 ? 1 : 97
+      offset += offset < 600 || offset > 4_000 ? stride : 97
     ) {
       flipBit(file, offset);
       const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });

@@ -122,7 +122,7 @@ async function runRandomFaults(seed: number): Promise<void> {
   }, `seed ${seed}: every peer receives frames`);
 }
 
-const seeds = Number(process.env['RSL_TCP_FAULT_SEEDS'] ?? 12);
+const seeds = process.env['RSL_LONG'] === '1' ? 12 : 4;
 
 test('all peers reconnect after random faults and restarts', async () => {
   for (let seed = 1; seed <= seeds; seed++) {

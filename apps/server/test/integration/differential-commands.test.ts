@@ -3,7 +3,7 @@
  * data and the keyspace events. `-t 'hash:'` selects a family, and `-t ' hset '` a command.
  */
 import { expect, test } from 'vitest';
-import { CommandGenerator } from './command-generator.ts';
+import { CommandGenerator } from '../differential/command-generator.ts';
 import {
   generatedCommands,
   hasToken,
@@ -13,11 +13,11 @@ import {
   isRandom,
   isScan,
   mayCreateExpiredKey,
-} from './comparable.ts';
-import { allKeys } from './fixtures.ts';
-import { tokensOf, useReference } from './reference.ts';
-import { compare, type Comparison, type Trial } from './trial.ts';
-import { hasType, type Words } from './typed-client.ts';
+} from '../differential/comparable.ts';
+import { allKeys } from '../differential/fixtures.ts';
+import { tokensOf, useReference } from '../differential/reference.ts';
+import { compare, type Comparison, type Trial } from '../differential/trial.ts';
+import { hasType, type Words } from '../differential/typed-client.ts';
 
 const reference = useReference();
 /** Multiplies the number of trials, for a longer search. */
