@@ -1,7 +1,8 @@
 /** Tests saving and loading snapshot images. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DigestMachine, StandaloneMachine } from '@rsl/testing';
+import { StandaloneMachine } from '../../test/standalone-machine.ts';
+import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
@@ -252,7 +253,10 @@ test('throws RSL_LOAD_FAILED if the state machine fails to load', async () => {
   };
   const { state } = new StandaloneMachine({ ...plainMachine(), load });
   const error = await errorOf(state.load(3, inPieces(image)));
-  expect(error).toMatchObject({ code: 'RSL_LOAD_FAILED', slot: 3 });
+  expect(error).toMatchObject({
+    code: 'RSL_LOAD_FAILED',
+    message: expect.stringContaining('slot 3:'),
+  });
   expect(state.executedThrough).toBe(0);
 });
 

@@ -6,8 +6,9 @@
  * last 64 slots, the last 64 multiples of 16, the last 64 multiples of 256, and so on. Two such
  * histories share slots even if one replica is millions of slots behind the other.
  */
+import { put32, u32At } from '@rsl/bytes';
 import type { Slot } from '../paxos/slot.ts';
-import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
+import type { ByteReader, ByteWriter } from './bytes.ts';
 
 /** Two running checksums. Each is the sum, modulo 2^32, of one hash per slot. */
 export interface Checksums {
@@ -150,7 +151,9 @@ export class ChecksumHistory {
     out.raw(this.#entries);
   }
 
-  /** Decodes a history, or throws FrameError. The result does not support `add` or `latest`. */
+  /**
+   * Decodes a history, or throws RSL_FRAME_INVALID. The result does not support `add` or `latest`.
+   */
   static read(reader: ByteReader): ChecksumHistory {
     const history = new ChecksumHistory();
     history.isComplete = reader.u8() === 1;

@@ -1,6 +1,8 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type StateMachine } from '@rsl/core';
 import {
+  applicationVersionMax,
+  checkInteger,
   checkOptionNames,
   createEmptyImage,
   openEmpty,
@@ -8,7 +10,6 @@ import {
 } from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
-  checkIntegerOption,
   type RestoredBackup,
   type RestoreTarget,
   writeInitialState,
@@ -57,7 +58,6 @@ export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & Content
 
 /** The slot of the empty state that `createSnapshot` starts from. */
 const emptyStateSlot = 1;
-const applicationVersionMax = 65_535;
 
 const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
   to: true,
@@ -85,8 +85,8 @@ export async function createSnapshot<S>(
   const editOptions = editOptionsOf<S>(options, 'data');
   const instance = editOptions?.machine.create({ checks: false });
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
-  checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
-  checkIntegerOption('version', version, 1, instance?.version ?? applicationVersionMax);
+  checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
+  checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
   if (instance !== undefined) await openEmpty(instance);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {

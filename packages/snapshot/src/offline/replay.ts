@@ -1,9 +1,10 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
-import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
+import { InvalidOptionError, LogTruncatedError, RslError } from '@rsl/core';
 import {
+  checkInteger,
   checkOptionNames,
-  type OptionNames,
   OfflineState,
+  type OptionNames,
   sameInitialState,
 } from '@rsl/core/internal';
 import {
@@ -143,7 +144,7 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   for (const { file, group, meta } of files) {
     if (group === log.name && belongsToGroup(log, meta)) continue;
     const problem = `${file} belongs to a different group than the log in ${log.location}`;
-    throw new StorageError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
+    throw new RslError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
   }
   return files;
 }
@@ -158,9 +159,7 @@ const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): 
     : meta.membership.group === group;
 
 function validateLastSlot(through: Slot, log: DecidedLog, files: readonly SnapshotFile[]): void {
-  if (!Number.isSafeInteger(through) || through < 0) {
-    throw new InvalidOptionError('through', `expected a slot number, got ${through}`);
-  }
+  checkInteger('through', through, 0, Number.MAX_SAFE_INTEGER);
   const lastDecided = Math.max(log.decidedThrough, ...files.map(({ meta }) => meta.slot));
   if (through <= lastDecided) return;
   const problem = `${log.location} has decided slots only through ${lastDecided}`;
