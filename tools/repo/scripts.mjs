@@ -99,6 +99,17 @@ function test(args) {
   return (process.env.RSL_BUILD ?? 'source') === 'source' ? [vitest] : [buildCode, vitest];
 }
 
+/**
+ * Checks the packages as one program, because each would check the sources of its dependencies
+ * again. The other projects see the DOM's types, which the packages must not. Arguments name the
+ * projects to check instead, such as `packages/core`.
+ */
+function typecheck(args) {
+  const others = ['packages/admin', 'packages/admin/dashboard', 'tools', 'tools/docs'];
+  const projects = args.length > 0 ? args : ['tsconfig.packages.json', ...others];
+  return projects.map((project) => node('node_modules/typescript7/bin/tsc', '-p', project));
+}
+
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
@@ -123,7 +134,7 @@ const scripts = {
   build: (args) => [exec(...turbo('build', ...args))],
   test,
   'test:full': (args) => [exec('bash', '.ci/full', ...args)],
-  typecheck: (args) => [exec(...turbo('typecheck', ...args))],
+  typecheck,
   lint: (args) => [exec('oxlint', '--type-aware', '--deny-warnings', ...args)],
   format: (args) => [exec('biome', 'format', '--write', ...args)],
   check,

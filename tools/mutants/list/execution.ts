@@ -148,7 +148,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/write/segment-reclaimer.ts',
     find: 'return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;',
     replace: 'return oldest.sequence < this.#catalog.oldestNeededSegment() ? oldest : undefined;',
-    killer: 'packages/log-file/test/crash.test.ts',
+    killer: 'packages/log-file/test/integration/crash.test.ts',
   },
   {
     name: 'P11: lets a later vote replace a decided record',

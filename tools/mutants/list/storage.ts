@@ -14,7 +14,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/read/recover.ts',
     find: 'for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo));',
     replace: '',
-    killer: 'packages/log-file/test/crash.test.ts',
+    killer: 'packages/log-file/test/integration/crash.test.ts',
   },
   {
     name: 'S1: does not sync the directory after activating a segment',
@@ -22,7 +22,7 @@ export const storageMutants: readonly Mutant[] = [
     find: `files.rename(task.spare, task.file);
       files.syncDirectory(path.dirname(task.file));`,
     replace: 'files.rename(task.spare, task.file);',
-    killer: 'packages/log-file/test/crash.test.ts',
+    killer: 'packages/log-file/test/integration/crash.test.ts',
   },
   {
     name: 'S2: identifies a member by replica ID without its store',

@@ -2,4 +2,4 @@
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;
-await import('../../stored-state.test.ts');
+await import('../stored-state.test.ts');

@@ -7,7 +7,7 @@ import { type AdminOptions, adminHandler } from '@rsl/admin';
 import { silentLogger } from '@rsl/core';
 import { hashPassword } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { responseTo, serve, startSingleNode, startWithoutGroup } from './fixture.ts';
+import { responseTo, serve, startSingleNode, startWithoutGroup } from '../fixture.ts';
 
 const save = '/api/save-snapshot';
 const asAdmin: AdminOptions = {

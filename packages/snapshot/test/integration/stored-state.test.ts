@@ -1,8 +1,8 @@
 /** Tests that a state machine's state on disk is used only with the log that it came from. */
 import { MemoryDisk, MemorySnapshotDisk, SeededRandom } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
-import { clock, Group } from './group.ts';
-import { StateFile, type StoredMachineKind, storedMachineKinds } from './stored-machines.ts';
+import { clock, Group } from '../group.ts';
+import { StateFile, type StoredMachineKind, storedMachineKinds } from '../stored-machines.ts';
 
 const wrongState = { code: 'RSL_WRONG_STATE' };
 const textsOf = (prefix: string, count: number): string[] =>

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrashFileSystem, type SurvivalPredicate } from './crash-file-system.ts';
+import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
 import {
   append,
   createContext,
@@ -18,7 +18,7 @@ import {
   smallOptions,
   createTempDirectory,
   vote,
-} from './fixture.ts';
+} from '../fixture.ts';
 
 const allLost: SurvivalPredicate = () => false;
 const noneLost: SurvivalPredicate = () => true;

@@ -1,7 +1,7 @@
 /** Tests how leadership transfers and membership changes combine. */
 import { DigestMachine } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { Group, memberAt, until } from './group.ts';
+import { Group, memberAt, until } from '../group.ts';
 
 async function setUp() {
   const group = await new Group().bootstrap([1, 2, 3]);
