@@ -101,11 +101,11 @@ function test(args) {
 
 /**
  * Checks the packages as one program, because each would check the sources of its dependencies
- * again. The other projects see the DOM's types, which the packages must not. Arguments name the
+ * again. Most other projects see the DOM's types, which the packages must not. Arguments name the
  * projects to check instead, such as `packages/core`.
  */
 function typecheck(args) {
-  const others = ['packages/admin', 'packages/admin/dashboard', 'tools', 'tools/docs'];
+  const others = ['apps/bench', 'packages/admin/dashboard', 'tools', 'tools/docs'];
   const projects = args.length > 0 ? args : ['tsconfig.packages.json', ...others];
   return projects.map((project) => node('node_modules/typescript7/bin/tsc', '-p', project));
 }
