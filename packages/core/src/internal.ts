@@ -3,7 +3,7 @@
  * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
  * packages are released independently.
  */
-export type { BundleTarget } from './api/bundle-target.ts';
+export type { MulticallTarget } from './api/multicall-target.ts';
 export { nameOfCall, readChannel, trace } from './api/diagnostics.ts';
 export { ReplicaEventQueue } from './api/events.ts';
 export { ImageStream } from './application/image-stream.ts';
@@ -26,16 +26,16 @@ export {
 } from './codec/membership-codec.ts';
 export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
 export {
-  checkSegment,
-  checkSegments,
+  checkSubBatch,
+  checkSubBatches,
   commandOffsetsOf,
-  encodeSegment,
+  encodeSubBatch,
   iterateCommands,
   type Placement,
-  type SegmentFields,
-  type SegmentSession,
-  SegmentWriter,
-} from './codec/segment.ts';
+  type SubBatchFields,
+  type SubBatchSession,
+  SubBatchWriter,
+} from './codec/sub-batch.ts';
 export { asRslError } from './errors/as-rsl-error.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
 export {
