@@ -1,8 +1,18 @@
 /** The tsup configuration that every published package shares. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
 import type { Options } from 'tsup';
+
+/** These are not published, so their code and types are inlined into the packages that use them. */
+const privatePackages = [
+  '@rsl/addon',
+  '@rsl/bytes',
+  '@rsl/contracts',
+  '@rsl/certificates',
+  '@rsl/storage',
+  '@rsl/peering',
+];
 
 export type PackageBuildOptions = {
   /** Maps each entry point's name (its path below dist/production) to its source file. */
@@ -37,8 +47,7 @@ function configureDeclarations({ entry }: PackageBuildOptions): Options {
   const outDir = resolve('.turbo/declarations');
   const declarationOf = (source: string): string =>
     join(outDir, relative(root, source)).replace(/\.ts$/, '.d.ts');
-  // This package is not published, so the types that others re-export from it must be inlined.
-  const inlined = join(root, 'packages/storage/src/inspect/index.ts');
+  const inlined = privatePackages.flatMap(entryPointsOf);
   const project = {
     extends: resolve('tsconfig.json'),
     include: [],
@@ -53,7 +62,7 @@ function configureDeclarations({ entry }: PackageBuildOptions): Options {
       outDir,
       // Read other packages' declarations instead of their sources.
       customConditions: [],
-      paths: { '@rsl/storage/inspect': [inlined] },
+      paths: Object.fromEntries(inlined.map(([name, file]) => [name, [file]])),
     },
   };
   rmSync(outDir, { recursive: true, force: true });
@@ -63,7 +72,7 @@ function configureDeclarations({ entry }: PackageBuildOptions): Options {
   execFileSync(process.execPath, [tsc, '-p', outDir], { stdio: 'inherit' });
 
   const declarations = Object.entries(entry).map(([name, file]) => [name, declarationOf(file)]);
-  const paths = { '@rsl/storage/inspect': [declarationOf(inlined)] };
+  const paths = Object.fromEntries(inlined.map(([name, file]) => [name, [declarationOf(file)]]));
   return {
     entry: Object.fromEntries(declarations),
     format: 'esm',
@@ -71,6 +80,14 @@ function configureDeclarations({ entry }: PackageBuildOptions): Options {
     silent: true,
     dts: { only: true, compilerOptions: { customConditions: [], paths } },
   };
+}
+
+/** Returns the import specifier and the source file of each entry point of a private package. */
+function entryPointsOf(name: string): (readonly [string, string])[] {
+  const folder = resolve('../../packages', basename(name));
+  const manifest = readFileSync(join(folder, 'package.json'), 'utf8');
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, string> };
+  return Object.entries(exports).map(([path, file]) => [name + path.slice(1), join(folder, file)]);
 }
 
 function configureJavaScript(
@@ -90,12 +107,7 @@ function configureJavaScript(
     silent: true,
     // Contract calls can be removed only if their package is inlined as source.
     noExternal: [
-      '@rsl/addon',
-      '@rsl/bytes',
-      '@rsl/contracts',
-      '@rsl/certificates',
-      '@rsl/storage',
-      '@rsl/peering',
+      ...privatePackages,
       ...bundle.map((dependency) => new RegExp(`^${dependency}(/|$)`)),
     ],
     define: { CONTRACTS: String(name === 'development') },
