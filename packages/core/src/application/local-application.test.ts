@@ -4,7 +4,7 @@ import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../codec/batch.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { LocalApplication } from './local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 
@@ -86,6 +86,16 @@ test('rejects pending and new calls with RSL_CLOSED after a close', async () => 
   expect(() => application.propose([], sink, 1e9)).toThrowError(
     expect.objectContaining({ code: 'RSL_CLOSED' }) as Error,
   );
+});
+
+test('fails sent and unsent commands with different outcomes on close', () => {
+  const { application } = setUp();
+  const codes: string[] = [];
+  const commands = [Uint8Array.of(1), Uint8Array.of(2)];
+  application.propose(commands, { ...sink, error: (_, { code }) => codes.push(code) }, 1e9);
+  application.commands.takeSubBatch({ configuration: 1, round: 1, proposer: 1 }, 1, 1_000);
+  application.close(undefined);
+  expect(codes).toEqual(['RSL_OUTCOME_UNKNOWN', 'RSL_CLOSED']);
 });
 
 test('delays reads until a snapshot has loaded completely', async () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ResultListener, SessionRelay } from '../api/api.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../ports/logger.ts';
+import { silentLogger } from '../system/silent-logger.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { ProposalApi, type ProposalSink } from '../proposals/proposal-api.ts';
 import { LocalSession } from './local-session.ts';
@@ -41,15 +41,16 @@ class Fixture {
         commands: readonly Uint8Array[],
         sink: ResultListener,
         _: number,
-        ref: SessionRef,
-        firstSequence: number,
+        {
+          session: ref,
+          firstSessionSequence,
+        }: { session: SessionRef; firstSessionSequence: number },
       ): number => {
         if (this.refusal !== undefined) throw this.refusal;
         this.ref = ref;
-        this.sent.push({ count: commands.length, firstSequence, sink });
+        this.sent.push({ count: commands.length, firstSequence: firstSessionSequence, sink });
         return this.sent.length;
       },
-      setPlacement: () => undefined,
       cancel: () => undefined,
     } as ProposalSink;
     const clock: Clock = {

@@ -13,7 +13,7 @@ import { LeadershipTracker } from '../../src/application/leadership-tracker.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { LocalReplicatedState } from '../../src/application/replicated-state.ts';
 import { DiskSpaceMonitor } from '../../src/engine/space/disk-space-monitor.ts';
-import { systemClock } from '../../src/ports/system-clock.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { Quiescence } from '../../src/engine/quiescence.ts';
 import type { Protocol } from '../../src/paxos/protocol.ts';
 import { noOp } from '../../src/paxos/value.ts';
@@ -68,7 +68,7 @@ testViolation('proposals-1: a sub-batch has at least one command', () => {
 testViolation('proposals-2: only a sent command has a result', () => {
   const queue = createQueue();
   const sequence = queue.add([new Uint8Array(8)], ignoreResults, 100);
-  queue.resolve(sequence, new Uint8Array(0));
+  queue.pending.resolve(sequence, new Uint8Array(0));
 });
 
 testViolation('executed-1: slots execute in order (P7)', () => {

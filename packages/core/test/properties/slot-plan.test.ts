@@ -8,7 +8,7 @@ import { StateMachineRunner } from '../../src/application/state-machine-runner.t
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { controlMarker } from '../../src/proposals/proposal-ring.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
-import { systemClock as clock } from '../../src/ports/system-clock.ts';
+import { systemClock as clock } from '../../src/system/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
 import type {
@@ -292,7 +292,8 @@ class History {
     const { session } = headerFieldsOf(modelSubBatch);
     const sessionOrMarker = modelSubBatch.kind === 'control' ? controlMarker : session;
     const { proposals } = this.local;
-    proposals.add(commands, sink, 1e9, sessionOrMarker, session?.firstSequence);
+    const tag = { session: sessionOrMarker, firstSessionSequence: session?.firstSequence } as const;
+    proposals.add(commands, sink, 1e9, tag);
     return proposals.takeSubBatch(batchBallot, commands.length, 1e6) as Uint8Array;
   }
 }

@@ -1,4 +1,4 @@
-/** The default logger shares stderr with an application, and must not disturb it. */
+/** A `LogSink` shares stderr with other code and other processes, and must not disturb them. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
-const program = fileURLToPath(new URL('../stderr-process.ts', import.meta.url));
+const program = fileURLToPath(new URL('../log-sink-process.ts', import.meta.url));
 const command = [process.execPath, ...process.execArgv, program];
 const run = (script: string) =>
   spawnSync('sh', ['-c', script, 'sh', ...command], { encoding: 'utf8' });
