@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { LogTruncatedError, RslError } from '@rsl/core';
+import { type Factory, LogTruncatedError, RslError, type Slot } from '@rsl/core';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
-import type { Factory, LogInfo, LogRecord, LogStore, Slot, StoredValue } from '@rsl/core/protocol';
+import type { LogInfo, LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
 import { ItemTable } from './item-table.ts';
 
 /** The header, at position 0, holds the store's identity and the state that survives truncation. */

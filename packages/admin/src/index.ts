@@ -3,7 +3,7 @@
  *
  * @module @rsl/admin
  */
-export type * from './overview.ts';
+export type { DashboardData, GroupOverview, MemberOverview, MemberReport } from './overview.ts';
 export { adminHandler } from './admin-handler.ts';
 export type * from './api.ts';
 // Detects cross-site request forgery and DNS rebinding.

@@ -12,8 +12,15 @@
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
 import { unreachable } from '@rsl/contracts';
-import { type ClientTransportLimits, type Outcome, type ReadLevel } from '@rsl/core';
-import { type Frame, frameError, FrameWriter, noGroup, readFrame } from '@rsl/core/protocol';
+import type { Outcome, ReadLevel } from '@rsl/core';
+import {
+  type ClientTransportLimits,
+  type Frame,
+  frameError,
+  FrameWriter,
+  noGroup,
+  readFrame,
+} from '@rsl/core/protocol';
 import type { Credentials } from './access/credentials.ts';
 
 export const clientProtocolVersion = 1;

@@ -1,7 +1,6 @@
 /** The options of a client, with their defaults and validation. */
 import {
   type CallOptions,
-  type ClientConnector,
   type Clock,
   type CommandCodec,
   InvalidOptionError,
@@ -10,6 +9,7 @@ import {
   type ReadLevel,
   sessionLimits,
 } from '@rsl/core';
+import type { ClientConnector } from '@rsl/core/protocol';
 import {
   checkGroup,
   checkInteger,

@@ -1,17 +1,9 @@
 /** The replica's end of one client connection: relays its commands and answers its requests. */
 import { setMaxListeners } from 'node:events';
 import { unreachable } from '@rsl/contracts';
-import {
-  type ClientConnection,
-  type ClientConnectionEvents,
-  isRslError,
-  type ReadLevel,
-  type Replica,
-  type Role,
-  RslError,
-} from '@rsl/core';
+import { isRslError, type ReadLevel, type Replica, type Role, RslError } from '@rsl/core';
+import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { checkRole, decodeSubBatch, encodeSessionId } from '@rsl/core/internal';
-import { frameError } from '@rsl/core/protocol';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
 import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
 import {

@@ -5,7 +5,7 @@
  */
 export type { Credentials } from './access/credentials.ts';
 export { hashPassword } from './access/password-hash.ts';
-export { type AuthenticateOptions, createUsers, type User, type Users } from './access/users.ts';
+export { createUsers, type User, type Users } from './access/users.ts';
 export {
   type ClientOptions,
   defaultClientLimits,
@@ -14,11 +14,3 @@ export {
 export { type Client, connectClient } from './client.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
-export type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientConnector,
-  ClientListener,
-  ClientTransportLimits,
-  Role,
-} from '@rsl/core';

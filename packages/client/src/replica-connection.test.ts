@@ -1,7 +1,7 @@
 /** Tests the handshake, reconnect backoff and leader following of ReplicaConnection. */
 import { expect, test } from 'vitest';
-import type { ClientConnection, ClientConnectionEvents, Clock } from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
+import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import {
   encodeClientMessage,

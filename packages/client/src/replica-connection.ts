@@ -1,7 +1,5 @@
 /** Keeps a client connected to one replica at a time, preferably the leader. */
 import {
-  type ClientConnection,
-  type ClientConnector,
   type Clock,
   ConnectError,
   isRslError,
@@ -9,7 +7,7 @@ import {
   type Random,
   type RslError,
 } from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
+import { type ClientConnection, type ClientConnector, frameError } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,

@@ -1,7 +1,5 @@
 /** Accepts client connections on behalf of a replica. */
 import {
-  type ClientConnection,
-  type ClientListener,
   type Clock,
   type Factory,
   InvalidOptionError,
@@ -10,6 +8,7 @@ import {
   type ReplicaStatus,
   type StateMachine,
 } from '@rsl/core';
+import type { ClientConnection, ClientListener } from '@rsl/core/protocol';
 import {
   checkNoDuplicateCore,
   checkOptionNames,

@@ -2,7 +2,8 @@
 import { scryptSync } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
-import type { ClientIdentity, Logger, StateMachine } from '@rsl/core';
+import type { Logger, StateMachine } from '@rsl/core';
+import type { ClientIdentity } from '@rsl/core/protocol';
 import { defineMachine, machineCodec } from '@rsl/machine';
 import {
   type Client,

@@ -1,5 +1,5 @@
 /** A fake client transport that lets a test act as the replicas that a client connects to. */
-import type { ClientConnection, ClientConnectionEvents, ClientConnector } from '@rsl/core';
+import type { ClientConnection, ClientConnectionEvents, ClientConnector } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type ClientMessage,

@@ -1,5 +1,5 @@
 /** The public argument and result types of `configChange()`. */
-import type { Addresses, Member, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
+import type { Addresses, Member, Membership, ReplicaId, Slot } from '@rsl/core';
 
 /** A replica to add to the group. */
 export interface NewMember {

@@ -3,15 +3,19 @@
  * application's thread and exchanges messages with the engine, which runs Paxos and may be on a
  * worker thread.
  */
-import { IllegalChangeError, RetiredError, RslError } from '@rsl/core';
+import {
+  IllegalChangeError,
+  type Membership,
+  type ReplicaId,
+  RetiredError,
+  RslError,
+} from '@rsl/core';
 import { checkInteger } from '@rsl/core/internal';
 import type {
-  ApplicationLayerContext,
   ApplicationLayer,
+  ApplicationLayerContext,
   LayerRequest,
-  Membership,
   OpenContext,
-  ReplicaId,
 } from '@rsl/core/protocol';
 import type {
   ChangeCallOptions,

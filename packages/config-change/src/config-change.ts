@@ -1,12 +1,11 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
-import { InvalidOptionError } from '@rsl/core';
+import { type Factory, InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
-  coreModuleUrl,
   type ApplicationLayer,
+  coreModuleUrl,
   type EngineLayer,
   type Layer,
-  type Factory,
   type OpenContext,
 } from '@rsl/core/protocol';
 import type {

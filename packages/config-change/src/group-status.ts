@@ -1,5 +1,5 @@
 /** Builds the public `GroupStatus` from the `GroupView` that the protocol reports periodically. */
-import type { Member, ReplicaId, Slot } from '@rsl/core/protocol';
+import type { Member, ReplicaId, Slot } from '@rsl/core';
 import type { GroupMember, GroupStatus } from './api.ts';
 import type { GroupView, PeerStatus } from './messages.ts';
 

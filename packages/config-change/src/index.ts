@@ -9,4 +9,4 @@ export {
   type ConfigChangeOptions,
 } from './config-change.ts';
 export type * from './api.ts';
-export { type ChangeRule, changeRules } from './protocol/change-rules.ts';
+export { changeRules } from './protocol/change-rules.ts';

@@ -2,7 +2,7 @@
  * Reconfiguration messages, all plain objects. Some travel between replicas. Others pass within a
  * replica, between `ChangeService` and the protocol, which may run on a worker thread.
  */
-import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
 import type { LaggingMember, MembersEdit } from './api.ts';
 
 /** The channel number that marks a network frame as a reconfiguration message. */

@@ -1,15 +1,13 @@
 /** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
-import { defaultLimits, defaultTimings } from '@rsl/core';
+import { defaultLimits, defaultTimings, type Membership, type Slot } from '@rsl/core';
 import { zeroDelayLinks } from '../../core/src/paxos/links/link-view.ts';
 import { emptyRestoredState } from '../../core/src/paxos/protocol.ts';
 import { createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
   type LayerContext,
-  type Membership,
   type Protocol,
   type ReplicaView,
-  type Slot,
   zeroBallot,
 } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';

@@ -23,7 +23,6 @@ export {
   type ConnectFailureReason,
   CorruptionError,
   DivergedError,
-  type DivergenceFinding,
   errorCodes,
   IllegalChangeError,
   InvalidOptionError,
@@ -38,12 +37,10 @@ export {
   StateMachineFailedError,
   StreamBehindError,
   TransferError,
-  type TransferErrorReason,
 } from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
   defaultLimits,
-  type DerivedLimits,
   type PrimaryLimits,
   type PrimaryTimings,
   defaultSlowThresholds,
@@ -69,20 +66,12 @@ export type {
   StoreId,
 } from './paxos/membership.ts';
 export type { Slot } from './paxos/slot.ts';
-export type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientConnector,
-  ClientIdentity,
-  ClientListener,
-  ClientTransportLimits,
-  Role,
-} from './ports/client-transport.ts';
+export type { Role } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export type { Logger } from './ports/logger.ts';
 export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';
-export type { Factory, OpenContext, ProcessContext } from './ports/factory.ts';
+export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
 export type {
   Batch,

@@ -1,15 +1,15 @@
 /** A minimal layer for tests, which broadcasts text and records the events that it observes. */
 import { crc32 } from 'node:zlib';
+import type { Slot } from '@rsl/core';
 import type {
-  ApplicationLayerContext,
   ApplicationLayer,
+  ApplicationLayerContext,
   Effect,
   EngineLayer,
   Input,
   Layer,
   LayerCodec,
   Protocol,
-  Slot,
 } from '@rsl/core/protocol';
 
 interface GossipMessage {

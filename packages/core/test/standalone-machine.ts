@@ -1,5 +1,11 @@
 /** Runs a state machine without consensus, for testing extensions such as snapshots. */
-import { defaultLimits, type Membership, type Slot } from '@rsl/core';
+import {
+  defaultLimits,
+  type Membership,
+  silentLogger,
+  type Slot,
+  type StateMachine,
+} from '@rsl/core';
 import { LocalReplicatedState } from '../src/application/replicated-state.ts';
 import { restoreStateMachine, type SnapshotSource } from '../src/application/restore.ts';
 import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
@@ -8,13 +14,7 @@ import { encodeSubBatch, type SubBatchSession } from '../src/codec/sub-batch.ts'
 import { ProposalQueue } from '../src/proposals/proposal-queue.ts';
 import { encodeControl } from '../src/sessions/control.ts';
 import type { SessionKey } from '../src/sessions/session-key.ts';
-import {
-  emptyMembership,
-  type ReplicatedState,
-  silentLogger,
-  type StateMachine,
-  type Value,
-} from '@rsl/core/protocol';
+import { emptyMembership, type ReplicatedState, type Value } from '@rsl/core/protocol';
 
 const selfId = 1;
 /** The made-up replica that proposes every command. */

@@ -1,15 +1,7 @@
 /** The LogStore of one replica, kept in a directory of log segment files. */
 import { requires } from '@rsl/contracts';
-import type { RslError } from '@rsl/core';
-import type {
-  LogInfo,
-  LogRecord,
-  LogStore,
-  OpenContext,
-  Slot,
-  StoredValue,
-  StoreId,
-} from '@rsl/core/protocol';
+import type { RslError, Slot, StoreId } from '@rsl/core';
+import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
 import type { CopyStatus } from '@rsl/storage';
 import { LogState } from './read/log-state.ts';
 import { closedError } from './write/errors.ts';

@@ -1,6 +1,7 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
-import { coreModuleUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import type { Factory } from '@rsl/core';
+import { coreModuleUrl, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { FileLogStore } from './file-log-store.ts';
 import { checkElectionReserveFits, resolveOptions, type FileLogOptions } from './options.ts';

@@ -14,5 +14,4 @@
 export { fileLog } from './file-log.ts';
 export { type LockedLog, lockLog } from './write/lock-log.ts';
 export type { FileLogOptions } from './options.ts';
-export type { Successor } from '@rsl/storage/inspect';
 export { sharedFileLog, type SharedFileLog } from './shared/shared-file-log.ts';

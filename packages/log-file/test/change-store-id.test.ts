@@ -1,7 +1,8 @@
 /** Tests `changeStoreId`, which assigns a new ID and discards the promise and undecided votes. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Ballot, LogRecord } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import type { FileLogStore } from '../src/file-log-store.ts';
 import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';

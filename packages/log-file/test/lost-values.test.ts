@@ -1,7 +1,8 @@
 /** Tests how a log reports and repairs records whose header is valid but whose value is corrupt. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Ballot, LogRecord } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { CrashFileSystem } from './crash-file-system.ts';
 import {

@@ -2,7 +2,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { LogRecord, Membership } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { endMarkerFiles } from '../src/format/end-marker.ts';
 import {
   runTask,

@@ -1,7 +1,7 @@
 /** Builds contexts and records. Does not import vitest, so that child processes can use it. */
 import { crc32 } from 'node:zlib';
-import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
-import type { LogRecord, LogStore, OpenContext, Random, Value } from '@rsl/core/protocol';
+import { type Clock, defaultLimits, type Random, silentLogger } from '@rsl/core';
+import type { LogRecord, LogStore, OpenContext, Value } from '@rsl/core/protocol';
 
 export const testClock: Clock = {
   nowMs: () => performance.now(),

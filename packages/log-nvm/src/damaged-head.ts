@@ -6,7 +6,8 @@
  * - The log's *end marker*, a separate copy of the promise and other metadata, was written after
  *   the damaged records.
  */
-import type { LogRecord, OpenContext, Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
+import type { LogRecord, OpenContext } from '@rsl/core/protocol';
 import type { Gap } from './identity.ts';
 import { type MetadataArea, writeMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';

@@ -1,5 +1,6 @@
 /** The record that ties a log on persistent memory to its group, replica and physical file. */
-import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core';
+import type { OpenContext, VoteBounds } from '@rsl/core/protocol';
 import type { FileId } from '@rsl/storage';
 import type { Successor } from '@rsl/storage/inspect';
 

@@ -1,7 +1,7 @@
 /** Lets the offline tools (inspect, replay and recover) read the NVM log of a stopped replica. */
 import fs from 'node:fs';
-import { InvalidOptionError, RslError } from '@rsl/core';
-import type { DecidedLog, ReplicaId } from '@rsl/core/protocol';
+import { InvalidOptionError, type ReplicaId, RslError } from '@rsl/core';
+import type { DecidedLog } from '@rsl/core/protocol';
 import type { DecidedLogOptions, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import type { Successor, SurvivorLog, SurvivorLogOptions } from '@rsl/storage/inspect';
 import { readDecidedLog, readSurvivorLog } from '@rsl/storage/inspect';

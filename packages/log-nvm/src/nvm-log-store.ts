@@ -1,14 +1,6 @@
 /** The LogStore for non-volatile memory, which keeps its records in a ring buffer. */
-import { CorruptionError, LogTruncatedError, RslError } from '@rsl/core';
-import type {
-  LogInfo,
-  LogRecord,
-  LogStore,
-  OpenContext,
-  Slot,
-  StoredValue,
-  StoreId,
-} from '@rsl/core/protocol';
+import { CorruptionError, LogTruncatedError, RslError, type Slot, type StoreId } from '@rsl/core';
+import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
 import { type CopyStatus, generateStoreId } from '@rsl/storage';
 import { Committer } from './committer.ts';
 import { fileIdOfPath } from './temp-file.ts';

@@ -1,8 +1,8 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
 import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { InvalidOptionError } from '@rsl/core';
-import { coreModuleUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import { type Factory, InvalidOptionError } from '@rsl/core';
+import { coreModuleUrl, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';

@@ -1,9 +1,9 @@
 /** Verifies or enlarges a persistent-memory (NVM) log while no replica has it open. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
-import { CorruptionError, InvalidOptionError } from '@rsl/core';
+import { type Ballot, CorruptionError, InvalidOptionError, type Slot } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import type { LogRecord } from '@rsl/core/protocol';
 import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';

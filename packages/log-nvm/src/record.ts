@@ -3,7 +3,8 @@
  * then the value, padded to whole lines. The native addon later fills in two header fields: the
  * record's position and the checksum of the header itself.
  */
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { type ByteView, getUint53, RecordCodec, roundUp, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 

@@ -13,7 +13,6 @@ export {
   type State,
 } from './define-machine.ts';
 export type {
-  ArgumentOf,
   Call,
   CommandCalls,
   CommandContext,
@@ -21,14 +20,10 @@ export type {
   MachineContext,
   MachineDefinition,
   MachineWarning,
-  NotPromise,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
-  ResultOf,
   Schema,
-  SchemaResult,
-  Synchronous,
 } from './definition.ts';
 export type { Invocation } from './machine-codec.ts';
 export type { Classes } from './values/class-table.ts';

@@ -2,7 +2,6 @@
 import type { EventEmitter } from 'node:events';
 import type {
   CallOptions,
-  ClientListener,
   CloseOptions,
   CommandCodec,
   ElectionControls,
@@ -19,9 +18,9 @@ import type {
   SessionOptions,
   StateMachine,
 } from '@rsl/core';
+import type { ClientListener, LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { Commands, Invocation, Machine, Queries } from '@rsl/machine';
 import type { ClientServer, Users } from '@rsl/client';
-import type { LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
 import type {

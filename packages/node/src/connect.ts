@@ -1,10 +1,6 @@
 /** `connect`: calls the commands and queries of a group from a process that is not a member. */
-import {
-  type CallOptions,
-  type ClientConnector,
-  InvalidOptionError,
-  type ReplicaStatus,
-} from '@rsl/core';
+import { type CallOptions, InvalidOptionError, type ReplicaStatus } from '@rsl/core';
+import type { ClientConnector } from '@rsl/core/protocol';
 import {
   type Classes,
   type Commands,

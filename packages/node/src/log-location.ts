@@ -4,9 +4,9 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
-import { type Factory, type OpenContext, RslError } from '@rsl/core';
+import { type Factory, RslError } from '@rsl/core';
+import type { LogStore, OpenContext } from '@rsl/core/protocol';
 import { createOpenContext } from '@rsl/core/internal';
-import type { LogStore } from '@rsl/core/protocol';
 
 const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';

@@ -1,6 +1,6 @@
 /** Selects a node's transport and client listener: by default, TCP on one port for both. */
-import { type ClientListener, type Factory, InvalidOptionError, type PeerAddress } from '@rsl/core';
-import type { Transport } from '@rsl/core/protocol';
+import { type Factory, InvalidOptionError, type PeerAddress } from '@rsl/core';
+import type { ClientListener, Transport } from '@rsl/core/protocol';
 import {
   isLoopback,
   type TcpListenerOptions,

@@ -2,14 +2,8 @@
  * Snapshot messages, as plain objects. Some pass between replicas. The rest pass within a replica,
  * between the protocol (which may run on a worker thread) and the `SnapshotService` that does I/O.
  */
-import type {
-  Membership,
-  ReplicaId,
-  Slot,
-  SnapshotFootprint,
-  SnapshotMeta,
-  SnapshotKey,
-} from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
+import type { SnapshotFootprint, SnapshotKey, SnapshotMeta } from '@rsl/core/protocol';
 
 /** Marks a network frame as a snapshot message. See `codec/frame.ts` in @rsl/core. */
 export const snapshotChannel = 16;

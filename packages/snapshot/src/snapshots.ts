@@ -1,5 +1,5 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { type Factory, type GroupId, InvalidOptionError, RslError, type Slot } from '@rsl/core';
 import {
   checkNoDuplicateCore,
   checkOptionNames,
@@ -7,14 +7,11 @@ import {
   resolveWorkerModule,
 } from '@rsl/core/internal';
 import {
-  coreModuleUrl,
   type ApplicationLayer,
+  coreModuleUrl,
   type EngineLayer,
   type Layer,
-  type Factory,
-  type GroupId,
   type OpenContext,
-  type Slot,
   type SnapshotMeta,
   type SnapshotReader,
   type SnapshotStore,

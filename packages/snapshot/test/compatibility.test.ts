@@ -1,6 +1,6 @@
 /** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Clock } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Group, type GroupOptions, type Overrides, until } from './group.ts';

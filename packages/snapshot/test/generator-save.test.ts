@@ -1,7 +1,7 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
 import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
 import { stateMachineCases } from '@rsl/testing';
-import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';

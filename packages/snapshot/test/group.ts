@@ -2,14 +2,16 @@
 import type { SaveOptions } from '../src/service/save-options.ts';
 import type { SnapshotProtocolOptions } from '../src/protocol/protocol-options.ts';
 import {
+  type Factory,
   type Limits,
   type Replica,
   type ReplicaOptions,
   silentLogger,
   startReplica,
+  type StateMachine,
 } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import type { SnapshotStore } from '@rsl/core/protocol';
 import {
   DigestMachine,
   MemoryDisk,

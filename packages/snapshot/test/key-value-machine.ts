@@ -1,5 +1,5 @@
 /** A key-value state machine for tests, built on `SnapshotMap`. */
-import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { SnapshotMap } from '@rsl/machine';
 
 const emptyResult = new Uint8Array(0);

@@ -1,7 +1,6 @@
 /** Tests snapshots that a command requests (`requestSnapshot`), and `fetchNow`. */
-import { type Batch, type BatchResults, DivergedError } from '@rsl/core';
+import { type Batch, type BatchResults, DivergedError, type Membership } from '@rsl/core';
 import { defineMachine, SnapshotMap } from '@rsl/machine';
-import type { Membership } from '@rsl/core/protocol';
 import { MemorySnapshotDisk } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { RequestedSaves } from '../src/service/requested-saves.ts';

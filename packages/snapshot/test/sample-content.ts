@@ -1,6 +1,7 @@
 /** Deterministic snapshot content and metadata for tests. */
 import { createHash } from 'node:crypto';
-import type { Membership, Slot, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
 import { imageLayout } from '../src/image-layout.ts';
 
 const membership: Membership = {

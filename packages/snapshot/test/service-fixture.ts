@@ -1,17 +1,15 @@
 /** A replica without an engine: a state machine, a log, and a `SnapshotService`. */
-import type { RslError } from '@rsl/core';
 import type {
   Clock,
+  Factory,
   Logger,
   Membership,
-  Factory,
   ReplicaId,
+  RslError,
   Slot,
-  SnapshotMeta,
-  SnapshotStore,
   StateMachine,
-  Value,
-} from '@rsl/core/protocol';
+} from '@rsl/core';
+import type { SnapshotMeta, SnapshotStore, Value } from '@rsl/core/protocol';
 import { StandaloneLog, StandaloneMachine } from '../../core/test/standalone-machine.ts';
 import { type MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';

@@ -1,7 +1,6 @@
 /** State machines that keep a list of their commands in a simulated file. */
-import type { StoredPosition } from '@rsl/core';
+import type { StateMachine, StoredPosition } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
-import type { StateMachine } from '@rsl/core/protocol';
 
 /** The content of a machine's storage. It survives restarts. */
 export class StateFile {

@@ -8,7 +8,8 @@
  *
  * Wherever a method takes a slot and a `ballot`, an undefined ballot denotes a decided value.
  */
-import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import type { LogRecord, VoteBounds } from '@rsl/core/protocol';
 import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 import { LostValues } from './lost-values.ts';
 import { MetadataRecords } from './metadata-records.ts';

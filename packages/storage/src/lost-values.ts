@@ -2,7 +2,7 @@
  * Tracks lost values. A value is *lost* if it is corrupt but the header of its log record is
  * intact. A slot is *damaged* if it has a lost value and no intact value that can replace it.
  */
-import type { Ballot, Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
 import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 
 interface SlotState {

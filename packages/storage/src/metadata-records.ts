@@ -1,5 +1,6 @@
 /** The log records that must survive truncation: everything except votes and decided values. */
-import { type Ballot, compareBallots, type LogRecord, type Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import { compareBallots, type LogRecord } from '@rsl/core/protocol';
 
 type RecordOf<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
 

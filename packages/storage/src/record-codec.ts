@@ -8,7 +8,8 @@
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { membershipFromJson, membershipToJson, zeroBallot } from '@rsl/core/protocol';
 import { setUint53 } from './byte-view.ts';
 import { decodeDivergence, encodeDivergence } from './divergence-codec.ts';

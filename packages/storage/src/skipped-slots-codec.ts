@@ -1,5 +1,5 @@
 /** Encodes the list of slots that a replica must not execute, as little-endian 64-bit integers. */
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 import { getUint53, setUint53 } from './byte-view.ts';
 
 const slotBytes = 8;

@@ -4,7 +4,8 @@
  * optimized for appending at the end, truncating at the front, and filling a gap in ascending
  * order.
  */
-import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import { sameBallot } from '@rsl/core/protocol';
 import { replacesValue } from './acceptor-state.ts';
 
 export interface ValueLocation {

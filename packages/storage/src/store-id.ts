@@ -1,5 +1,5 @@
 /** Generates store IDs, which distinguish a replica's current log from its earlier logs. */
-import type { Random, StoreId } from '@rsl/core/protocol';
+import type { Random, StoreId } from '@rsl/core';
 
 /** Returns 64 random bits in hex, so that an ID is never reused in practice. */
 export function generateStoreId(random: Random): StoreId {

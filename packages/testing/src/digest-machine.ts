@@ -1,7 +1,7 @@
 /** A minimal state machine for tests, whose state is a digest of the commands it has executed. */
 import { crc32 as crc32OfText } from 'node:zlib';
 import { crc32 } from '@rsl/bytes';
-import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 
 /** Describes one batch that a `DigestMachine` has executed. */
 export interface ExecutedDigest {

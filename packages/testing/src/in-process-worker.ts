@@ -1,5 +1,5 @@
 /** Runs the worker-thread code path on the calling thread, so that tests can control its clock. */
-import type { Replica, ReplicaOptions } from '@rsl/core';
+import type { Clock, Replica, ReplicaOptions } from '@rsl/core';
 import {
   EngineWorker,
   type ReplicaEventQueue,
@@ -11,7 +11,7 @@ import {
   transferListOf,
   WorkerHandle,
 } from '@rsl/core/internal';
-import type { Clock, OpenContext } from '@rsl/core/protocol';
+import type { OpenContext } from '@rsl/core/protocol';
 
 /**
  * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and

@@ -1,9 +1,9 @@
 /** One side of an in-memory client connection, with flow control and ordered delivery. */
+import type { Clock } from '@rsl/core';
 import type {
   ClientConnection,
   ClientConnectionEvents,
   ClientTransportLimits,
-  Clock,
 } from '@rsl/core/protocol';
 import { concatBytes } from './concat-bytes.ts';
 

@@ -1,13 +1,11 @@
 /** The in-memory client transport. */
-import { defaultLimits, InvalidOptionError } from '@rsl/core';
+import { type Clock, defaultLimits, type Factory, InvalidOptionError } from '@rsl/core';
 import {
   type ClientConnection,
   type ClientConnectionEvents,
   type ClientConnector,
   type ClientListener,
   type ClientTransportLimits,
-  type Clock,
-  type Factory,
   listenError,
 } from '@rsl/core/protocol';
 import {

@@ -1,14 +1,19 @@
 /** The in-memory LogStore. */
-import { CorruptionError, LogTruncatedError, RslError, type Slot } from '@rsl/core';
+import {
+  CorruptionError,
+  type Factory,
+  LogTruncatedError,
+  type Random,
+  RslError,
+  type Slot,
+} from '@rsl/core';
 import { crc32 } from '@rsl/bytes';
 import {
   coreModuleUrl,
-  type Factory,
   type LogInfo,
   type LogRecord,
   type LogStore,
   type OpenContext,
-  type Random,
   type StoredValue,
 } from '@rsl/core/protocol';
 import { type PendingAppend, MemoryDisk, valueBytesOf } from './memory-disk.ts';

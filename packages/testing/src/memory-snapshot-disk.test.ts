@@ -1,12 +1,7 @@
 /** Tests of crashes and corruption on the in-memory snapshot disk. */
 import { expect, test } from 'vitest';
-import { defaultLimits, RslError } from '@rsl/core';
-import {
-  type OpenContext,
-  silentLogger,
-  type SnapshotStore,
-  type SnapshotWriter,
-} from '@rsl/core/protocol';
+import { defaultLimits, RslError, silentLogger } from '@rsl/core';
+import type { OpenContext, SnapshotStore, SnapshotWriter } from '@rsl/core/protocol';
 import { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
 import { memorySnapshots, type IoDelay } from './memory-snapshot-store.ts';
 import { SeededRandom } from './seeded-random.ts';

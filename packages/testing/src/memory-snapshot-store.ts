@@ -1,9 +1,14 @@
 /** The in-memory SnapshotStore. */
 import { hash } from 'node:crypto';
-import { InvalidOptionError, RslError, type Slot, SnapshotCorruptError } from '@rsl/core';
+import {
+  type Factory,
+  InvalidOptionError,
+  RslError,
+  type Slot,
+  SnapshotCorruptError,
+} from '@rsl/core';
 import {
   coreModuleUrl,
-  type Factory,
   type SnapshotDescriptor,
   snapshotGoneError,
   type SnapshotKey,

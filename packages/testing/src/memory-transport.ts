@@ -4,17 +4,21 @@
  * *guest* is a connected peer that `setPeers` has not listed. It is limited to small frames, and is
  * disconnected after a timeout.
  */
-import { InvalidOptionError, type Limits, type ReplicaId } from '@rsl/core';
 import {
   type Clock,
+  type Factory,
+  InvalidOptionError,
+  type Limits,
+  type PeerAddress,
+  type ReplicaId,
+} from '@rsl/core';
+import {
   coreModuleUrl,
   type Endpoint,
-  type Factory,
   guestFrameBytesMax,
   guestQueueBytesMax,
   type Lane,
   type LocalIdentity,
-  type PeerAddress,
   type ProcessContext,
   type Transport,
   type TransportEvents,

@@ -1,6 +1,6 @@
 /** Reproducible random numbers for tests and the simulator. */
 import { crc32 } from 'node:zlib';
-import type { Random } from '@rsl/core/protocol';
+import type { Random } from '@rsl/core';
 
 /** SplitMix32: a seed gives the same sequence on every platform. Not cryptographically secure. */
 export class SeededRandom implements Random {

@@ -1,5 +1,5 @@
 /** A clock for tests that skips ahead whenever nothing is left to do, so that no test waits. */
-import type { Clock } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
 import { EventQueue } from './event-queue.ts';
 
 const wallStartMs = 1_700_000_000_000;

@@ -1,6 +1,7 @@
 /** Tests MemoryClientNetwork: the conformance suite, then delays, resets and backpressure. */
 import { clientTransportCases, MemoryClientNetwork, SeededRandom } from '@rsl/testing';
-import { type ClientTransportLimits, defaultLimits, silentLogger } from '@rsl/core';
+import { defaultLimits, silentLogger } from '@rsl/core';
+import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '@rsl/core/internal';
 import { ConnectionProbe } from '../src/conformance/client-transport-fixture.ts';

@@ -3,8 +3,8 @@
  *
  * @module @rsl/transport-rdma
  */
-import type { Factory, ProcessContext } from '@rsl/core';
-import { coreModuleUrl, type Transport } from '@rsl/core/protocol';
+import type { Factory } from '@rsl/core';
+import { coreModuleUrl, type ProcessContext, type Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
 import type { RdmaAddon } from './native.ts';
@@ -12,12 +12,7 @@ import { type RdmaOptions, parseRdmaOptions } from './options.ts';
 import { RdmaBackend } from './rdma-backend.ts';
 
 export type { RdmaOptions } from './options.ts';
-export {
-  probeRdma,
-  type RdmaDevice,
-  type RdmaProbeErrorCode,
-  type RdmaProbeResult,
-} from './probe.ts';
+export { probeRdma, type RdmaDevice, type RdmaProbeResult } from './probe.ts';
 
 /** An open RDMA transport. {@link rdma} returns a factory for one. */
 export interface RdmaTransport extends Transport {

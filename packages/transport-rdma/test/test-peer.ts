@@ -1,8 +1,8 @@
 /** A transport endpoint without a replica, which records the events that it receives. */
 import type { RdmaSettings } from '../src/options.ts';
-import { defaultLimits, type Limits } from '@rsl/core';
+import { defaultLimits, type Limits, type PeerAddress } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Endpoint, PeerAddress } from '@rsl/core/protocol';
+import type { Endpoint } from '@rsl/core/protocol';
 import { type RdmaOptions, type RdmaTransport, rdma } from '../src/index.ts';
 import { createPortContext, type LogLine } from './context.ts';
 import { until } from './until.ts';

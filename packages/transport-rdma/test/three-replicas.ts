@@ -1,8 +1,8 @@
 /** A group of three replicas in this process, and a failover scenario for it. */
 import assert from 'node:assert/strict';
-import { lanes, type Factory, type ProcessContext, type Replica, startReplica } from '@rsl/core';
+import { type Factory, lanes, type Replica, startReplica } from '@rsl/core';
+import type { ProcessContext, Transport } from '@rsl/core/protocol';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Transport } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { tcp } from '@rsl/transport-tcp';
 import { type RdmaOptions, rdma } from '../src/index.ts';

@@ -1,5 +1,6 @@
 /** Options for both ends of a client connection, and their validation. */
-import { type ClientTransportLimits, type Clock, defaultLimits, type Logger } from '@rsl/core';
+import { type Clock, defaultLimits, type Logger } from '@rsl/core';
+import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { envelopeBytes, internalPeeringOptions, parseNumericOptions } from '@rsl/peering';
 import type { AddressResolver, TlsOptions } from './tls/api.ts';
 

@@ -2,15 +2,16 @@
  * The factories for the transport, the client listener and the client connector. A factory's
  * `remote` field describes how to recreate it on a worker thread.
  */
-import type {
-  ClientConnector,
-  ClientListener,
-  ClientTransportLimits,
-  Factory,
-  ProcessContext,
-} from '@rsl/core';
+import type { Factory } from '@rsl/core';
+import {
+  type ClientConnector,
+  type ClientListener,
+  type ClientTransportLimits,
+  coreModuleUrl,
+  type ProcessContext,
+  type Transport,
+} from '@rsl/core/protocol';
 import { InvalidOptionError } from '@rsl/core';
-import { coreModuleUrl, type Transport } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { PeerTransport } from '@rsl/peering';
 import {

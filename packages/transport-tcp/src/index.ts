@@ -4,7 +4,6 @@
  * @module @rsl/transport-tcp
  */
 export {
-  type CounterSource,
   type TcpTransport,
   type TcpClientListener,
   type TcpClientConnector,
@@ -27,11 +26,7 @@ export type {
   TcpConnectorOptions,
   TcpListenerOptions,
 } from './client-options.ts';
-export {
-  type DescriptorBudget,
-  descriptorBudget,
-  type InboundSocket,
-} from './descriptor-budget.ts';
+export { descriptorBudget } from './descriptor-budget.ts';
 export type { TcpEndpointOptions, TcpOptions } from './options.ts';
 export type * from './tls/api.ts';
 export {

@@ -3,7 +3,7 @@
  * client has connected. It works on any duplex stream, not only on a TCP socket.
  */
 import type { Duplex } from 'node:stream';
-import type { ClientIdentity } from '@rsl/core';
+import type { ClientIdentity } from '@rsl/core/protocol';
 import { chooseConnectionToEvict, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 

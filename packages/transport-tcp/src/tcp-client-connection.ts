@@ -1,13 +1,12 @@
 /** Either end of a TCP connection between a client and a replica. */
+import { ConnectError, isRslError } from '@rsl/core';
 import {
   type ClientConnection,
   type ClientConnectionEvents,
   type ClientIdentity,
   type ClientTransportLimits,
-  ConnectError,
-  isRslError,
-} from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
+  frameError,
+} from '@rsl/core/protocol';
 import {
   type Connection,
   type ConnectionOwner,

@@ -1,14 +1,13 @@
 /** Connects a client to replicas over TCP. */
+import { type Clock, InvalidOptionError } from '@rsl/core';
 import {
   type ClientConnection,
   type ClientConnectionEvents,
   type ClientConnector,
   type ClientTransportLimits,
-  type Clock,
-  InvalidOptionError,
-} from '@rsl/core';
+  coreModuleUrl,
+} from '@rsl/core/protocol';
 import { resolveLogger } from '@rsl/core/internal';
-import { coreModuleUrl } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
   isLoopback,

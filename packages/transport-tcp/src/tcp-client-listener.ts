@@ -1,13 +1,13 @@
 /** Accepts TCP connections from clients on behalf of a replica. */
-import type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientListener,
-  ClientTransportLimits,
-  OpenContext,
-} from '@rsl/core';
+import {
+  type ClientConnection,
+  type ClientConnectionEvents,
+  type ClientListener,
+  type ClientTransportLimits,
+  frameError,
+  type OpenContext,
+} from '@rsl/core/protocol';
 import { InvalidOptionError } from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
 import {
   chooseConnectionToEvict,
   type Connection,

@@ -1,7 +1,8 @@
 /** Helpers for tests of connections between clients and replicas. */
 import assert from 'node:assert/strict';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { ClientConnection, Clock } from '@rsl/core';
+import type { Clock } from '@rsl/core';
+import type { ClientConnection } from '@rsl/core/protocol';
 import { withInternalOptions } from '@rsl/core/internal';
 import { envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
 import { encodeClientHello } from '../src/client-handshake.ts';

@@ -1,5 +1,6 @@
 /** Creates the context that a port needs when it is opened without a replica. */
-import { type Clock, defaultLimits, type Limits, type Logger, type OpenContext } from '@rsl/core';
+import { type Clock, defaultLimits, type Limits, type Logger } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import type { Random } from '@rsl/core';
 
 export const realClock: Clock = {

@@ -8,16 +8,15 @@ import {
   lanes,
   openRuntime,
   type PeerAddress,
-  type ProcessContext,
   type Replica,
   silentLogger,
   startReplica,
   type Timings,
 } from '@rsl/core';
+import type { LogStore, ProcessContext, Transport } from '@rsl/core/protocol';
 import { withInternalOptions } from '@rsl/core/internal';
 import { type Commands, defineMachine, type Queries } from '@rsl/machine';
 import { serveClients } from '@rsl/client';
-import type { LogStore, Transport } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memorySnapshots, memoryTransport } from '@rsl/testing';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';

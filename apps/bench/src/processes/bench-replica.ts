@@ -1,16 +1,15 @@
 /** A benchmarked replica. It serves clients over TCP, and its state is a checksum of commands. */
 import { join } from 'node:path';
 import {
-  type PeerAddress,
   type Factory,
-  type ProcessContext,
+  type PeerAddress,
   type Replica,
   silentLogger,
   startReplica,
 } from '@rsl/core';
+import type { LogStore, ProcessContext, Transport } from '@rsl/core/protocol';
 import { serveClients } from '@rsl/client';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { LogStore, Transport } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';

@@ -1,6 +1,12 @@
 /** Wraps a replica's log, transport and state machine to record events while tracing is on. */
-import type { Batch, BatchResults, Factory, ProcessContext, StateMachine } from '@rsl/core';
-import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/protocol';
+import type { Batch, BatchResults, Factory, StateMachine } from '@rsl/core';
+import type {
+  Endpoint,
+  LogStore,
+  ProcessContext,
+  Transport,
+  TransportEvents,
+} from '@rsl/core/protocol';
 import { isSampled, type Tracer } from './tracer.ts';
 
 // The layout of 2a and 2b frames is specified in docs/reference/wire-format.md.

@@ -1,7 +1,8 @@
 /** Selects the replica's log store: files under `--data`, or a file on persistent memory. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Factory, LogStore } from '@rsl/core/protocol';
+import type { Factory } from '@rsl/core';
+import type { LogStore } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import type { StartSettings } from './start-settings.ts';

@@ -1,6 +1,6 @@
 /** Creates the transport between replicas: TCP, RDMA with a shared key, or both. */
-import { InvalidOptionError, lanes, type Factory, type ProcessContext } from '@rsl/core';
-import type { Transport } from '@rsl/core/protocol';
+import { type Factory, InvalidOptionError, lanes } from '@rsl/core';
+import type { ProcessContext, Transport } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { formatAddress, tcp } from '@rsl/transport-tcp';
 import { readOptionFile } from '../cli-common/read-secret.ts';

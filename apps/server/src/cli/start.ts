@@ -1,6 +1,7 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
-import type { ClientListener, Factory, Logger, Replica, RslError } from '@rsl/core';
+import type { Factory, Logger, Replica, RslError } from '@rsl/core';
+import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
 import { AdminServer } from '../admin/admin-server.ts';

@@ -1,5 +1,6 @@
 /** Text formatting shared by the log and snapshot reports. */
-import type { Member, Membership, LogMigration } from '@rsl/core/protocol';
+import type { Member, Membership } from '@rsl/core';
+import type { LogMigration } from '@rsl/core/protocol';
 
 interface DamageReport {
   readonly damage: readonly {

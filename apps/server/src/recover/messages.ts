@@ -1,5 +1,5 @@
 /** The output of `rsl-server recover`, which creates a new group from one surviving replica. */
-import type { Member } from '@rsl/core/protocol';
+import type { Member } from '@rsl/core';
 import type { Survivor } from './survivor.ts';
 
 export function formatSurvivorSummary(survivor: Survivor, nowMs: number): string {

@@ -1,8 +1,7 @@
 /** Rebuilds a surviving replica's state from its snapshots and log, without modifying its files. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { InvalidOptionError } from '@rsl/core';
-import type { Membership } from '@rsl/core/protocol';
+import { InvalidOptionError, type Membership } from '@rsl/core';
 import type { SurvivorLog } from '@rsl/log-file/inspect';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { type ReplayResult, replay } from '@rsl/snapshot/offline';

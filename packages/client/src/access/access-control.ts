@@ -1,6 +1,7 @@
 /** Authenticates the client of a connection, determines its role, and logs refusals. */
 import { createHash } from 'node:crypto';
-import { type ClientConnection, type Clock, type Logger, type Role, RslError } from '@rsl/core';
+import { type Clock, type Logger, type Role, RslError } from '@rsl/core';
+import type { ClientConnection } from '@rsl/core/protocol';
 import type { Credentials } from './credentials.ts';
 import type { Users } from './users.ts';
 

@@ -1,5 +1,6 @@
 /** The user name and password of a client, and the rule for where the client may send them. */
-import { type ClientConnector, InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
+import type { ClientConnector } from '@rsl/core/protocol';
 import { isValidPassword, passwordFormatText } from './password-hash.ts';
 import { isValidUsername, usernameFormatText } from './users-file.ts';
 

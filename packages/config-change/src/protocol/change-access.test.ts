@@ -1,5 +1,6 @@
 /** Tests the rules for senders that depend on what a message says. */
-import { emptyMembership, type Membership } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { emptyMembership } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import type { MembersEdit } from '../api.ts';
 import { sendersOf } from './change-access.ts';

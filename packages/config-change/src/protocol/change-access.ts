@@ -3,12 +3,12 @@
  * message. `readers` are the classes that may read the log. `sources` are the classes that are
  * trusted to report what was decided.
  */
+import type { Membership } from '@rsl/core';
 import {
-  type Membership,
+  logReaderClasses as readers,
   type MessageAccess,
   type PeerClasses,
   type PeerIdentity,
-  logReaderClasses as readers,
   trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
 import type { ConfigMessage } from '../messages.ts';

@@ -2,14 +2,8 @@
  * The leader's side of reconfiguration. It validates one change at a time, waits for the new
  * members to catch up, and then proposes a *stop*: the log value that ends the configuration.
  */
-import {
-  type Membership,
-  memberOf,
-  type ReplicaId,
-  type ReplicaView,
-  type Slot,
-  type Value,
-} from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
+import { memberOf, type ReplicaView, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ActiveChange, ChangeMessage, ConfigMessage } from '../messages.ts';
 import { MembershipChange, type ChangeContext } from './membership-change.ts';

@@ -1,5 +1,5 @@
 /** Tests for applying edits to a membership and for comparing memberships. */
-import type { Member, Membership } from '@rsl/core/protocol';
+import type { Member, Membership } from '@rsl/core';
 import { expect, test } from 'vitest';
 import type { MembersEdit } from '../api.ts';
 import {

@@ -1,15 +1,7 @@
 /** Applies an edit to a membership, and checks the rules that make a change legal. */
 import { membershipCookieBytesMax } from '@rsl/core/internal';
-import {
-  type Addresses,
-  type Member,
-  type Membership,
-  memberOf,
-  noGroup,
-  type ReplicaId,
-  type StoreId,
-  votersOf,
-} from '@rsl/core/protocol';
+import type { Addresses, Member, Membership, ReplicaId, StoreId } from '@rsl/core';
+import { memberOf, noGroup, votersOf } from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
 /** A placeholder for a new member's store ID (the random ID of its log). The leader fills it in. */

@@ -3,7 +3,8 @@
  * with the group. Compares the replicas' plug-ins (layers), `membersMax` limits and supported
  * versions.
  */
-import type { Capabilities, GroupSettings, LayerContext, Membership } from '@rsl/core/protocol';
+import type { GroupSettings, Membership } from '@rsl/core';
+import type { Capabilities, LayerContext } from '@rsl/core/protocol';
 import { changeLayerName } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';
 

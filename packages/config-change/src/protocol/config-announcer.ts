@@ -7,7 +7,8 @@
  */
 import { ensures } from '@rsl/contracts';
 import { Quorum } from '@rsl/core/internal';
-import { type Membership, memberOf, type ReplicaId, type Slot } from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
+import { memberOf } from '@rsl/core/protocol';
 import type { ReplicaPosition } from '../messages.ts';
 
 export interface StatusReport extends ReplicaPosition {

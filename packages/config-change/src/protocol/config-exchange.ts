@@ -7,17 +7,15 @@
  * - A `status` message reports the sender's configuration number and its last dispatched slot.
  * - The *hand-over* to a new configuration is complete once all of its members have caught up.
  */
+import type { Membership, ReplicaId, StoreId } from '@rsl/core';
 import {
   type Input,
   isVoter,
   type LayerContext,
   type LayerOutbox,
-  type Membership,
   memberOf,
   peerIdsOf,
-  type ReplicaId,
   type ReplicaView,
-  type StoreId,
 } from '@rsl/core/protocol';
 import type {
   ChangeSubmission,

@@ -12,20 +12,19 @@
  */
 import { ensures, requires } from '@rsl/contracts';
 import { decodeStopValue } from '@rsl/core/internal';
+import type { Membership, Slot } from '@rsl/core';
 import {
   type Effect,
   type Input,
   isVoter,
-  valueKindOf,
   type LayerContext,
   LayerOutbox,
-  type ProtocolFactory,
-  type Membership,
   type Protocol,
+  type ProtocolFactory,
   type ReplicaView,
   type RestoredState,
-  type Slot,
   type Value,
+  valueKindOf,
 } from '@rsl/core/protocol';
 import {
   type ChangeSubmission,

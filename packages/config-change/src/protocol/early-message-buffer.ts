@@ -4,7 +4,8 @@
  * and heartbeats are buffered, because a leader resends proposals anyway.
  */
 import { fingerprintOf } from '@rsl/core/internal';
-import { type Input, type Membership, memberOf } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { type Input, memberOf } from '@rsl/core/protocol';
 
 type CrossConfigInput = Input & { readonly kind: 'cross-config-message' };
 

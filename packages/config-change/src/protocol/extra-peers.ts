@@ -6,13 +6,8 @@
  * The *hand-over* from the leaving members is complete once every current member has caught up to
  * the start of the current configuration.
  */
-import {
-  type ExtraPeer,
-  type Member,
-  type Membership,
-  memberOf,
-  type ReplicaId,
-} from '@rsl/core/protocol';
+import type { Member, Membership, ReplicaId } from '@rsl/core';
+import { type ExtraPeer, memberOf } from '@rsl/core/protocol';
 import { placeholderStoreId } from './change-rules.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 

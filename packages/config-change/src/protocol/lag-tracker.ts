@@ -2,7 +2,7 @@
  * Tells the leader whether a replica is caught up. Lag is measured in time, because the same delay
  * amounts to more slots under heavier load.
  */
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 
 /** At time `atMs`, the slots up to `decidedThrough` were decided. */
 interface Sample {

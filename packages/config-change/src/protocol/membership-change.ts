@@ -10,15 +10,8 @@
  */
 import { requires } from '@rsl/contracts';
 import { Quorum, createStopValue } from '@rsl/core/internal';
-import {
-  type Member,
-  type Membership,
-  memberOf,
-  type ReplicaId,
-  type Slot,
-  type StoreId,
-  type Value,
-} from '@rsl/core/protocol';
+import type { Member, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
+import { memberOf, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ChangeRequestId } from '../messages.ts';
 import { placeholderStoreId, type Refusal } from './change-rules.ts';

@@ -1,6 +1,5 @@
 /** Tracks each peer's liveness, progress and store ID (which changes if the peer loses its log). */
-import type { Timings } from '@rsl/core';
-import type { Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot, StoreId, Timings } from '@rsl/core';
 import type { PeerStatus } from '../messages.ts';
 
 export interface PeerState {

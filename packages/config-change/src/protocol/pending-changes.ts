@@ -3,13 +3,8 @@
  * to the current leader until this replica enters a new configuration, so a lost reply is harmless.
  */
 import { ensures } from '@rsl/contracts';
-import {
-  type Ballot,
-  type Membership,
-  memberOf,
-  type ReplicaId,
-  sameBallot,
-} from '@rsl/core/protocol';
+import type { Ballot, Membership, ReplicaId } from '@rsl/core';
+import { memberOf, sameBallot } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type {
   ChangeSubmission,

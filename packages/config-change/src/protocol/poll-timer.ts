@@ -2,7 +2,7 @@
  * Schedules a non-member's `poll` messages. A non-member gets no heartbeats, so it polls for
  * decided slots. Polls go to every member, so that any future leader already knows the non-member.
  */
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 
 const idleIntervalMs = 1_000;
 /** The interval while the non-member keeps receiving new slots. */

@@ -4,7 +4,7 @@
  * them too.
  */
 import { ensures } from '@rsl/contracts';
-import type { ReplicaId } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
 import type { ChangeMessage } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';
 

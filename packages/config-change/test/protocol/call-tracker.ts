@@ -1,6 +1,5 @@
 /** Tracks the `change` calls in a `TestCluster`, and checks their outcomes. */
-import { defaultLimits } from '@rsl/core';
-import type { Membership, ReplicaId } from '@rsl/core/protocol';
+import { defaultLimits, type Membership, type ReplicaId } from '@rsl/core';
 import type { MembersEdit } from '../../src/api.ts';
 import { applyEdit, matchesTarget, isRefusal } from '../../src/protocol/change-rules.ts';
 import type { ChangeSubmission, ChangeNotification, ChangeRequestId } from '../../src/messages.ts';

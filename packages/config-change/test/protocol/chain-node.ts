@@ -1,22 +1,25 @@
 /** One replica of a `TestCluster`, which performs effects in place of the engine. */
-import { defaultLimits, type Timings } from '@rsl/core';
+import {
+  defaultLimits,
+  type Membership,
+  type ReplicaId,
+  type Slot,
+  type StoreId,
+  type Timings,
+} from '@rsl/core';
 import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
 import { MultiPaxos } from '../../../core/src/paxos/multi-paxos.ts';
 import { fingerprintOf } from '@rsl/core/internal';
 import {
   type Effect,
+  emptyMembership,
   type Input,
   isVoter,
   type LayerContext,
   type LogRecord,
-  type Membership,
   type Message,
-  emptyMembership,
   type ReadId,
-  type ReplicaId,
   type ReplicaView,
-  type Slot,
-  type StoreId,
 } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { ConfigurationChain } from '../../src/protocol/configuration-chain.ts';

@@ -1,12 +1,10 @@
 /** A simulated disk for `ChainNode`: log records, pending writes, and one snapshot. */
 import { advanceToSnapshot } from '../../../core/src/engine/recovery.ts';
+import type { Ballot, Membership, Slot } from '@rsl/core';
 import {
-  type Ballot,
   compareBallots,
   type LogRecord,
-  type Membership,
   type RestoredState,
-  type Slot,
   type Value,
   type Vote,
   zeroBallot,

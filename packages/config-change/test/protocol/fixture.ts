@@ -1,14 +1,8 @@
 /** Builders for the values, members and memberships used in reconfiguration tests. */
 import { crc32 } from 'node:zlib';
 import { batchKindByte } from '../../../core/src/paxos/value.ts';
-import {
-  valueKindOf,
-  type Member,
-  type Membership,
-  type ReplicaId,
-  type StoreId,
-  type Value,
-} from '@rsl/core/protocol';
+import type { Member, Membership, ReplicaId, StoreId } from '@rsl/core';
+import { type Value, valueKindOf } from '@rsl/core/protocol';
 
 export const batch = (text: string): Value => {
   const bytes = Uint8Array.of(batchKindByte, ...new TextEncoder().encode(text));

@@ -1,5 +1,5 @@
 /** Tracks which replicas of a `TestCluster` are connected. */
-import type { ReplicaId } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
 import type { ChainNode } from './chain-node.ts';
 
 export class Links {

@@ -1,16 +1,7 @@
 /** Checks the safety rules of reconfiguration across all replicas of a `TestCluster`. */
 import { fingerprintOf, decodeStopValue } from '@rsl/core/internal';
-import {
-  type Ballot,
-  valueKindOf,
-  type Member,
-  type Membership,
-  memberOf,
-  type ReplicaId,
-  sameValue,
-  type Slot,
-  type Value,
-} from '@rsl/core/protocol';
+import type { Ballot, Member, Membership, ReplicaId, Slot } from '@rsl/core';
+import { memberOf, sameValue, type Value, valueKindOf } from '@rsl/core/protocol';
 
 export function check(condition: boolean, message: () => string): void {
   if (!condition) throw new Error(message());

@@ -1,5 +1,6 @@
 /** Applies randomly generated faults and membership changes to a `TestCluster`. */
-import { memberOf, type ReplicaId, votersOf } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
+import { memberOf, votersOf } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import type { MembersEdit } from '../../src/api.ts';
 import { applyEdit, isRefusal } from '../../src/protocol/change-rules.ts';

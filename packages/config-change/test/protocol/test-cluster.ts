@@ -1,5 +1,5 @@
 /** A deterministic cluster of configuration chains, driven step by step from a test. */
-import { defaultTimings, type Timings } from '@rsl/core';
+import { defaultTimings, type ReplicaId, type Slot, type Timings } from '@rsl/core';
 import { fingerprintOf, Quorum } from '@rsl/core/internal';
 import {
   compareBallots,
@@ -9,8 +9,6 @@ import {
   type Message,
   readFrame,
   type ReadId,
-  type ReplicaId,
-  type Slot,
 } from '@rsl/core/protocol';
 import { changeCodec as codec } from '../../src/protocol/change-codec.ts';
 import type { MembersEdit } from '../../src/api.ts';

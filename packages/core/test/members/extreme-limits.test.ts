@@ -1,8 +1,8 @@
 /** Tests groups whose primary limits are at the ends of their ranges, or have been lowered. */
 import { withInternalOptions } from '@rsl/core/internal';
 import { describe, expect, test } from 'vitest';
-import type { PrimaryLimits } from '@rsl/core';
-import type { Factory, LogRecord, LogStore } from '@rsl/core/protocol';
+import type { Factory, PrimaryLimits } from '@rsl/core';
+import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import { MemoryDisk, memoryLog } from '@rsl/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import { highestLimits } from '../../src/limits.ts';

@@ -4,7 +4,8 @@ import * as fixture from '../../../testing/src/conformance/log-store-fixture.ts'
 import { openEngineResources } from '../../src/engine/open-engine.ts';
 import { type MigrateLogOptions, migrateLog, silentLogger } from '../../src/index.ts';
 import { createOpenContext } from '../../src/internal.ts';
-import type { Factory, LogRecord, LogStore, Transport } from '../../src/protocol.ts';
+import type { Factory } from '../../src/index.ts';
+import type { LogRecord, LogStore, Transport } from '../../src/protocol.ts';
 
 export type Log = Factory<LogStore>;
 export type Pair = Pick<MigrateLogOptions, 'directory' | 'from' | 'to'>;

@@ -18,7 +18,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { Slot, StoreId } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core';
 import type { AcceptorState, ByteView, CopyStatus, FileId } from '@rsl/storage';
 import { byteViewOf, compareFileIds, getUint53, roundUp, setUint53 } from '@rsl/storage';
 import { statFileId } from '@rsl/storage';

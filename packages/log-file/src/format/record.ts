@@ -26,7 +26,8 @@
  * record can still be identified when its value is corrupt.
  */
 import { crc32 } from '@rsl/bytes';
-import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import type { LogRecord, VoteBounds } from '@rsl/core/protocol';
 import { zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { getUint53, RecordCodec, roundUp, setUint53, valueBytesOf } from '@rsl/storage';

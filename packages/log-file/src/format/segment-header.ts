@@ -21,7 +21,7 @@
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
  */
 import { crc32 } from 'node:zlib';
-import type { Slot, StoreId } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core';
 import { getUint53, byteViewOf, type FileId, setUint53 } from '@rsl/storage';
 import { readFileId, writeFileId } from './header-file-id.ts';
 import { blockBytes } from './record.ts';

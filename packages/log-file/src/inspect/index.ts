@@ -13,16 +13,13 @@ export { checkLogOwner } from './check-log-owner.ts';
 export { openDecidedLog, openSurvivorLog } from './decided-log.ts';
 export { inspectLog } from './inspect-log.ts';
 export type {
-  Damage,
   DecidedLogOptions,
   InspectedWriteGroup,
   InspectedRecord,
-  InspectedValue,
   InspectedSegment,
   InspectedStore,
   InspectLogOptions,
   LogReport,
-  LogTail,
   SurvivorLog,
   SurvivorLogOptions,
 } from '@rsl/storage/inspect';

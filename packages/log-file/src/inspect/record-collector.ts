@@ -2,7 +2,8 @@
  * Decodes write groups (the records of one atomic append) for `inspectLog`, and builds a summary
  * for each owner: a replica with records in the log. A *shared* log has several owners.
  */
-import type { LogRecord, Slot, StoreId } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import type { ByteView, DamageList } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
 import { ballotOf, soleOwnerId } from '../read/log-state.ts';

@@ -1,6 +1,6 @@
 /** Scans all segment files of a log for inspection, and summarizes each replica's stored state. */
 import fs from 'node:fs';
-import type { StoreId } from '@rsl/core/protocol';
+import type { StoreId } from '@rsl/core';
 import { compareFileIds, type CopyStatus, type DamageList } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';

@@ -1,8 +1,8 @@
 /** Reads values by slot directly from the log's files (*segments*), independently of the writer. */
 import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import { CorruptionError, LogTruncatedError } from '@rsl/core';
-import type { Slot, StoredValue } from '@rsl/core/protocol';
+import { CorruptionError, LogTruncatedError, type Slot } from '@rsl/core';
+import type { StoredValue } from '@rsl/core/protocol';
 import { SlotIndex, type ValueLocation } from '@rsl/storage';
 import { forEachValue, type LogState } from './log-state.ts';
 import { blockBytes } from '../format/record.ts';

@@ -4,7 +4,7 @@
  * durable. The *store ID* is the log's random identity. A log that gets a new store ID becomes a
  * new acceptor.
  */
-import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
+import type { Ballot, Slot, StoreId } from '@rsl/core';
 import { AcceptorState, type ByteView, type ValueLocation } from '@rsl/storage';
 import { type EndMarker, endMarkerRecords, type RecordsByOwner } from '../format/end-marker.ts';
 import { SegmentCatalog } from './segment-catalog.ts';

@@ -3,7 +3,7 @@
  * records of one atomic append. Subclasses add the in-memory state of a single replica's log, or of
  * a log that several replicas share.
  */
-import type { Slot, StoreId } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core';
 import type { ByteView } from '@rsl/storage';
 import type { EndMarker, RecordsByOwner } from '../format/end-marker.ts';
 import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';

@@ -1,5 +1,5 @@
 /** The in-memory description of one log segment file. */
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 import { SlotIndex } from '@rsl/storage';
 import { blockBytes } from '../format/record.ts';
 import { type SegmentHeader, checksumSeedOf } from '../format/segment-header.ts';

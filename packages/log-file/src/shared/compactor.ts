@@ -8,8 +8,8 @@
  * size. A crash leaves the original record, its copy or both, and all three cases are safe.
  */
 import { requires } from '@rsl/contracts';
-import { CorruptionError, type Logger, type RslError } from '@rsl/core';
-import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
+import { type Ballot, CorruptionError, type Logger, type RslError, type Slot } from '@rsl/core';
+import { sameBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import type { Appender } from '../write/appender.ts';
 import { ballotOf } from '../read/log-state.ts';

@@ -1,15 +1,13 @@
 /** The LogStore of one replica, whose records share a log with those of other Paxos groups. */
 import { requires } from '@rsl/contracts';
-import { CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
-import type {
-  LogInfo,
-  LogRecord,
-  LogStore,
-  OpenContext,
-  Slot,
-  StoredValue,
-  StoreId,
-} from '@rsl/core/protocol';
+import {
+  CorruptionError,
+  LogTruncatedError,
+  type RslError,
+  type Slot,
+  type StoreId,
+} from '@rsl/core';
+import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import { type LocatedValue, readValues } from '../read/log-reader.ts';
 import { type WriteGroup, buildWriteGroup } from '../format/record.ts';

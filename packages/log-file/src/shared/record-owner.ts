@@ -6,7 +6,8 @@
  * acceptor, and discards its promise and its undecided votes.
  */
 import { requires } from '@rsl/contracts';
-import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
 import { AcceptorState, SlotIndex, type SlotIndexEntry } from '@rsl/storage';
 import { recordHeaderBytes } from '../format/record.ts';

@@ -1,6 +1,7 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import { resolve } from 'node:path';
-import { coreModuleUrl, type LogStore, type Factory, type OpenContext } from '@rsl/core/protocol';
+import type { Factory } from '@rsl/core';
+import { coreModuleUrl, type LogStore, type OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkElectionReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';

@@ -5,7 +5,8 @@
  * The *end marker* is a separate record of how far the log is durable. If the log ends before that
  * point, the missing records are a *lost tail*.
  */
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import type { Ballot, Slot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
 import { ballotOf } from '../read/log-state.ts';

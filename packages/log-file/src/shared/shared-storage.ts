@@ -3,8 +3,8 @@
  * when space runs out. The replica that wrote a record is called the record's *owner*.
  */
 import { ensures } from '@rsl/contracts';
-import { OverloadedError, RslError } from '@rsl/core';
-import type { OpenContext, StoreId } from '@rsl/core/protocol';
+import { OverloadedError, RslError, type StoreId } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import { diskFullAdvice, appendBytesMax } from '../write/errors.ts';
 import { generateStoreId } from '@rsl/storage';
 import type { LogComponents, TestOverrides } from '../write/log-components.ts';

@@ -1,8 +1,8 @@
 /** Creates a log store in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { CorruptionError } from '@rsl/core';
-import type { OpenContext, StoreId } from '@rsl/core/protocol';
+import { CorruptionError, type StoreId } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import { generateStoreId, unknownFileId } from '@rsl/storage';
 import {
   type DirectoryListing,

@@ -9,8 +9,8 @@
  * the start of a segment, it writes a new carry-over there. An interrupted repair runs again the
  * next time the log is opened.
  */
-import { CorruptionError } from '@rsl/core';
-import type { OpenContext, Slot } from '@rsl/core/protocol';
+import { CorruptionError, type Slot } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import { byteViewOf } from '@rsl/storage';
 import { listDirectory, segmentFile } from '../format/directory.ts';
 import { runTask } from '../format/file-system.ts';

@@ -10,7 +10,7 @@
  * the log is opened.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 import { type ByteView, byteViewOf, MetadataRecords } from '@rsl/storage';
 import { listDirectory, segmentFile } from '../format/directory.ts';
 import type { EndMarker } from '../format/end-marker.ts';

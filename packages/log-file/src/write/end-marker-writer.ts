@@ -5,8 +5,7 @@
  */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
-import type { Clock, Logger, RslError } from '@rsl/core';
-import type { StoreId } from '@rsl/core/protocol';
+import type { Clock, Logger, RslError, StoreId } from '@rsl/core';
 import { statFileId } from '@rsl/storage';
 import { isDiskFullCode } from '../format/directory.ts';
 import type { EndMarker, StoredEndMarker } from '../format/end-marker.ts';

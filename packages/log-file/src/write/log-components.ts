@@ -1,7 +1,7 @@
 /** Opens and closes the components of a log, whether it serves one group or several. */
 import fs from 'node:fs';
-import { CorruptionError, type RslError } from '@rsl/core';
-import type { OpenContext, StoreId } from '@rsl/core/protocol';
+import { CorruptionError, type RslError, type StoreId } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
 import {
   listDirectory,

@@ -3,8 +3,7 @@
  * separate record of how much of the log was durable. The marker is left unchanged until the repair
  * is durable, so an interrupted repair runs again at the next start.
  */
-import { CorruptionError, type Logger } from '@rsl/core';
-import type { Random } from '@rsl/core/protocol';
+import { CorruptionError, type Logger, type Random } from '@rsl/core';
 import { byteViewOf, roundUp, statFileId } from '@rsl/storage';
 import { listDirectory, segmentFile, type StoreIdentity, tempFile } from '../format/directory.ts';
 import { mergeIntoWriteGroup, type StoredEndMarker } from '../format/end-marker.ts';

@@ -1,7 +1,6 @@
 /** Holds the descriptor of the log file (*segment*) being written, and rotates to the next file. */
 import fs from 'node:fs';
-import type { RslError } from '@rsl/core';
-import type { Random } from '@rsl/core/protocol';
+import type { Random, RslError } from '@rsl/core';
 import { roundUp, unknownFileId } from '@rsl/storage';
 import { isDiskFullCode, segmentFile } from '../format/directory.ts';
 import type { DescriptorWaiter } from './descriptor-waiter.ts';

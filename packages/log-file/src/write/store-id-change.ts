@@ -3,8 +3,8 @@
  * by its replica ID and its store ID, so the group then treats the replica as a new acceptor.
  * Existing segment files keep the old ID, so the next append starts a new segment.
  */
-import type { RslError } from '@rsl/core';
-import type { OpenContext, StoreId } from '@rsl/core/protocol';
+import type { RslError, StoreId } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import {
   createIdentity,

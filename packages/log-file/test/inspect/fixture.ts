@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Ballot, LogRecord, LogStore } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import { expect } from 'vitest';
 import { type InspectedRecord, inspectLog, type LogReport } from '../../src/inspect/index.ts';
 import { append, openAndRecover, createTempDirectory } from '../fixture.ts';

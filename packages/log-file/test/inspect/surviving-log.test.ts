@@ -1,6 +1,7 @@
 /** Tests `openSurvivorLog`, which salvages a replica's log after a permanent loss of quorum. */
 import { createStopValue } from '@rsl/core/internal';
-import type { LogRecord, Membership, Slot } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { openSurvivorLog } from '../../src/inspect/index.ts';
 import { openAndRecover, append, decidedRecord, range, vote } from '../fixture.ts';

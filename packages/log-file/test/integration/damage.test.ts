@@ -1,7 +1,8 @@
 /** Tests that recovery detects corrupt bytes and missing files, and never returns wrong data. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Ballot, LogRecord } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
 import {

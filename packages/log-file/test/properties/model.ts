@@ -1,6 +1,7 @@
 /** A reference model of a log, for the property tests. */
 import { crc32 } from 'node:zlib';
-import type { Ballot, LogRecord, StoredValue, Value } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord, StoredValue, Value } from '@rsl/core/protocol';
 import { expect } from 'vitest';
 import { formatRecords } from '../fixture.ts';
 

@@ -1,7 +1,8 @@
 /** Tests that a shared log reclaims segments without losing the records of idle groups. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Ballot, LogRecord, LogStore } from '@rsl/core/protocol';
+import type { Ballot } from '@rsl/core';
+import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import {
   append,

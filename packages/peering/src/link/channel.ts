@@ -5,7 +5,8 @@
  * A peer is *admitted* if it is in the group's peer list (see `setPeers`). Any other peer is a
  * *guest*, which may send only small frames and is soon disconnected.
  */
-import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
+import type { Lane, LocalIdentity } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import type { Connection } from '../connection/connection.ts';
 import type { RefusalReason } from '../connection/handshake.ts';

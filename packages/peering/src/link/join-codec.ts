@@ -1,5 +1,6 @@
 /** Encodes `join` (a request to use a connection for a group) and its two possible replies. */
-import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
+import type { LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import {
   groupNameBytesMax,

@@ -12,8 +12,8 @@
  * is a *guest*. A link is admitted while it has an admitted channel. A link that is not admitted
  * closes after `handshakeTimeoutMs`, even if it carries traffic.
  */
-import { isRslError, type RslError } from '@rsl/core';
-import { guestFrameBytesMax, type LocalIdentity, type ReplicaId } from '@rsl/core/protocol';
+import { isRslError, type ReplicaId, type RslError } from '@rsl/core';
+import { guestFrameBytesMax, type LocalIdentity } from '@rsl/core/protocol';
 import { invariant } from '@rsl/contracts';
 import {
   Channel,

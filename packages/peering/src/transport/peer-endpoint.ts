@@ -1,13 +1,11 @@
 /** One group's view of a transport: routes frames and events to and from its peers by ID. */
-import type { Limits } from '@rsl/core';
+import type { Limits, PeerAddress, ReplicaId } from '@rsl/core';
 import type {
   ConnectedPeer,
   Endpoint,
   Lane,
   LocalIdentity,
-  PeerAddress,
   PeerIdentity,
-  ReplicaId,
   TransportEvents,
 } from '@rsl/core/protocol';
 import { parseAddress } from '../address.ts';

@@ -3,9 +3,9 @@
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
 import { randomBytes } from 'node:crypto';
-import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
+import { InvalidOptionError, type Limits } from '@rsl/core';
+import type { LocalIdentity, ProcessContext, Transport, TransportEvents } from '@rsl/core/protocol';
 import { checkInteger } from '@rsl/core/internal';
-import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
 import type { Connection } from '../connection/connection.ts';
 import { escapeText } from '../connection/dial-failure.ts';

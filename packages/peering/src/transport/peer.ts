@@ -1,12 +1,6 @@
 /** Keeps this replica connected to one other replica of its group, whichever side initiates. */
-import type { Limits } from '@rsl/core';
-import type {
-  ConnectedPeer,
-  Lane,
-  LocalIdentity,
-  PeerIdentity,
-  ReplicaId,
-} from '@rsl/core/protocol';
+import type { Limits, ReplicaId } from '@rsl/core';
+import type { ConnectedPeer, Lane, LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';

@@ -11,7 +11,6 @@
  */
 export { inspectSnapshots } from './inspect-snapshots.ts';
 export type {
-  Damage,
   InspectedDownload,
   InspectedSnapshot,
   InspectSnapshotsOptions,

@@ -1,5 +1,13 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
-import { InvalidOptionError, LogTruncatedError, RslError } from '@rsl/core';
+import {
+  InvalidOptionError,
+  type Logger,
+  LogTruncatedError,
+  type Membership,
+  RslError,
+  type Slot,
+  type StateMachine,
+} from '@rsl/core';
 import {
   checkInteger,
   checkOptionNames,
@@ -7,15 +15,7 @@ import {
   type OptionNames,
   sameInitialState,
 } from '@rsl/core/internal';
-import {
-  type DecidedLog,
-  type Logger,
-  type Membership,
-  emptyMembership,
-  type Slot,
-  type SnapshotMeta,
-  type StateMachine,
-} from '@rsl/core/protocol';
+import { type DecidedLog, emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';

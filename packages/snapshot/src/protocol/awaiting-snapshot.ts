@@ -11,13 +11,12 @@
  * IDs such as (S6) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
+import type { Membership, ReplicaId } from '@rsl/core';
 import type {
   Effect,
   Input,
-  Membership,
   Protocol,
   ProtocolFactory,
-  ReplicaId,
   ReplicaView,
   RestoredState,
 } from '@rsl/core/protocol';

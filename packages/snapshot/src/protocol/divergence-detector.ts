@@ -5,7 +5,7 @@
  * quorum.
  */
 import { Quorum } from '@rsl/core/internal';
-import type { Membership, ReplicaId, Slot } from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
 import type {
   DigestsMessage,
   DivergenceVerdict,

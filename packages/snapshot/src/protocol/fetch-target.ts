@@ -1,5 +1,6 @@
 /** Chooses which snapshot to fetch from peers, preferring one that is partially downloaded. */
-import type { Slot, SnapshotKey } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
+import type { SnapshotKey } from '@rsl/core/protocol';
 import type { Offer, SourceSelector } from './source-selector.ts';
 
 export interface FetchGoal {

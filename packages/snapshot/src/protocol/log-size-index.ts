@@ -4,7 +4,7 @@
  * most one interval. The interval doubles whenever there are too many samples.
  */
 import { requires } from '@rsl/contracts';
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 
 const samplesMax = 4_096;
 

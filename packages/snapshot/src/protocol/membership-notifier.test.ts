@@ -1,5 +1,6 @@
 /** Tests for deriving membership and leadership notifications from protocol effects. */
-import { type Effect, type Membership, noOp } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { type Effect, noOp } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { MembershipNotifier } from './membership-notifier.ts';
 

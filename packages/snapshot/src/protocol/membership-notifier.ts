@@ -5,7 +5,8 @@
  * knows a newer one. A membership is therefore reported only when one of its slots is about to
  * execute.
  */
-import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { type Effect, valueKindOf } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
 
 export class MembershipNotifier {

@@ -2,7 +2,8 @@
  * Decides the outcome of a `fetchNow` call. `SnapshotFetcher` does the download, but retries
  * forever. This class makes sure that the caller gets a result.
  */
-import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { ReplicaId, Slot } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { FetchOutcome, SnapshotResponse } from '../messages.ts';
 
 export class RequestedFetch {

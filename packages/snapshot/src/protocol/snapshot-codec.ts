@@ -1,11 +1,11 @@
 /** Encodes and decodes `PeerMessage` frames. Incoming frames are untrusted. */
+import type { Membership } from '@rsl/core';
 import {
   type Frame,
   frameError,
   type FrameWriter,
   type LayerCodec,
   logReaderClasses as readers,
-  type Membership,
   membershipFromJson,
   membershipToJson,
   type MessageAccess,

@@ -3,7 +3,8 @@
  * chunks go to the local snapshot store, through `out.sendToApplication`.
  */
 import { TransferTimer } from '@rsl/core/internal';
-import type { LinkView, ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
+import type { LinkView, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';

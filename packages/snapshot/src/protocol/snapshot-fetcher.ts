@@ -15,7 +15,8 @@
  * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
-import type { LinkView, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
+import type { ReplicaId, Slot } from '@rsl/core';
+import type { LinkView, SnapshotKey, SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotResponse, PeerMessage } from '../messages.ts';
 import { SnapshotDownload } from './snapshot-download.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';

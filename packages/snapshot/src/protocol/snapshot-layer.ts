@@ -6,15 +6,8 @@
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
-import type {
-  Effect,
-  Input,
-  LayerContext,
-  Protocol,
-  ReplicaId,
-  ReplicaView,
-  Slot,
-} from '@rsl/core/protocol';
+import type { ReplicaId, Slot } from '@rsl/core';
+import type { Effect, Input, LayerContext, Protocol, ReplicaView } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { MembershipNotifier } from './membership-notifier.ts';
 import {

@@ -4,7 +4,8 @@
  * finished, the log stays pinned, because the peer still needs the slots after the snapshot.
  */
 import { ensures } from '@rsl/contracts';
-import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { ReplicaId, Slot } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 
 interface Download {
   /** The end offset of the furthest range that the peer has requested. */

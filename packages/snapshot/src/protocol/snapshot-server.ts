@@ -4,7 +4,8 @@
  * snapshot stays readable, and the log after it is retained.
  */
 import { ensures, requires } from '@rsl/contracts';
-import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { ReplicaId, Slot } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotResponse, PeerMessage } from '../messages.ts';
 import { TokenBucket } from './token-bucket.ts';
 import {

@@ -1,5 +1,6 @@
 /** Tracks which peers offer which snapshots, and picks the best source (peer to download from). */
-import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
+import type { ReplicaId } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 
 /** The leader is ranked as if this many downloads from it had failed, to keep load off it. */
 const leaderPenalty = 3;

@@ -1,6 +1,6 @@
 /** Decides how much of the log can be truncated. */
 import { ensures } from '@rsl/contracts';
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { LogSizeIndex } from './log-size-index.ts';
 

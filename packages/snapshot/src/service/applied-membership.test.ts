@@ -1,5 +1,6 @@
 /** Tests for tracking the membership that belongs in a snapshot. */
-import { type Membership, noOp } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { noOp } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { AppliedMembership } from './applied-membership.ts';
 

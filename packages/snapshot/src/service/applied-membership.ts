@@ -6,7 +6,8 @@
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import { type Value, valueKindOf } from '@rsl/core/protocol';
 
 interface Notification {
   readonly fromSlot: Slot;

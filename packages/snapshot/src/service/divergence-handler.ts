@@ -1,6 +1,6 @@
 /** Acts on the result of comparing state digests: raises alarms, or stops the replica. */
-import { DivergedError, type RslError } from '@rsl/core';
-import type { ApplicationLayerContext, Logger } from '@rsl/core/protocol';
+import { DivergedError, type Logger, type RslError } from '@rsl/core';
+import type { ApplicationLayerContext } from '@rsl/core/protocol';
 import type { StateDifference } from '../messages.ts';
 import type { ProgressReporter } from './progress.ts';
 import type { SaveOptions } from './save-options.ts';

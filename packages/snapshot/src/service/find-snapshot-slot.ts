@@ -1,5 +1,6 @@
 /** Finds the newest valid snapshot, which determines the slots that log repair may discard. */
-import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
+import type { Factory, GroupId, Slot } from '@rsl/core';
+import type { OpenContext, SnapshotStore } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';

@@ -1,5 +1,5 @@
 /** Keeps the event loop responsive while a state machine decodes the chunks of a snapshot. */
-import type { Clock } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
 import { yieldToEventLoop } from './write-throttle.ts';
 
 const pieceBytes = 64 * 1024;

@@ -1,7 +1,7 @@
 /** Progress events for saving, copying and loading snapshots. */
 import { channel } from 'node:diagnostics_channel';
-import type { DiagnosticSource } from '@rsl/core';
-import type { Logger, OpenContext, ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { DiagnosticSource, Logger, ReplicaId, Slot } from '@rsl/core';
+import type { OpenContext, SnapshotMeta } from '@rsl/core/protocol';
 
 /** An event passed to `onProgress`. Events with `bytes` are emitted about every 16 MiB. */
 export type SnapshotProgress =

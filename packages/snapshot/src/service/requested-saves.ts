@@ -2,7 +2,8 @@
  * Holds the states that the state machine has asked to save (`requestSnapshot`) until the saver can
  * write them. Each state is captured right after its slot, so waiting does not change its content.
  */
-import type { Membership, ReplicatedState, Slot } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { ReplicatedState } from '@rsl/core/protocol';
 
 /** The serialized state, which is read in chunks. */
 export type StateImage = ReturnType<ReplicatedState['save']>;

@@ -1,6 +1,6 @@
 /** The options of `snapshots()`, and the settings of the snapshot service that follow from them. */
-import { InvalidOptionError } from '@rsl/core';
-import type { Factory, SnapshotStore } from '@rsl/core/protocol';
+import { type Factory, InvalidOptionError } from '@rsl/core';
+import type { SnapshotStore } from '@rsl/core/protocol';
 import {
   checkNumericOptions,
   defaultSnapshotsOptions,

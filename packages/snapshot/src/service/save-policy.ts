@@ -7,7 +7,7 @@
  * 600, ….
  */
 import { ensures, requires } from '@rsl/contracts';
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 import type { SaveOptions } from './save-options.ts';
 
 export type SavePolicyOptions = Pick<

@@ -1,11 +1,6 @@
 /** Caches the list of stored snapshots, deletes old ones and quarantines (sets aside) bad ones. */
-import {
-  type Logger,
-  emptyMembership,
-  type Slot,
-  type SnapshotMeta,
-  type SnapshotStore,
-} from '@rsl/core/protocol';
+import type { Logger, Slot } from '@rsl/core';
+import { emptyMembership, type SnapshotMeta, type SnapshotStore } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { ProgressReporter } from './progress.ts';

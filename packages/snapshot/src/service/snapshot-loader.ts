@@ -1,14 +1,19 @@
 /** Loads snapshots into the state machine, at startup and after fetching one from a peer. */
-import { isRslError, LogTruncatedError, RslError, SnapshotCorruptError } from '@rsl/core';
+import {
+  type Clock,
+  isRslError,
+  type Logger,
+  LogTruncatedError,
+  RslError,
+  type Slot,
+  SnapshotCorruptError,
+} from '@rsl/core';
 import { sameInitialState } from '@rsl/core/internal';
 import {
   type ApplicationLayerContext,
-  type Clock,
   emptyMembership,
   frameError,
-  type Logger,
   type ReplicatedState,
-  type Slot,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { emptyStateDescriptor, isEmptyState } from '../empty-state.ts';

@@ -3,15 +3,16 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import { isRslError, OverloadedError, RslError } from '@rsl/core';
-import type {
-  Clock,
-  Logger,
-  Membership,
-  ReplicatedState,
-  Slot,
-  SnapshotMeta,
-} from '@rsl/core/protocol';
+import {
+  type Clock,
+  isRslError,
+  type Logger,
+  type Membership,
+  OverloadedError,
+  RslError,
+  type Slot,
+} from '@rsl/core';
+import type { ReplicatedState, SnapshotMeta } from '@rsl/core/protocol';
 import { errorCodeOf, toError } from '../errors.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';

@@ -3,16 +3,14 @@
  * saves one when due. Also serves, in order, the I/O requests of the engine (which runs Paxos).
  */
 import { invariant } from '@rsl/contracts';
-import type { RslError } from '@rsl/core';
+import type { Membership, RslError, Slot } from '@rsl/core';
 import {
-  type ApplicationLayerContext,
   type ApplicationLayer,
-  type LayerRequest,
-  type Membership,
-  noGroup,
+  type ApplicationLayerContext,
   emptyMembership,
+  type LayerRequest,
+  noGroup,
   type OpenContext,
-  type Slot,
   type SnapshotMeta,
   type SnapshotReader,
   type SnapshotStore,

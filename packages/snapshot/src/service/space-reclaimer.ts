@@ -4,7 +4,8 @@
  * read and found intact. Nothing is deleted while this replica's state may have diverged, because a
  * repair may need any of the files.
  */
-import type { Logger, SnapshotFootprint, SnapshotMeta } from '@rsl/core/protocol';
+import type { Logger } from '@rsl/core';
+import type { SnapshotFootprint, SnapshotMeta } from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';

@@ -2,7 +2,8 @@
  * Computes the digest of the whole state at the slots where members compare their states. This is
  * independent of saving snapshots, and writes nothing to disk.
  */
-import type { Clock, Logger, ReplicatedState, Slot } from '@rsl/core/protocol';
+import type { Clock, Logger, Slot } from '@rsl/core';
+import type { ReplicatedState } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import type { SnapshotResponse } from '../messages.ts';
 import { hashImage, saveAbortedError } from './save-image.ts';

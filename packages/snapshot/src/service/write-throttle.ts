@@ -1,5 +1,5 @@
 /** Limits the rate at which a snapshot is written to disk. */
-import type { Clock } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
 
 /** A writer that falls behind may make up at most this much lost time, which limits bursts. */
 const catchUpMsMax = 20;

@@ -8,7 +8,8 @@
  *   lock.<n>                see @rsl/storage/directory-lock
  */
 import path from 'node:path';
-import type { Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
+import type { SnapshotKey, SnapshotMeta } from '@rsl/core/protocol';
 
 const committedName = /^[0-9]{16}\.snapshot$/;
 const draftName = /^draft-[0-9]{1,15}$/;

@@ -3,12 +3,16 @@
  * either by a *save* of the local state or by a *copy* from a peer.
  */
 import path from 'node:path';
-import { InvalidOptionError, RslError, SnapshotCorruptError } from '@rsl/core';
+import {
+  type Factory,
+  InvalidOptionError,
+  RslError,
+  type Slot,
+  SnapshotCorruptError,
+} from '@rsl/core';
 import {
   coreModuleUrl,
-  type Factory,
   type OpenContext,
-  type Slot,
   type SnapshotDescriptor,
   type SnapshotFootprint,
   snapshotGoneError,

@@ -1,5 +1,6 @@
 /** Adapts a `StandaloneLog` for the offline tools. */
-import type { DecidedLog, GroupId, Membership } from '@rsl/core/protocol';
+import type { GroupId, Membership } from '@rsl/core';
+import type { DecidedLog } from '@rsl/core/protocol';
 import type { StandaloneLog } from '../../../core/test/standalone-machine.ts';
 
 export const membershipOf = (group: GroupId): Membership => ({

@@ -1,5 +1,6 @@
 /** Tests `AwaitingSnapshotProtocol`, which runs until a replica has recovered its lost state. */
-import type { Input, Membership, RestoredState, Slot, Value } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { Input, RestoredState, Value } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { createSnapshotEngineLayer } from '../../src/protocol/engine-layer.ts';
 import { resolveProtocolOptions } from '../../src/protocol/protocol-options.ts';

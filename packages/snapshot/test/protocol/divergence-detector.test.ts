@@ -1,5 +1,6 @@
 /** Tests the verdicts of `DivergenceDetector`, and how it exchanges digests with peers. */
-import type { Effect, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
+import type { Effect } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { DivergenceDetector } from '../../src/protocol/divergence-detector.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';

@@ -1,13 +1,6 @@
 /** A minimal protocol for the snapshot layer to wrap in tests. */
-import type {
-  Effect,
-  Input,
-  Membership,
-  Protocol,
-  ReplicaView,
-  Role,
-  Slot,
-} from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { Effect, Input, Protocol, ReplicaView } from '@rsl/core/protocol';
 
 /** The logs of the reachable peers. */
 export interface PeerLogs {
@@ -24,7 +17,7 @@ const ballot = { configuration: 1, round: 1, proposer: 1 };
 /** Only learns decided slots from its peers' logs, and records every input. */
 export class FakeProtocol implements Protocol {
   readonly inputs: Input[] = [];
-  role: Role = 'follower';
+  role: ReplicaView['role'] = 'follower';
   dispatchedThrough: Slot;
   firstSlot: Slot = 1;
   isIdle = true;

@@ -1,6 +1,7 @@
 /** An in-memory fake of the snapshot layer's application side, for protocol tests. */
 import { createHash } from 'node:crypto';
-import type { Membership, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 import { imageLayout } from '../../src/image-layout.ts';
 import type { SnapshotResponse, SnapshotRequest } from '../../src/messages.ts';
 

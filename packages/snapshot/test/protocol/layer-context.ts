@@ -1,7 +1,7 @@
 /** Creates a `LayerContext` for protocol tests. */
-import { defaultLimits, defaultTimings } from '@rsl/core';
+import { defaultLimits, defaultTimings, type ReplicaId } from '@rsl/core';
 import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
-import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
+import type { LayerContext } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */
 export const createLayerContext = (

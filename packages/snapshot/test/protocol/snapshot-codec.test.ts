@@ -1,5 +1,6 @@
 /** Tests that the snapshot codec round-trips messages and rejects invalid frames. */
-import { FrameWriter, type Membership, readFrame, type SnapshotMeta } from '@rsl/core/protocol';
+import type { Membership } from '@rsl/core';
+import { FrameWriter, readFrame, type SnapshotMeta } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {

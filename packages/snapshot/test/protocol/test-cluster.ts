@@ -1,13 +1,6 @@
 /** A deterministic cluster of snapshot layers, with fake protocols, stores and network. */
-import {
-  type Effect,
-  FrameWriter,
-  type Input,
-  type Membership,
-  readFrame,
-  type ReplicaId,
-  type Slot,
-} from '@rsl/core/protocol';
+import type { Membership, ReplicaId, Slot } from '@rsl/core';
+import { type Effect, FrameWriter, type Input, readFrame } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import {
   resolveProtocolOptions,

@@ -1,6 +1,6 @@
 /** Tests how `SnapshotService` handles corrupt snapshots, read errors and a full disk. */
-import { RslError } from '@rsl/core';
-import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import { type Factory, RslError, type StateMachine } from '@rsl/core';
+import type { SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';

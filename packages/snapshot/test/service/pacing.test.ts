@@ -1,5 +1,5 @@
 /** Saving, hashing and loading yield to the event loop when the state machine is slow. */
-import type { Clock } from '@rsl/core/protocol';
+import type { Clock } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { paceChunks } from '../../src/service/pace-chunks.ts';
 import { hashImage } from '../../src/service/save-image.ts';

@@ -3,9 +3,15 @@
  * values and a second scan streams them, so that only their locations have to stay in memory.
  * Each scan visits one *write group* at a time: a list of records that were written together.
  */
-import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
+import {
+  CorruptionError,
+  InvalidOptionError,
+  LogTruncatedError,
+  OverloadedError,
+  type Slot,
+} from '@rsl/core';
 import { checkOptionNames, checkLogIsUsable, type OptionNames } from '@rsl/core/internal';
-import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
+import type { DecidedLog, Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
   InspectableLog,

@@ -1,15 +1,6 @@
 /** The result types of `inspectLog`. They are plain data, apart from the bytes of values. */
-import type {
-  Ballot,
-  LogRecord,
-  Membership,
-  LogMigration,
-  ReplicaId,
-  Slot,
-  StoreVersion,
-  StoreId,
-  VoteBounds,
-} from '@rsl/core/protocol';
+import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
+import type { LogMigration, LogRecord, StoreVersion, VoteBounds } from '@rsl/core/protocol';
 import type { LostTailRecord, SharedRecord, StoreIdentity } from './stored-types.ts';
 
 /** A part of the log that is corrupt, unreadable or missing. */

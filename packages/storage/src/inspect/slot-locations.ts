@@ -1,5 +1,5 @@
 /** Maps each slot to the file and offset of its `decided` record, or else of its newest vote. */
-import type { Slot } from '@rsl/core/protocol';
+import type { Slot } from '@rsl/core';
 
 /** Locations take 8 bytes each, and are allocated in arrays (chunks) of this many slots. */
 const slotsPerChunk = 4_096;

@@ -1,5 +1,6 @@
 /** Summarizes one replica's records for inspection. It builds no slot index. */
-import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { applyMigration } from '@rsl/core/internal';
 import { AcceptorState } from '../acceptor-state.ts';
 import type { OwnerEntry } from './stored-types.ts';

@@ -1,5 +1,6 @@
 /** Types for a log's internal bookkeeping data, which log inspection also reports. */
-import type { Ballot, ReplicaId, Slot, StoreId, VoteBounds } from '@rsl/core/protocol';
+import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core';
+import type { VoteBounds } from '@rsl/core/protocol';
 import type { Successor } from './successor.ts';
 
 /** Identifies the replica that owns a log. A file log stores this in its identity file. */

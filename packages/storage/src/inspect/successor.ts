@@ -3,8 +3,7 @@
  * *successor*, from one member's state. It then marks that member's log as abandoned, and records
  * the successor there.
  */
-import { RslError } from '@rsl/core';
-import type { Slot } from '@rsl/core/protocol';
+import { RslError, type Slot } from '@rsl/core';
 
 /** Describes the new group that disaster recovery created from an abandoned log. */
 export interface Successor {

@@ -1,5 +1,6 @@
 /** For disaster recovery, tracks the values at the end of a log that may not be decided yet. */
-import { type Ballot, valueKindOf, type Membership, type Slot } from '@rsl/core/protocol';
+import type { Ballot, Membership, Slot } from '@rsl/core';
+import { valueKindOf } from '@rsl/core/protocol';
 import type { InspectedRecord, InspectedValue } from './report.ts';
 
 interface TailValue {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { ImageStream, TimerMonitor } from '@rsl/core/internal';
-import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import type { ConformanceCase } from './case.ts';
 
 /** A state machine and the commands to test it with, which should cover most of its code. */

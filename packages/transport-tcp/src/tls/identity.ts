@@ -3,7 +3,8 @@
  * alternative names or from the `members` and `clients` options.
  */
 import type { X509Certificate } from 'node:crypto';
-import type { ClientIdentity, Role } from '@rsl/core';
+import type { Role } from '@rsl/core';
+import type { ClientIdentity } from '@rsl/core/protocol';
 import type { TlsIdentity } from './api.ts';
 
 /** A certificate's subject, as a map from each attribute type (such as `CN`) to its values. */

@@ -2,7 +2,7 @@
  * Records and checks the identity of a connection's other end. When the `tls` option is set, even a
  * plaintext connection has a `TlsSession`.
  */
-import type { ClientIdentity } from '@rsl/core';
+import type { ClientIdentity } from '@rsl/core/protocol';
 import type { SocketSecurity } from '@rsl/peering';
 import type { TlsIdentity } from './api.ts';
 import type { PresentedChain } from './certificate-check.ts';

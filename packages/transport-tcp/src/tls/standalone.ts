@@ -1,6 +1,7 @@
 /** Applies RSL's TLS certificates and checks to other protocols, such as the Redis protocol. */
 import type { Socket } from 'node:net';
-import { type ClientIdentity, ConnectError, type Logger } from '@rsl/core';
+import { ConnectError, type Logger } from '@rsl/core';
+import type { ClientIdentity } from '@rsl/core/protocol';
 import { resolveLogger } from '@rsl/core/internal';
 import {
   describeDialError,

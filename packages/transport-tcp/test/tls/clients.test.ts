@@ -1,7 +1,7 @@
 /** TLS between clients and replicas, and for other protocols through `tlsAcceptor`. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import type { ClientConnection } from '@rsl/core';
+import type { ClientConnection } from '@rsl/core/protocol';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import {
   dialTls,

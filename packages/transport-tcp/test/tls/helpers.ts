@@ -8,7 +8,7 @@ import {
   issueMemberCertificate,
   type MemberRequest,
 } from '@rsl/certificates';
-import type { ClientConnection } from '@rsl/core';
+import type { ClientConnection } from '@rsl/core/protocol';
 import { onTestFinished } from 'vitest';
 import { type TcpConnectorOptions, tcpConnector } from '../../src/index.ts';
 import { RecordingConnection } from '../client-helpers.ts';

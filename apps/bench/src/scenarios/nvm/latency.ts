@@ -1,6 +1,7 @@
 /** Measures the latency of single appends to a log store. */
 import { crc32 } from 'node:zlib';
-import type { LogRecord, LogStore, Factory } from '@rsl/core/protocol';
+import type { Factory } from '@rsl/core';
+import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import { standaloneContext } from '../shared/standalone-context.ts';
 
 /** Percentiles of the time from an append until it is durable, in nanoseconds. */

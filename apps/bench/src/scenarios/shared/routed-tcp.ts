@@ -1,6 +1,7 @@
 /** A TCP transport that dials some peers through proxies instead of at their own addresses. */
 import { resolveWorkerModule } from '@rsl/core/internal';
-import type { Factory, ProcessContext } from '@rsl/core';
+import type { Factory } from '@rsl/core';
+import type { ProcessContext } from '@rsl/core/protocol';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
 
 export interface RoutedTcpOptions {

@@ -1,5 +1,6 @@
 /** The clock, limits and logger needed to open a log or a transport directly, without a replica. */
-import { defaultLimits, type OpenContext, silentLogger } from '@rsl/core';
+import { defaultLimits, silentLogger } from '@rsl/core';
+import type { OpenContext } from '@rsl/core/protocol';
 
 export const standaloneContext: OpenContext = {
   group: 'measured',
