@@ -5,12 +5,12 @@
  * the query must see.
  */
 import { ensures } from '@rsl/contracts';
-import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { OverloadedError, type ReadLevel, type RslError, type Slot } from '@rsl/core';
 import { abortedError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
 import type { ClientLimits } from './client-options.ts';
-import { isRetryableDenial, remainingMs } from './pending-requests.ts';
+import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
 import { fromWireError } from './wire-error.ts';
 
@@ -105,7 +105,7 @@ export class PendingQueries {
           if (!(error instanceof RangeError)) throw error;
           // The request is too large for the connection. Halve it, or fail its only query.
           if (queries.length > 1) countMax = queries.length >> 1;
-          else for (const query of queries) this.#fail(query, tooLargeError(error));
+          else for (const query of queries) this.#fail(query, tooLargeError('query', error));
         }
       }
     }
@@ -272,10 +272,3 @@ function requestFor(
 
 const overloadedError = (limit: string, max: number): RslError =>
   new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);
-
-const tooLargeError = (cause: Error): RslError =>
-  new RslError(
-    'RSL_COMMAND_TOO_LARGE',
-    `the query is too large for this connection: ${cause.message}`,
-    { cause },
-  );

@@ -27,6 +27,12 @@ export const isRetryableDenial = ({ code }: WireError): boolean => retryableCode
 export const remainingMs = (deadlineMs: number, nowMs: number): number =>
   Math.max(1, Math.ceil(deadlineMs - nowMs));
 
+/** `cause` is the RangeError with which the connection refused the frame. */
+export function tooLargeError(what: 'command' | 'query' | 'request', cause: Error): RslError {
+  const message = `the ${what} is too large for this connection: ${cause.message}`;
+  return new RslError('RSL_COMMAND_TOO_LARGE', message, { cause });
+}
+
 export class PendingRequests {
   readonly #pendingMax: number;
   readonly #pending = new Map<number, PendingRequest>();
@@ -77,9 +83,7 @@ export class PendingRequests {
         pending.isSent = true;
       } catch (cause) {
         if (!(cause instanceof RangeError)) throw cause;
-        const message = `the request is too large for this connection: ${cause.message}`;
-        const error = new RslError('RSL_COMMAND_TOO_LARGE', message, { cause });
-        this.#fail(request.number, error);
+        this.#fail(request.number, tooLargeError('request', cause));
       }
     }
   }

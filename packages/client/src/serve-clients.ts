@@ -1,7 +1,5 @@
 /** Accepts client connections on behalf of a replica. */
 import {
-  type ClientConnection,
-  type ClientListener,
   type Clock,
   type Factory,
   InvalidOptionError,
@@ -10,11 +8,10 @@ import {
   type ReplicaStatus,
   type StateMachine,
 } from '@rsl/core';
+import type { ClientConnection, ClientListener } from '@rsl/core/protocol';
 import {
-  checkInteger,
   checkNoDuplicateCore,
   checkOptionNames,
-  clientConnectionLimitsOf,
   type OptionNames,
   resolveLogger,
   systemClock,
@@ -23,7 +20,7 @@ import {
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
-import type { LeaderHint } from './client-messages.ts';
+import { connectionLimitsOf, type LeaderHint } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 import { WorkShare } from './work-share.ts';
 
@@ -39,12 +36,6 @@ export interface ServeClientsOptions {
    * certificate, and every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
-  /**
-   * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally, but
-   * each gets at least 1/256 of the limit.
-   */
-  readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
@@ -67,11 +58,19 @@ export interface ClientServer {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+const internalOptions = {
+  /**
+   * The number of pending commands at which the server stops reading from a connection. If more
+   * than 8 connections are busy, they share 8 times this limit equally, but each gets at least
+   * 1/256 of the limit.
+   */
+  connectionCommandsMax: 16_384,
+};
+
 const optionNames: OptionNames<ServeClientsOptions> = {
   listen: true,
   stateMachine: true,
   users: true,
-  connectionCommandsMax: true,
   logger: true,
   clock: true,
 };
@@ -85,17 +84,16 @@ export async function serveClients<C, R>(
   replica: Replica<C, R>,
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
-  checkOptionNames(options, optionNames);
+  checkOptionNames(options, optionNames, '', internalOptions);
   checkNoDuplicateCore({ replica, ...options });
   if (typeof options.listen?.open !== 'function') {
     throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
   }
-  const { clock = systemClock, connectionCommandsMax = 16_384 } = options;
-  checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
+  const { clock = systemClock, connectionCommandsMax } = { ...internalOptions, ...options };
   const users = resolveUsers(options.users);
   const { group } = replica.status();
   const self = replica.id;
-  const limits = { ...replica.limits, ...clientConnectionLimitsOf(replica.limits) };
+  const limits = { ...replica.limits, ...connectionLimitsOf(replica.limits.commandBytesMax) };
   const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);
@@ -121,6 +119,7 @@ function budgetOf(clock: Clock): BufferBudget {
 }
 
 type GatewayOptions = ServeClientsOptions &
+  typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
 
 class Gateway<C, R> implements ClientServer {

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import {
   alwaysFitsBytes,
-  clientConnectionLimitsOf,
   defaultLimits,
   frameOverheadBytes,
   highestLimits,
@@ -27,8 +26,11 @@ test('setting a derived limit fails, and names a primary limit to set instead', 
   const derivedNames = Object.keys(defaultLimits).filter((name) => !(name in highestLimits));
   const advice = new RegExp(`is derived .* set (only )?(${primaryNames.join('|')})`);
   expect(derivedNames).toContain('frameBytesMax');
-  for (const name of derivedNames)
-    expect(() => resolveLimits({ [name]: 1 })).toThrow(invalid(name, advice));
+  for (const name of derivedNames) {
+    const hasAlternative = name !== 'pendingReadsMax' && name !== 'streamsMax';
+    const message = hasAlternative ? advice : /cannot be set; remove it/;
+    expect(() => resolveLimits({ [name]: 1 })).toThrow(invalid(name, message));
+  }
 });
 
 const valuesOf = (name: keyof PrimaryLimits) => [1, defaultLimits[name], highestLimits[name]];
@@ -54,7 +56,6 @@ test.each(combinations)('the limits derived from %o fit together', (primary) => 
   expect(logQueueBytesMax).toBeGreaterThan(resolveLimits(highestLimits).sendQueueBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(limits.undecidedBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(2 * alwaysFitsBytes);
-  expect(clientConnectionLimitsOf(limits).frameBytesMax).toBeGreaterThan(limits.commandBytesMax);
   // The file log takes 128 MiB in one append, and the rings use 32-bit offsets.
   expect(logQueueBytesMax + frameBytesMax).toBeLessThanOrEqual(128 * MiB);
   expect(Math.max(limits.slotRingBytesMax, 2 * limits.stagedBytesMax)).toBeLessThan(2 ** 30);

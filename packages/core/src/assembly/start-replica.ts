@@ -27,7 +27,7 @@ import {
   openInlineHost,
   openWorkerHost,
 } from './engine-host.ts';
-import { rawCodec } from './raw-codec.ts';
+import { rawCodec } from '../proposals/raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
 import { ReplicaDiagnostics } from '../api/diagnostics.ts';
