@@ -1,4 +1,4 @@
-/** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
+/** `configChange()`: a layer (replica extension) that changes the membership of a running group. */
 import { type Factory, InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {

@@ -2,7 +2,7 @@
  * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
  * transport. The *application* runs the state machine and serves callers. On one thread they call
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
- * *layer* is a plug-in (e.g. snapshots) with a part on each side, identified by a `channel` number.
+ * *layer* is an extension (e.g. snapshots) with a part on each side and a `channel` number.
  */
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';

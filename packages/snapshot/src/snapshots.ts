@@ -1,4 +1,4 @@
-/** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
+/** `snapshots()`: a layer (replica extension) for snapshots and log truncation. */
 import { type Factory, type GroupId, InvalidOptionError, RslError, type Slot } from '@rsl/core';
 import {
   checkNoDuplicateCore,

@@ -1,6 +1,6 @@
 /**
  * Checks that a membership change would not make a running replica stop because it is incompatible
- * with the group. Compares the replicas' plug-ins (layers), `membersMax` limits and supported
+ * with the group. Compares the replicas' extensions (layers), `membersMax` limits and supported
  * versions.
  */
 import type { GroupSettings, Membership } from '@rsl/core';

@@ -1,5 +1,5 @@
 /**
- * Runs the application side of each layer. A layer is a protocol plug-in, such as snapshots. Its
+ * Runs the application side of each layer. A layer is a protocol extension, such as snapshots. Its
  * application side runs with the state machine, and its engine side runs with the protocol.
  */
 import type { Alarm } from '../api/api.ts';

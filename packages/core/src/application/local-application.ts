@@ -1,6 +1,6 @@
 /**
  * Runs the state machine and serves callers, while the engine runs the protocol. A *layer* is a
- * protocol plug-in, such as snapshots, and is identified by its *channel* number.
+ * protocol extension, such as snapshots, and is identified by its *channel* number.
  *
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */

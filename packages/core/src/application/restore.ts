@@ -17,7 +17,7 @@ const replayReadBytesMax = 1024 * 1024;
 /** The replay yields at this interval, so that it does not block the event loop. */
 const replaySliceMs = 10;
 
-/** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
+/** Provides snapshots at startup. Implemented by layers (protocol extensions). */
 export interface SnapshotSource {
   /**
    * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`

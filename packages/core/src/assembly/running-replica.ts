@@ -66,7 +66,7 @@ export interface ReplicaParts {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId; // The random ID of the replica's log.
-  /** Closes the layers (plug-ins), the log and the transport. Call it after stopping the engine. */
+  /** Closes the layers (extensions), the log and the transport. Call after stopping the engine. */
   readonly close: () => Promise<void>;
 }
 

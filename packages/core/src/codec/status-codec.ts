@@ -34,7 +34,7 @@ export interface Capabilities {
   /** The highest protocol version, application version and payload size that it can handle. */
   readonly supported: GroupSettings;
   readonly membersMax: number;
-  /** The names of the replica's layers (plug-ins such as snapshots). */
+  /** The names of the replica's layers (extensions such as snapshots). */
   readonly layers: readonly string[];
 }
 

@@ -21,7 +21,7 @@ export interface LocalEngineOptions
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** The message codec of each layer (protocol plug-in), keyed by the layer's channel number. */
+  /** The message codec of each layer (protocol extension), keyed by the layer's channel number. */
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;
   readonly peers: readonly PeerAddress[];

@@ -17,8 +17,8 @@ export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
   /**
-   * For the protocol's plug-ins (layers). They receive their own messages, and also Paxos messages
-   * from other configurations.
+   * For the protocol's extensions (layers). They receive their own messages, and also Paxos
+   * messages from other configurations.
    */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /**

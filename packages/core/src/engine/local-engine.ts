@@ -3,7 +3,7 @@
  * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
  *
  * - The *application* runs the state machine.
- * - *Layers* are protocol plug-ins (see `boundary.ts`).
+ * - *Layers* are protocol extensions (see `boundary.ts`).
  * - The *store ID* is a random ID by which peers recognize this replica's log.
  * - In the *rollback check*, peers confirm that the log is not an older copy. Only then may the
  *   replica vote.

@@ -1,4 +1,4 @@
-/** Opens the log, transport and layers (protocol plug-ins), then starts the engine (event loop). */
+/** Opens the log, transport and layers (extensions), then starts the engine (event loop). */
 import type { LeaseOptions } from '../api/api.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';

@@ -109,7 +109,7 @@ export class Outbound {
     this.#send(to, laneOf(message), this.#writer.end());
   };
 
-  /** Sends a message of a protocol plug-in (a layer), such as snapshot transfer. */
+  /** Sends a message of a protocol extension (a layer), such as snapshot transfer. */
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
     const classes = this.#deps.peers.classesOf(to);
     if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;

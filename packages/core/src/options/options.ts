@@ -52,7 +52,7 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
 }
 
-/** The versions and layers (plug-ins) that a replica supports, and its leader cookie. */
+/** The versions and layers (extensions) that a replica supports, and its leader cookie. */
 export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */

@@ -1,6 +1,6 @@
 /**
  * The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. Some
- * inputs are for *layers*: plug-ins that wrap the protocol, such as the snapshot layer.
+ * inputs are for *layers*: extensions that wrap the protocol, such as the snapshot layer.
  */
 import type { LeaderView } from './ballot.ts';
 import type { ElectionPolicy } from './election/policy.ts';

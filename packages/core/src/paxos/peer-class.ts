@@ -48,8 +48,8 @@ export const logReaderClasses: PeerClasses = [
 ];
 
 /**
- * A non-member to which a protocol plug-in grants access. If `store` is undefined, only the replica
- * ID must match.
+ * A non-member to which a protocol extension grants access. If `store` is undefined, only the
+ * replica ID must match.
  */
 export interface ExtraPeer extends PeerAddress {
   readonly class: 'joiner' | 'leaving';

@@ -44,7 +44,7 @@ export interface ApplicationProxyOptions {
   readonly slotFeed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** True if the replica has layers (plug-ins), such as snapshots. */
+  /** True if the replica has layers (extensions), such as snapshots. */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;

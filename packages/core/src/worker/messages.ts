@@ -1,7 +1,7 @@
 /**
  * The messages and ring buffer records that the application thread (state machine) and the engine
- * thread (protocol) exchange. A layer is a plug-in that runs on both threads, and is identified by
- * its `channel` number.
+ * thread (protocol) exchange. A layer is an extension that runs on both threads, and is identified
+ * by its `channel` number.
  */
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';

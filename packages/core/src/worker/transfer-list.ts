@@ -3,7 +3,7 @@ import type { MessageToEngine, MessageFromEngine } from './messages.ts';
 
 /**
  * Returns the ArrayBuffer behind a message's `bytes` field. Only the requests and responses of
- * layers (protocol plug-ins) are considered. The list is empty if `bytes` is only part of its
+ * layers (protocol extensions) are considered. The list is empty if `bytes` is only part of its
  * buffer.
  */
 export function transferListOf(message: MessageToEngine | MessageFromEngine): ArrayBuffer[] {

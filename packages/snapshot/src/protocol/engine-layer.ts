@@ -1,4 +1,4 @@
-/** Creates the part of the snapshot plug-in that wraps Paxos and transfers snapshots. */
+/** Creates the part of the snapshot extension that wraps Paxos and transfers snapshots. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

@@ -2,8 +2,8 @@
  * Buffers protocol inputs while a snapshot is being installed.
  * - A status update, such as a peer's connection state, replaces the previous update.
  * - If the buffer is full, a new read is dropped, and its caller times out.
- * - A `layer-response`, which answers a request from a protocol plug-in, is never dropped. These
- *   responses cannot pile up, because each plug-in limits its outstanding requests.
+ * - A `layer-response`, which answers a request from a protocol extension, is never dropped. These
+ *   responses cannot pile up, because each extension limits its outstanding requests.
  */
 import type { Input } from '@rsl/core/protocol';
 

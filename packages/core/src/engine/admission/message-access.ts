@@ -3,7 +3,7 @@
  * classes. Two lists of classes recur: `readers` may read the log, and `sources` are trusted to
  * report what was decided.
  *
- * Any message that this table does not allow is dropped. Layers (protocol plug-ins) declare the
+ * Any message that this table does not allow is dropped. Layers (protocol extensions) declare the
  * rules for their own messages in their `LayerCodec`.
  */
 import type { EngineMessageKind } from '../../codec/engine-codec.ts';

@@ -77,9 +77,8 @@ export class PeerTable {
     const store = this.storeOf(id);
     const isMember = 'store' in peer;
     const expected = isMember ? peer.store : store; // A non-member may have any store ID.
-    if (id === this.#self || (store !== undefined && store === expected)) {
-      return { id, addresses, connected: true };
-    }
+    const isConnected = id === this.#self || (store !== undefined && store === expected);
+    if (isConnected) return { id, addresses, connected: true };
     const lastError =
       store === undefined
         ? this.endpoint?.lastError?.(id)

@@ -16,7 +16,7 @@ import type { Inbox } from '../inbox.ts';
 /** The current settings. Each configuration has a new protocol instance, which starts from them. */
 export interface ElectionState {
   policy: ElectionPolicy;
-  /** Shared with the engine's other components and with the layers (protocol plug-ins). */
+  /** Shared with the engine's other components and with the layers (protocol extensions). */
   readonly timings: Timings & { electionTimeoutMsMin: number };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Compares the versions, limits and layers (protocol plug-ins) of the members. Derives the settings
- * that the whole group can run with, and detects if this replica is incompatible with the group.
+ * Compares the versions, limits and layers (protocol extensions) of the members. Derives the
+ * settings that the whole group can run with, and detects if this replica is incompatible.
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';

@@ -12,7 +12,7 @@ import type { Persist } from '../space/append-queue.ts';
  * - `earlier-run`: the log record that was read at startup.
  * - `checksums`: a comparison of checksums with other members.
  * - `verdict`: the conclusion that a quorum disagrees with this replica, which then stops.
- * - A number: the protocol plug-in (layer) with that channel ID.
+ * - A number: the protocol extension (layer) with that channel ID.
  */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 

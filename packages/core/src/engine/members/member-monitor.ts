@@ -1,7 +1,7 @@
 /**
  * Requests the status of every connected peer at an interval. Uses the replies to check the local
  * clock against the peers' clocks, to detect divergence, and to compare versions, limits and
- * layers (plug-ins, such as snapshots). The leader's batcher reads its timestamps and limits from
+ * layers (extensions, such as snapshots). The leader's batcher reads its timestamps and limits from
  * here. See docs/decisions/0042.
  *
  * A *difference* is a mismatch between the checksums of this replica and another member. It is

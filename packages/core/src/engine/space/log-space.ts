@@ -25,7 +25,7 @@ interface LogSpaceDeps {
   readonly logger: Logger;
   readonly log: Pick<LogStore, 'info'>;
   readonly reserveBytes: number;
-  /** True if a plug-in, such as snapshots, truncates the log. */
+  /** True if an extension, such as snapshots, truncates the log. */
   readonly hasTruncation: boolean;
   readonly inbox: Pick<Inbox, 'push'>;
   readonly appends: Pick<AppendQueue, 'rejection'>;
