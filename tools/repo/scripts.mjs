@@ -15,7 +15,7 @@ const onBuild = (...args) => node(...loader, ...args);
 
 const turbo = (...args) => ['turbo', 'run', ...args, '--output-logs=errors-only'];
 const buildAll = { setup: 'Building all packages', command: turbo('build') };
-/** Builds everything needed to run the packages. Type declarations take most of a full build. */
+/** Builds everything needed to run the packages. */
 const buildCode = {
   setup: 'Building all packages, without type declarations',
   command: turbo('build:production', 'build:development', 'build:native'),
@@ -99,13 +99,25 @@ function test(args) {
   return (process.env.RSL_BUILD ?? 'source') === 'source' ? [vitest] : [buildCode, vitest];
 }
 
+/**
+ * Checks the packages as one program, because each would check the sources of its dependencies
+ * again. Most other projects see the DOM's types, which the packages must not. Arguments name the
+ * projects to check instead, such as `packages/core`.
+ */
+function typecheck(args) {
+  const others = ['apps/bench', 'packages/admin/dashboard', 'tools', 'tools/docs'];
+  const projects = args.length > 0 ? args : ['tsconfig.packages.json', ...others];
+  return projects.map((project) => node('node_modules/typescript7/bin/tsc', '-p', project));
+}
+
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
   if (args[0] === 'chart') return [buildCode, onBuild('tools/compare/chart.ts')];
   // The message benchmark needs the test fakes of transport-rdma, which are not published either.
   if (args[0] === 'messages') {
-    return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
+    const program = 'packages/transport-rdma/test/message-cost/messages.ts';
+    return [buildCode, onBuild(program, ...args.slice(1))];
   }
   const cRaft = args[0] === 'efficiency' ? ['--c-raft', 'tools/compare/craft/run.sh'] : [];
   return [buildCode, node('apps/bench/dist/production/main.js', ...args, ...cRaft)];
@@ -122,7 +134,7 @@ const scripts = {
   build: (args) => [exec(...turbo('build', ...args))],
   test,
   'test:full': (args) => [exec('bash', '.ci/full', ...args)],
-  typecheck: (args) => [exec(...turbo('typecheck', ...args))],
+  typecheck,
   lint: (args) => [exec('oxlint', '--type-aware', '--deny-warnings', ...args)],
   format: (args) => [exec('biome', 'format', '--write', ...args)],
   check,

@@ -4,7 +4,11 @@ import { checkSubBatch, encodeSubBatch, iterateCommands } from '../../core/src/c
 import { encodeSessionKey } from '../../core/src/sessions/control.ts';
 import { SeededRandom } from '@rsl/testing';
 import { type FakeReplica, FakeConnector } from './fake-replica.ts';
-import { defaultClientLimits, defaultClientTimings } from '../src/client-options.ts';
+import {
+  defaultClientLimits,
+  defaultClientTimings,
+  fixedClientLimits,
+} from '../src/client-options.ts';
 import { RequestDispatcher } from '../src/request-dispatcher.ts';
 
 export const ttlMs = 3_000;
@@ -23,7 +27,7 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     addresses,
     connector: replicas,
     connectTo: 'leader',
-    limits: defaultClientLimits,
+    limits: { ...defaultClientLimits, ...fixedClientLimits },
     timings: defaultClientTimings,
     ttlMs,
     clock,

@@ -3,7 +3,6 @@
  * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
  * packages are released independently.
  */
-export { ReplicaEventQueue } from './api/events.ts';
 export type { MulticallTarget } from './api/multicall-target.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
@@ -12,8 +11,7 @@ export { checkUnchangedSinceSaveBegan, currentChangeStamp } from './application/
 export { OfflineState, openEmpty } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';
-export type { ReplicaParts } from './assembly/running-replica.ts';
-export { startReplicaWith } from './assembly/start-replica.ts';
+export { startReplicaWithInProcessWorker } from './assembly/start-replica.ts';
 export { decodeMessage, encodeMessage, wireCodes } from './codec/any-message.ts';
 export { BatchReader } from './codec/batch.ts';
 export { applicationVersionMax } from './codec/group-settings.ts';
@@ -38,10 +36,8 @@ export { checkInteger } from './options/check-integer.ts';
 export {
   checkGroup,
   checkLease,
-  derivedLimitsKey,
   leaseRangeOf,
   mergeWithDefaults,
-  type ResolvedOptions,
 } from './options/options.ts';
 export {
   checkOptionNames,
@@ -60,7 +56,3 @@ export { resolveLogger } from './system/stderr-logger.ts';
 export { systemClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';
 export { resolveWorkerModule, workerEntryOf } from './system/worker-entry.ts';
-export { EngineWorker } from './worker/engine-worker.ts';
-export { startWorkerEngine } from './worker/start-worker-engine.ts';
-export { transferListOf } from './worker/transfer-list.ts';
-export { WorkerHandle } from './worker/worker-handle.ts';

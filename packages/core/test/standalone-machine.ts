@@ -1,20 +1,20 @@
 /** Runs a state machine without consensus, for testing extensions such as snapshots. */
-import { defaultLimits, type Membership, type Slot } from '@rsl/core';
+import {
+  defaultLimits,
+  type Membership,
+  silentLogger,
+  type Slot,
+  type StateMachine,
+} from '@rsl/core';
 import { LocalReplicatedState } from '../src/application/replicated-state.ts';
-import { restoreStateMachine, type SnapshotSource } from '../src/application/restore.ts';
+import { openStateMachine, replayLog, type SnapshotSource } from '../src/application/restore.ts';
 import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSubBatch, type SubBatchSession } from '../src/codec/sub-batch.ts';
 import { ProposalQueue } from '../src/proposals/proposal-queue.ts';
 import { encodeControl } from '../src/sessions/control.ts';
 import type { SessionKey } from '../src/sessions/session-key.ts';
-import {
-  emptyMembership,
-  type ReplicatedState,
-  silentLogger,
-  type StateMachine,
-  type Value,
-} from '@rsl/core/protocol';
+import { emptyMembership, type ReplicatedState, type Value } from '@rsl/core/protocol';
 
 const selfId = 1;
 /** The made-up replica that proposes every command. */
@@ -104,7 +104,9 @@ export class StandaloneMachine {
       logger: silentLogger,
       checksumAt: async (slot: Slot) => (await this.log.read(slot, slot))[0]?.value.checksum,
     };
-    await restoreStateMachine(this.log, restored, this.#machine, this.#runner, snapshots);
+    await openStateMachine(restored, this.#machine, this.#runner, snapshots);
+    if (this.#runner.isAwaitingSnapshot) return;
+    await replayLog(this.log, decidedThrough, this.#runner, snapshots);
   }
 
   /** Executes commands in the next slot, as if another replica had proposed them. */

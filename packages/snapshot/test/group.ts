@@ -2,14 +2,16 @@
 import type { SaveOptions } from '../src/service/save-options.ts';
 import type { SnapshotProtocolOptions } from '../src/protocol/protocol-options.ts';
 import {
+  type Factory,
   type Limits,
   type Replica,
   type ReplicaOptions,
   silentLogger,
   startReplica,
+  type StateMachine,
 } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import type { SnapshotStore } from '@rsl/core/protocol';
 import {
   DigestMachine,
   MemoryDisk,
@@ -18,7 +20,6 @@ import {
   MemorySnapshotDisk,
   memorySnapshots,
   memoryTransport,
-  overrideLimits,
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
@@ -93,7 +94,7 @@ export class Group {
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers: this.ids.filter((other) => other !== id).map(memberAt),
-      limits: overrideLimits(this.#options.limits ?? {}),
+      limits: withInternalOptions(this.#options.limits ?? {}),
       layers: [layer],
       logger: silentLogger,
       ...this.overrides.get(id),

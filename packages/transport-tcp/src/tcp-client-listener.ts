@@ -1,13 +1,13 @@
 /** Accepts TCP connections from clients on behalf of a replica. */
-import type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientListener,
-  ClientTransportLimits,
-  OpenContext,
-} from '@rsl/core';
+import {
+  type ClientConnection,
+  type ClientConnectionEvents,
+  type ClientListener,
+  type ClientTransportLimits,
+  frameError,
+  type OpenContext,
+} from '@rsl/core/protocol';
 import { InvalidOptionError } from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
 import {
   chooseConnectionToEvict,
   type Connection,
@@ -57,7 +57,7 @@ export async function openClientPort(
   const portSecurity = { security, clientGroup: () => group };
   const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
     if (protocol === 'peer') return createPeerRefusal('client-port');
-    const reason = clients.admit(inbound);
+    const reason = clients.accept(inbound);
     return reason === undefined ? undefined : createClientRefusal(reason);
   });
   return {
@@ -123,7 +123,7 @@ export class TcpClientListener
   }
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
-  admit(inbound: Inbound): ClientRefusalReason | undefined {
+  accept(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
     // Refuse a client whose certificate was not checked for our group.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';

@@ -1,6 +1,7 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
-import type { ClientListener, Factory, Logger, Replica, RslError } from '@rsl/core';
+import type { Factory, Logger, Replica, RslError } from '@rsl/core';
+import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
 import { AdminServer } from '../admin/admin-server.ts';
@@ -147,11 +148,7 @@ function openNode(
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshotAdmin.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
-    limits: {
-      slotsInFlightMax: settings.window,
-      batchCommandsMax: settings.batchCommands,
-      batchBytesMax: settings.batchBytes,
-    },
+    limits: { slotsInFlightMax: settings.window },
     timings: scaleTimings(settings.electionTimeoutMs),
     slow: scaleSlowThresholds(settings.electionTimeoutMs),
     priority: settings.priority ?? 0,
@@ -167,7 +164,6 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   store: { direct: settings.direct },
   everyBytes: settings.snapshotEveryBytes,
   everySlots: settings.snapshotEverySlots,
-  everyMs: settings.snapshotEveryMs,
   retainBytes: settings.retainBytes,
   retainSlots: settings.retainSlots,
   keep: settings.snapshotKeep,
@@ -207,7 +203,6 @@ function serveRedis(
     connectionsMax: settings.maxConnections,
     commandBytesMax: settings.maxCommandBytes,
     outputBytesMax: settings.maxOutputBytes,
-    stallMs: settings.stallMs,
     timeoutMs: settings.timeoutMs,
   };
   const advertise = (bound: string): string =>

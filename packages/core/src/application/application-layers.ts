@@ -59,23 +59,14 @@ export class ApplicationLayers implements SnapshotSource {
     }
   }
 
-  get isEmpty(): boolean {
-    return this.#layers.size === 0;
-  }
-
   /** Starts every layer, which makes the snapshot layer load the latest snapshot. */
   async startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;
     for (const [channel, layer] of this.#layers) {
       const context: ApplicationLayerContext = {
-        state: options.state,
-        group: options.group,
-        initialState: options.initialState,
-        membership: options.membership,
+        ...options,
         setAlarms: (alarms) => options.setAlarms(alarms, channel),
-        setInitialState: (initialState) => options.setInitialState(initialState),
-        setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
         // If this replica has diverged, `setDivergence` persists that fact before stopping it.
         fail: (error) =>
@@ -84,7 +75,6 @@ export class ApplicationLayers implements SnapshotSource {
             : options.fail(error),
         setDivergence: (error) => options.setDivergence(error, channel),
         setDivergedPeers: (error) => options.setDivergedPeers(error, channel),
-        divergence: () => options.divergence(),
       };
       result = (await layer.start(context, firstSlot)) ?? result;
     }

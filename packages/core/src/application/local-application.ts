@@ -61,11 +61,12 @@ export interface LocalApplicationOptions {
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
-  /** Returns undefined until the engine has been created. */
-  readonly engine: () =>
-    | Pick<Engine, 'describeConnections' | 'onLayerDivergence' | 'isBlockedByFullLog' | 'wake'>
-    | undefined;
 }
+
+type ApplicationEngine = Pick<
+  Engine,
+  'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'wake'
+>;
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
 const exceptionLogIntervalMs = 1_000;
@@ -78,8 +79,9 @@ export class LocalApplication implements Application, ProposalSink {
   readonly metrics: Metrics;
   /** Lets layers save and load snapshots. */
   readonly state: LocalReplicatedState;
+  /** Set once the engine, which needs the application, has been created. */
+  engine: ApplicationEngine | undefined;
   readonly #options: LocalApplicationOptions;
-  readonly #engine: LocalApplicationOptions['engine'];
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
@@ -101,7 +103,6 @@ export class LocalApplication implements Application, ProposalSink {
   constructor(options: LocalApplicationOptions) {
     const { self, runId, limits, skip, clock, stateMachine, metrics } = options;
     this.#options = options;
-    this.#engine = options.engine;
     this.emit = options.emit;
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
@@ -167,11 +168,11 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
     if (tag?.session !== controlMarker) this.throwIfDiverged();
-    if (this.#engine()?.isBlockedByFullLog === true)
+    if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
       const first = this.#proposals.add(commands, listener, deadlineMs, tag);
-      this.#engine()?.wake();
+      this.engine?.wake();
       return first;
     } catch (error) {
       if (error instanceof OverloadedError) this.#logOverload(error);
@@ -195,7 +196,7 @@ export class LocalApplication implements Application, ProposalSink {
   barrier(deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const promise = this.#barriers.waitForRead(deadlineMs, options.signal);
-    this.#engine()?.wake();
+    this.engine?.wake();
     return promise;
   }
 
@@ -209,7 +210,7 @@ export class LocalApplication implements Application, ProposalSink {
     const readableAt = Math.max(executedThrough + 1, this.#runner.stored.appliedThrough);
     const target = this.isReadable ? slot : Math.max(slot, readableAt);
     if (executedThrough >= target) return executedThrough;
-    this.#engine()?.wake();
+    this.engine?.wake();
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
   }
 
@@ -255,7 +256,7 @@ export class LocalApplication implements Application, ProposalSink {
       verdict: error.verdict,
       others: error.others,
     };
-    this.#engine()?.onLayerDivergence(channel, finding);
+    this.engine?.onLayerDivergence(channel, finding);
   }
 
   get alarms(): readonly Alarm[] {
@@ -364,8 +365,7 @@ export class LocalApplication implements Application, ProposalSink {
   expire(nowMs: number): readonly ReadId[] {
     // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
-    const explain = (): string | undefined =>
-      (connections ??= this.#engine()?.describeConnections());
+    const explain = (): string | undefined => (connections ??= this.engine?.describeConnections());
     this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
     return this.#barriers.expire(nowMs, explain);
   }
@@ -395,12 +395,8 @@ export class LocalApplication implements Application, ProposalSink {
    */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
-    return {
-      ...this.#counts,
-      commands: commandsExecuted,
-      skips: skippedBatches,
-      voids: voidBatches,
-    };
+    const batchCounts = { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
+    return Object.assign({}, this.#counts, batchCounts);
   }
 }
 

@@ -33,7 +33,7 @@ import { LocalSession } from '../application/local-session.ts';
 import { LocalSessionRelay } from '../application/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
-import type { Limits, Timings } from '../limits.ts';
+import type { Limits } from '../limits.ts';
 import type { MulticallTarget } from '../api/multicall-target.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
@@ -44,9 +44,9 @@ import {
   checkReadLevel,
   encodeText,
   noOptions,
+  type ResolvedOptions,
   resolveLeaderCookie,
 } from '../options/options.ts';
-import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -70,12 +70,9 @@ export interface ReplicaParts {
   readonly close: () => Promise<void>;
 }
 
-export interface RunningReplicaContext<C, R> extends ReplicaParts {
+export interface RunningReplicaContext<C, R> extends ReplicaParts, ResolvedOptions {
   readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
-  readonly limits: Limits;
-  readonly timings: Timings;
-  readonly policy: ElectionPolicy;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Identifies this replica in messages on diagnostics channels. */
@@ -328,18 +325,18 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { reset = false } = options;
     const { application, engine } = this.#context;
     const counters = this.#combineCounters(engine.counters());
-    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
+    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics?.(reset) };
   }
 
   histograms(): ReplicaHistograms {
     const { application, engine } = this.#context;
-    return { ...application.metrics.totals(), ...engine.histograms() };
+    return { ...application.metrics.totals(), ...engine.histograms?.() };
   }
 
   #combineCounters(engineCounters: Readonly<Record<string, number>>): Record<string, number> {
     const { application, logger } = this.#context;
     const logLinesDropped = (engineCounters.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
-    return { ...engineCounters, ...application.counters(), logLinesDropped };
+    return Object.assign({}, engineCounters, application.counters(), { logLinesDropped });
   }
 
   async close(options: CloseOptions = noOptions): Promise<void> {

@@ -6,16 +6,17 @@ import type { Timings } from '../limits.ts';
 import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import { mayPeersReplaceState, type StoreId } from '../paxos/membership.ts';
-import type { ProtocolFactory } from '../paxos/protocol.ts';
+import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
+import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer, LayerContext, LogUsage } from '../ports/layer.ts';
+import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
+import type { ProtocolServices } from './engine-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { checkLostVotes } from './lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
@@ -26,7 +27,7 @@ export interface EngineFactories {
   readonly log: Factory<LogStore>;
   readonly transport: Factory<Transport>;
   /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
-  readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
+  readonly layers?: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
 
 export interface EngineResources {
@@ -55,7 +56,7 @@ export async function openEngineResources(
     const skipPlan = planSkips(log, stored, skips, context);
     const recovered = { ...stored, skippedSlots: skipPlan.slots };
     const layers = new Map<number, EngineLayer>();
-    for (const { channel, engine } of factories.layers)
+    for (const { channel, engine } of factories.layers ?? [])
       layers.set(channel, await engine.open(context));
     const transport = await factories.transport.open(context);
     const close = async (): Promise<void> => {
@@ -129,55 +130,40 @@ export function createEngine(
   const { peers, lease, runId, support } = options;
   const timings = { ...options.timings };
   const election = { policy: options.policy, timings };
-  const { created: isNewStore, store: storeId } = recovered.info;
+  const { created: isNewStore, store } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
-  const makePaxos: ProtocolFactory = (membership, restored) => {
+  const makePaxos = (membership: Membership, restored: RestoredState, links: LinkView) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
     // started from an empty state would diverge. If the snapshot layer is present, it handles this
     // case itself and clears `isAwaitingSnapshot`.
     if (restored.isAwaitingSnapshot)
       throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
-    checkLostVotes(membership, restored, storeId, context);
-    const baseSettings = { self, store: storeId, limits, timings, random, userData };
-    const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
-    return new MultiPaxos(
-      membership,
-      restored,
-      { ...settings, policy: election.policy, links: engine.links },
-      clock.nowMs(),
+    checkLostVotes(membership, restored, store, context);
+    const base = { self, store, limits, timings, random, userData, policy: election.policy, links };
+    const settings = lease === undefined ? base : { ...base, lease };
+    return new MultiPaxos(membership, restored, settings, clock.nowMs());
+  };
+  const createProtocolFactory = (services: ProtocolServices): ProtocolFactory => {
+    const layerContext: LayerContext = {
+      ...services,
+      self,
+      store,
+      isNewStore,
+      limits,
+      timings,
+      randomInt: (limit) => random.nextInt(limit),
+      groupSettings: () => deps.application.progress.settings,
+    };
+    const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
+      (inner, layer) => layer.wrap(inner, layerContext),
+      (membership, restored) => makePaxos(membership, restored, services.links()),
     );
+    return withStoredStateCheck(makeProtocol, store);
   };
-  const capabilitiesOf: LayerContext['capabilitiesOf'] = (id) => engine.capabilitiesOf(id);
-  const layerContext = {
-    self,
-    store: storeId,
-    isNewStore,
-    limits,
-    timings,
-    randomInt: (limit: number): number => random.nextInt(limit),
-    capabilitiesOf,
-    links: (): LinkView => engine.links,
-    groupSettings: () => deps.application.progress.settings,
-    logUsage: (): LogUsage => engine.logUsage,
-  };
-  const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
-    (inner, layer) => layer.wrap(inner, layerContext),
-    makePaxos,
-  );
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
-  const engine: LocalEngine = new LocalEngine({
-    ...common,
-    ...deps,
-    log,
-    recovered,
-    makeProtocol: withStoredStateCheck(makeProtocol, storeId),
-    detectSuspends: lease !== undefined,
-    support,
-    userData,
-    election,
-  });
-  return engine;
+  const state = { log, recovered, support, userData, election, createProtocolFactory };
+  return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
 }
 
 /**
@@ -191,6 +177,21 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
       throw wrongStateError(`is older than group ${membership.group}, which was just created`);
     return makeProtocol(membership, restored);
   };
+}
+
+/** What the application must know about the log at startup. Survives structured cloning. */
+export interface OpenedLog
+  extends Pick<RecoveredState, 'membership' | 'recordedDivergence'>,
+    Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
+  readonly store: StoreId;
+  readonly skips: Pick<SkipPlan, 'slots' | 'slotsToCheck'>;
+}
+
+export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
+  const { info, membership, recordedDivergence } = recovered;
+  const { decidedThrough, firstSlot } = recovered.restored;
+  const skips = { slots: skipPlan.slots, slotsToCheck: skipPlan.slotsToCheck };
+  return { store: info.store, membership, recordedDivergence, decidedThrough, firstSlot, skips };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

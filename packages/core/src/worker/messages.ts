@@ -5,19 +5,15 @@
  */
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
-import type { LeaseOptions, ReplicaEvents } from '../api/api.ts';
+import type { ReplicaEvents } from '../api/api.ts';
+import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
-import type { Limits, SlowThresholds, Timings } from '../limits.ts';
-import type { SkipPlan } from '../engine/skipped-slots.ts';
-import type { SkipOptions, Support } from '../options/options.ts';
+import type { ResolvedOptions } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import type { RecordedDivergence } from '../paxos/log-record.ts';
-import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import type { FactorySpec } from '../system/factory-spec.ts';
-import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
 import type { EventPayload } from '../api/events.ts';
@@ -42,28 +38,19 @@ export interface SharedBuffers {
   readonly releasedBytes: SharedArrayBuffer;
 }
 
-/** The `workerData` of an engine thread. Must survive structured cloning. */
-export interface EngineThreadData {
-  readonly port: MessagePort;
+/** An engine's settings and shared buffers. Must survive structured cloning. */
+export interface EngineStartupData extends EngineOptions, ResolvedOptions {
+  readonly group: string;
+  readonly self: ReplicaId;
   readonly shared: SharedBuffers;
+}
+
+/** The `workerData` of an engine thread. */
+export interface EngineThreadData extends EngineStartupData {
+  readonly port: MessagePort;
   readonly log: FactorySpec;
   readonly transport: FactorySpec;
   readonly layers: readonly { readonly channel: number; readonly engine: FactorySpec }[];
-  readonly group: string;
-  readonly self: ReplicaId;
-  readonly limits: Limits;
-  readonly timings: Timings;
-  /** The thresholds above which an operation is reported as slow. */
-  readonly slow: SlowThresholds;
-  /** The slots that the operator has chosen not to execute. */
-  readonly skips: SkipOptions;
-  readonly peers: readonly PeerAddress[];
-  readonly lease: LeaseOptions | undefined;
-  /** A random number that changes each time the replica starts. */
-  readonly runId: number;
-  /** The versions and layers that this replica supports. */
-  readonly support: Support;
-  readonly policy: ElectionPolicy;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -96,20 +83,7 @@ export type MessageFromEngine =
    */
   | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
   /** The log and transport are open, and the engine is waiting for `start`. */
-  | {
-      readonly kind: 'opened';
-      /** The random ID of the log. */
-      readonly store: StoreId;
-      readonly group: GroupId | undefined;
-      /** The backup that the group was bootstrapped from, if any. */
-      readonly initialState: InitialState | undefined;
-      readonly membership?: Membership | undefined;
-      readonly firstSlot: Slot;
-      readonly decidedThrough: Slot;
-      readonly skips: Pick<SkipPlan, 'slotsToCheck' | 'slots'>;
-      /** An unresolved mismatch with another member, which means that the state may be wrong. */
-      readonly recordedDivergence: RecordedDivergence | undefined;
-    }
+  | ({ readonly kind: 'opened' } & OpenedLog)
   /** Answers `read-checksum`. The checksum is undefined if the log has no value in that slot. */
   | { readonly kind: 'checksum'; readonly checksum: number | undefined }
   /** Replay has finished and the engine has started. */

@@ -1,27 +1,30 @@
-/** Creates the worker thread that runs a replica's engine (the protocol, log and transport). */
+/** Creates the worker that runs a replica's engine (the protocol, log and transport). */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api/api.ts';
+import type { EngineFactories } from '../engine/open-engine.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { ReplicaEventQueue } from '../api/events.ts';
-import type { ResolvedOptions } from '../options/options.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../system/factory-spec.ts';
-import type { ReplicaParts } from '../assembly/running-replica.ts';
-import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
+import { EngineWorker } from './engine-worker.ts';
 import { workerEntryOf, resolveWorkerModule } from '../system/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
-import type { EngineThreadData, MessageFromEngine } from './messages.ts';
+import type {
+  EngineStartupData,
+  EngineThreadData,
+  MessageFromEngine,
+  MessageToEngine,
+} from './messages.ts';
 
 const threadFile = resolveWorkerModule('./engine-thread.js', import.meta.url);
 
-export async function startThread<C, R>(
+export function startThread<C, R>(
   options: ReplicaOptions<C, R>,
-  resolved: ResolvedOptions,
-  context: OpenContext,
-  events: ReplicaEventQueue,
-): Promise<ReplicaParts> {
+  data: EngineStartupData,
+  logger: Logger,
+): WorkerHandle {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
   // A layer is a protocol extension, such as snapshots. Its `engine` part runs on the worker.
@@ -29,34 +32,11 @@ export async function startThread<C, R>(
     channel,
     engine: requireFactorySpec(`layers: ${name}`, engine),
   }));
-  return startWorkerEngine(options, resolved, context, events, (data) =>
-    launchWorker({ ...data, log, transport, layers }, context.logger),
-  );
-}
-
-/** Returns the factory's `remote` field, which describes how to recreate it on a worker thread. */
-function requireFactorySpec(option: string, { remote }: Factory<unknown>): FactorySpec {
-  if (remote !== undefined) return remote;
-  const reason = 'cannot be opened on a worker thread because its factory has no `remote` field';
-  throw new InvalidOptionError(
-    option,
-    `${reason}; use another implementation or isolation: 'inline'`,
-  );
-}
-
-function launchWorker(
-  data: EngineStartupData & Pick<EngineThreadData, 'layers' | 'log' | 'transport'>,
-  logger: Logger,
-): WorkerHandle {
   const { port1: port, port2 } = new MessageChannel();
-  const worker = createWorker({ ...data, port: port2 });
-  const handle: WorkerHandle = new WorkerHandle(
-    {
-      post: (request) => port.postMessage(request, transferListOf(request)),
-      terminate: () => void worker.terminate(),
-    },
-    logger,
-  );
+  const worker = createWorker({ ...data, log, transport, layers, port: port2 });
+  const post = (request: MessageToEngine): void =>
+    port.postMessage(request, transferListOf(request));
+  const handle = new WorkerHandle({ post, terminate: () => void worker.terminate() }, logger);
   port.on('message', (response: MessageFromEngine) => handle.onMessage(response));
   // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
   // last messages.
@@ -74,6 +54,37 @@ function launchWorker(
     handle.onExit();
   });
   return handle;
+}
+
+/** Runs the worker on this thread instead, so that a test can control its `engineClock`. */
+export function startInProcess(
+  factories: EngineFactories,
+  data: EngineStartupData,
+  { clock, logger, random }: OpenContext,
+  engineClock: Clock,
+): WorkerHandle {
+  const post = (message: MessageToEngine): void => {
+    const cloned = structuredClone(message, { transfer: transferListOf(message) });
+    engineClock.defer(() => worker.onMessage(cloned));
+  };
+  const send = (message: MessageFromEngine): void => {
+    const cloned = structuredClone(message, { transfer: transferListOf(message) });
+    clock.defer(() => handle.onMessage(cloned));
+  };
+  const handle: WorkerHandle = new WorkerHandle({ post, terminate: () => handle.onExit() }, logger);
+  const worker = new EngineWorker({ data, factories, clock: engineClock, random, send });
+  void worker.open();
+  return handle;
+}
+
+/** Returns the factory's `remote` field, which describes how to recreate it on a worker thread. */
+function requireFactorySpec(option: string, { remote }: Factory<unknown>): FactorySpec {
+  if (remote !== undefined) return remote;
+  const reason = 'cannot be opened on a worker thread because its factory has no `remote` field';
+  throw new InvalidOptionError(
+    option,
+    `${reason}; use another implementation or isolation: 'inline'`,
+  );
 }
 
 function createWorker(workerData: EngineThreadData): Worker {

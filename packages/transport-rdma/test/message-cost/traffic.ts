@@ -9,8 +9,8 @@ import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
-import { createPortContext } from '../test/context.ts';
-import { buildFakeVerbs } from '../test/fake-verbs.ts';
+import { createPortContext } from '../context.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
 import type { TrafficResult, TrafficOptions } from './messages.ts';
 
 const traffic = (isMainThread ? JSON.parse(process.argv[2] ?? '') : workerData) as TrafficOptions;
