@@ -4,7 +4,6 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { FileLogStore } from '../src/file-log-store.ts';
 import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
-import type { FileLogOptions } from '../src/options.ts';
 import { mountSkipReason, resizeMount, mountTmpfs } from './mounts.ts';
 import {
   append,

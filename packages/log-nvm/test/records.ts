@@ -5,7 +5,7 @@ import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
-import { nvmLog, type NvmLogOptions } from '../src/index.ts';
+import { nvmLog } from '../src/index.ts';
 
 export const MiB = 1024 * 1024;
 

@@ -1,5 +1,5 @@
 /** Writes and reads a sequence of little-endian fields. */
-import { copyBytes, copyTo, put64, u16At, u32At } from '@rsl/bytes';
+import { copyBytes, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
