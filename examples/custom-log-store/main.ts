@@ -39,14 +39,7 @@ async function writeUntilKilled(directory: string): Promise<never> {
 }
 
 async function checkConformance(folder: string): Promise<void> {
-  const context = {
-    group: 'conformance',
-    self: 1,
-    limits: defaultLimits,
-    clock: new SimulatedClock(),
-    random: new SeededRandom(1),
-    logger: silentLogger,
-  };
+  const context = createOpenContext({ group: 'conformance', self: 1 });
   for (const [i, { name, run }] of logStoreCases.entries()) {
     await run(() => sqliteLog(join(folder, `case-${i}`)).open(context)).catch((cause: unknown) => {
       throw new Error(`conformance case failed: ${name}`, { cause });

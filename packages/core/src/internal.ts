@@ -7,7 +7,7 @@ export type { MulticallTarget } from './api/multicall-target.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
-export { checkUnchangedSinceSaveBegan, currentChangeStamp } from './application/late-freeze.ts';
+export { ChangeStamp } from './application/late-freeze.ts';
 export { OfflineState, openEmpty } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';

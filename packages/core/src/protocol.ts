@@ -36,6 +36,7 @@ export {
   isVoter,
   peerIdsOf,
   memberOf,
+  sameInitialState,
 } from './paxos/membership.ts';
 export type { Phase1b, Phase2b, Message, MessageKind } from './paxos/messages.ts';
 export {
@@ -95,3 +96,4 @@ export {
   type Endpoint,
 } from './ports/transport.ts';
 export { hasRole, roles } from './api/roles.ts';
+export { createOpenContext } from './migration/migration-options.ts';

@@ -5,8 +5,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, RslError } from '@rsl/core';
-import type { LogStore, OpenContext } from '@rsl/core/protocol';
-import { createOpenContext } from '@rsl/core/internal';
+import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
 
 const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';

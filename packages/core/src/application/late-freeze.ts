@@ -14,19 +14,23 @@ let latestSaveNumber = 0;
 /** The number of the save whose iterator is running right now, or 0. */
 let runningSaveNumber = 0;
 
-/**
- * Returns the stamp that a map records when it changes. The stamp is 0 for changes made by `save()`
- * itself, so that `save()` can fill and freeze temporary maps.
- */
-export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
+/** Records when one map last changed. */
+export class ChangeStamp {
+  #saveNumber = 0;
 
-/** Throws if a save is freezing or iterating a map that has changed since that save began. */
-export function checkUnchangedSinceSaveBegan(lastChangeStamp: number): void {
-  if (runningSaveNumber === 0 || lastChangeStamp < runningSaveNumber) return;
-  throw new Error(
-    'save() read a SnapshotMap that commands had changed since the save began, so the snapshot ' +
-      'was discarded. Freeze every map before save() yields its first chunk.',
-  );
+  /** A change by `save()` itself does not count, so that it can fill and freeze temporary maps. */
+  recordChange(): void {
+    this.#saveNumber = runningSaveNumber === 0 ? latestSaveNumber : 0;
+  }
+
+  /** Throws if a save is running, and the map has changed since that save began. */
+  checkUnchangedSinceSaveBegan(): void {
+    if (runningSaveNumber === 0 || this.#saveNumber < runningSaveNumber) return;
+    throw new Error(
+      'save() read a SnapshotMap that commands had changed since the save began, so the snapshot ' +
+        'was discarded. Freeze every map before save() yields its first chunk.',
+    );
+  }
 }
 
 /**

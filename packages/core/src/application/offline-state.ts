@@ -14,7 +14,7 @@ import { type OpenedPosition, openPosition, StoredState } from './stored-state.t
  * Opens a state machine for an offline tool. Throws RSL_WRONG_STATE unless its storage is empty.
  * The tool must not build on a stored state, nor overwrite what may be the last copy of it.
  */
-export async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefined> {
+async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefined> {
   const position = await openPosition(machine);
   if (position === undefined || position.slot === 0) return position;
   const problem = `the state machine has a stored state of slot ${position.slot}`;

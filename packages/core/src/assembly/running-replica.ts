@@ -33,7 +33,7 @@ import { LocalSession } from '../application/local-session.ts';
 import { LocalSessionRelay } from '../application/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
-import type { Limits } from '../limits.ts';
+import { alwaysFitsBytes, type Limits } from '../limits.ts';
 import type { MulticallTarget } from '../api/multicall-target.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
@@ -133,6 +133,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     options?: { readonly timeoutMs?: number },
   ): void {
     this.#proposalApi.proposeMany(commands, results, options);
+  }
+
+  get multicallBytesMax(): number {
+    return alwaysFitsBytes;
   }
 
   remainingCapacity(): { readonly commands: number; readonly bytes: number } {

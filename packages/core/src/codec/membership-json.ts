@@ -8,18 +8,13 @@ const replicaIdMax = 65_535;
 /** The JSON key for `Membership.initialState`. It is part of the disk and wire formats. */
 const initialStateKey = 'founding';
 
-/** Encodes a membership as UTF-8 JSON. */
-export const membershipToJson = (membership: Membership): Uint8Array =>
-  Buffer.from(JSON.stringify(membershipToJsonObject(membership)), 'utf8');
-
-/** Returns the stored form of a membership, for embedding in other JSON. Key order is preserved. */
-export function membershipToJsonObject(membership: Membership): object {
-  return Object.fromEntries(
-    Object.entries(membership).map(([key, value]) => [
-      key === 'initialState' ? initialStateKey : key,
-      value,
-    ]),
-  );
+/** Encodes a membership as UTF-8 JSON. Key order is preserved. */
+export function membershipToJson(membership: Membership): Uint8Array {
+  const entries = Object.entries(membership).map(([key, value]) => [
+    key === 'initialState' ? initialStateKey : key,
+    value,
+  ]);
+  return Buffer.from(JSON.stringify(Object.fromEntries(entries)), 'utf8');
 }
 
 /** Decodes UTF-8 JSON. Returns undefined unless the bytes hold a valid membership. */
@@ -33,8 +28,7 @@ export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
   return parseMembership(parsed);
 }
 
-/** Like `membershipFromJson`, for JSON that is already parsed. */
-export function parseMembership(parsed: unknown): Membership | undefined {
+function parseMembership(parsed: unknown): Membership | undefined {
   if (!isObject(parsed)) return undefined;
   const { cookie, group, number, firstSlot } = parsed;
   if (!isName(group)) return undefined;

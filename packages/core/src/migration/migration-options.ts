@@ -91,7 +91,10 @@ export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSe
   return { ...options, context: createOpenContext(options) };
 }
 
-/** Returns a context in which a tool can open the stores of a stopped replica. */
+/**
+ * Returns a context in which a test or a tool can open a store or a transport without a replica.
+ * It has the system's clock and random source. `limits` and `logger` default as in `startReplica`.
+ */
 export const createOpenContext = ({
   group,
   limits,

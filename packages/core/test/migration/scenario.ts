@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fixture from '../../../testing/src/conformance/log-store-fixture.ts';
 import { openEngineResources } from '../../src/engine/open-engine.ts';
 import { type MigrateLogOptions, migrateLog, silentLogger } from '../../src/index.ts';
-import { createOpenContext } from '../../src/internal.ts';
+import { createOpenContext } from '../../src/protocol.ts';
 import type { Factory } from '../../src/index.ts';
 import type { LogRecord, LogStore, Transport } from '../../src/protocol.ts';
 

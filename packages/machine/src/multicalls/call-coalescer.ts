@@ -7,7 +7,7 @@
  */
 import { tracingChannel } from 'node:diagnostics_channel';
 import { OverloadedError, RslError } from '@rsl/core';
-import { alwaysFitsBytes, type MulticallTarget } from '@rsl/core/internal';
+import type { MulticallTarget } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import {
@@ -27,11 +27,6 @@ import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 export const singleCallsPerBurst = 16;
 /** After a burst of this many calls, the next burst is coalesced from its first call. */
 const largeBurstCalls = 128;
-/**
- * The maximum size of a multicall. Every replica can handle a command of this size, so a queued
- * multicall stays valid even if the group's size limit is lowered.
- */
-const multicallBytesMax = alwaysFitsBytes;
 
 const commandChannel = tracingChannel('rsl:command');
 
@@ -95,7 +90,7 @@ export class CallCoalescer {
   /** Adds the tokens of a call to a multicall. Returns false if no multicall can take them. */
   #addEntry(tokens: readonly unknown[], target: MulticallTarget): boolean {
     const bytes = bytesMaxOfEntry(tokens);
-    if (bytes > multicallBytesMax / 2) return false;
+    if (bytes > target.multicallBytesMax / 2) return false;
     const multicall = this.#multicallFor(target, bytes);
     multicall?.writer.add(tokens);
     return multicall !== undefined;
@@ -112,7 +107,7 @@ export class CallCoalescer {
     // The replica has subtracted one from `commands` for each pending multicall. Undo that, because
     // `#pendingCalls` already includes the calls in those multicalls.
     this.#pendingCallsMax = commands + this.#pendingMulticalls;
-    return bytes >= multicallBytesMax;
+    return bytes >= target.multicallBytesMax;
   }
 
   #multicallFor(target: MulticallTarget, bytes: number): Multicall | undefined {
@@ -121,7 +116,7 @@ export class CallCoalescer {
     this.#flush();
     target.beforeNextProposal(this.#flush);
     if (!this.#measureRoom(target)) return undefined;
-    const writer = new ValueListWriter(multicallHeader, multicallBytesMax);
+    const writer = new ValueListWriter(multicallHeader, target.multicallBytesMax);
     return (this.#openMulticall = { target, writer, resolves: [], rejects: [] });
   }
 

@@ -1,7 +1,7 @@
 /** `SnapshotMap`: a map with cheap point-in-time views, for state machines that save snapshots. */
 import { ensures } from '@rsl/contracts';
 import { RslError } from '@rsl/core';
-import { checkUnchangedSinceSaveBegan, currentChangeStamp } from '@rsl/core/internal';
+import { ChangeStamp } from '@rsl/core/internal';
 import { hashBits, hashOf, type Key, sortedPositions } from './key-order.ts';
 import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
 
@@ -69,7 +69,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   #depth = 0;
   #size = 0;
   /** Used to detect that the map changed after a snapshot save began. */
-  #lastChangeStamp = 0;
+  readonly #stamp = new ChangeStamp();
   #views: readonly MapView<K, V>[] = [];
   /**
    * The last node in the list of keys added during iteration. Each iterator keeps its own place in
@@ -118,7 +118,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     }
     const sizeBefore = entries.size;
     entries.set(key, value);
-    this.#lastChangeStamp = currentChangeStamp();
+    this.#stamp.recordChange();
     if (entries.size === sizeBefore) return this;
     this.#size += 1;
     const last = this.#lastAddition;
@@ -134,7 +134,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     for (const view of this.#views) view.preserve(entries, key);
     entries.delete(key);
     this.#size -= 1;
-    this.#lastChangeStamp = currentChangeStamp();
+    this.#stamp.recordChange();
     if (depth > 0 && entries.size <= mergedEntriesMax) this.#merge(hashOf(key));
     return true;
   }
@@ -144,7 +144,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     this.#directory = [createShard(0)];
     this.#depth = 0;
     this.#size = 0;
-    this.#lastChangeStamp = currentChangeStamp();
+    this.#stamp.recordChange();
   }
 
   /** Iterates over the keys in hash order, sorting about 4,096 keys or fewer at a time. */
@@ -154,7 +154,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     const added = new Set<K>();
     let lastCollected = (this.#lastAddition ??= { key: undefined, next: undefined });
     const collectAddedKeys = (): void => {
-      checkUnchangedSinceSaveBegan(this.#lastChangeStamp);
+      this.#stamp.checkUnchangedSinceSaveBegan();
       for (; lastCollected.next !== undefined; lastCollected = lastCollected.next) {
         // Delete first, so that a key that is added again moves to the end of the set.
         added.delete(lastCollected.next.key as K);
@@ -220,7 +220,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
    * @throws If a state machine's `save()` calls this on a map that changed after the save began.
    */
   freeze(): FrozenMap<K, V> {
-    checkUnchangedSinceSaveBegan(this.#lastChangeStamp);
+    this.#stamp.checkUnchangedSinceSaveBegan();
     return this.#openView(undefined);
   }
 

@@ -3,7 +3,8 @@
  * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE, as an operator would.
  */
 import type { Limits } from '@rsl/core';
-import { frameOverheadBytes, Quorum } from '@rsl/core/internal';
+import { frameOverheadBytes } from '../resources/frame-overhead.ts';
+import { Quorum } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { SimProcess } from '../process.ts';

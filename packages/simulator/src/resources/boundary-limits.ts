@@ -4,7 +4,8 @@
  * bytes. Scaling applies to all limits in bytes, including those of the log.
  */
 import { defaultLimits, type Limits, resolveLimits } from '@rsl/core';
-import { frameOverheadBytes, highestLimits, withInternalOptions } from '@rsl/core/internal';
+import { frameOverheadBytes } from './frame-overhead.ts';
+import { highestLimits, withInternalOptions } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { LogBounds } from '../checkers/bounds.ts';
 

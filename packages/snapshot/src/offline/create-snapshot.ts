@@ -5,7 +5,7 @@ import {
   checkInteger,
   checkOptionNames,
   createEmptyImage,
-  openEmpty,
+  OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
@@ -87,7 +87,7 @@ export async function createSnapshot<S>(
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
-  if (instance !== undefined) await openEmpty(instance);
+  if (instance !== undefined) await OfflineState.open(instance, options.group);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
     yield createEmptyImage(emptyStateSlot, timeMs, version);
@@ -128,7 +128,7 @@ export async function rewriteSnapshot<S>(
     });
   }
   const instance = editOptions.machine.create({ checks: false });
-  await openEmpty(instance);
+  await OfflineState.open(instance, options.group);
   return restoreAndRewrite(options, async function* (chunks, version) {
     if (version > (instance.version ?? 1)) {
       const problem = `has version ${instance.version}, but the backup has version ${version}`;

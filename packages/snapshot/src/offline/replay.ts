@@ -8,14 +8,13 @@ import {
   type Slot,
   type StateMachine,
 } from '@rsl/core';
+import { checkInteger, checkOptionNames, OfflineState, type OptionNames } from '@rsl/core/internal';
 import {
-  checkInteger,
-  checkOptionNames,
-  OfflineState,
-  type OptionNames,
+  type DecidedLog,
+  emptyMembership,
   sameInitialState,
-} from '@rsl/core/internal';
-import { type DecidedLog, emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';

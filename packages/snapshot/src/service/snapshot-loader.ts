@@ -8,12 +8,12 @@ import {
   type Slot,
   SnapshotCorruptError,
 } from '@rsl/core';
-import { sameInitialState } from '@rsl/core/internal';
 import {
   type ApplicationLayerContext,
   emptyMembership,
   frameError,
   type ReplicatedState,
+  sameInitialState,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { emptyStateDescriptor, isEmptyState } from '../empty-state.ts';

@@ -30,8 +30,12 @@
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
-import { membershipToJsonObject, parseMembership } from '@rsl/core/internal';
-import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import {
+  membershipFromJson,
+  membershipToJson,
+  type SnapshotDescriptor,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 
 /** How chunks are stored. `deflate` needs format version 2, which older software rejects. */
 export type Compression = 'none' | 'deflate';
@@ -63,7 +67,8 @@ export interface SnapshotFooter {
 export function encodeHeader(header: SnapshotHeader): Uint8Array {
   const { chunkBytes, compression, descriptor, group } = header;
   const { layout, membership, slot } = descriptor;
-  const base = { group, slot, layout, chunkBytes, membership: membershipToJsonObject(membership) };
+  const stored: unknown = JSON.parse(Buffer.from(membershipToJson(membership)).toString());
+  const base = { group, slot, layout, chunkBytes, membership: stored };
   const json =
     compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
   const text = Buffer.from(JSON.stringify(json), 'utf8');
@@ -125,6 +130,14 @@ function validateHeader(parsed: Record<string, unknown>): SnapshotHeader | undef
   if (!isInRange(layout, 1, 65_535)) return undefined;
   if (!isInRange(chunkBytes, chunkBytesMin, chunkBytesMax)) return undefined;
   return { group, chunkBytes, compression, descriptor: { slot, membership, layout } };
+}
+
+function parseMembership(value: unknown): ReturnType<typeof membershipFromJson> {
+  try {
+    return membershipFromJson(Buffer.from(JSON.stringify(value)));
+  } catch {
+    return undefined; // The value is missing, or is nested too deeply.
+  }
 }
 
 function compressionOf({ compression, version }: Record<string, unknown>): Compression | undefined {
