@@ -6,15 +6,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultLimits, migrateLog, silentLogger, startReplica } from '@rsl/core';
+import { migrateLog, startReplica } from '@rsl/core';
+import { createOpenContext } from '@rsl/core/protocol';
 import { defineMachine } from '@rsl/machine';
-import {
-  logStoreCases,
-  MemoryNetwork,
-  memoryTransport,
-  SeededRandom,
-  SimulatedClock,
-} from '@rsl/testing';
+import { logStoreCases, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { sqliteLog } from './sqlite-log.ts';
 
 const notebook = defineMachine({

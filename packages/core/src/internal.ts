@@ -8,7 +8,7 @@ export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
 export { ChangeStamp } from './application/late-freeze.ts';
-export { OfflineState, openEmpty } from './application/offline-state.ts';
+export { OfflineState } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';
 export { startReplicaWithInProcessWorker } from './assembly/start-replica.ts';
@@ -21,24 +21,12 @@ export {
   fingerprintOf,
   membershipCookieBytesMax,
 } from './codec/membership-codec.ts';
-export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
 export { SubBatchWriter } from './codec/sub-batch.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
-export {
-  alwaysFitsBytes,
-  defaultPrimaryLimits,
-  frameOverheadBytes,
-  highestLimits,
-} from './limits.ts';
+export { highestLimits } from './limits.ts';
 export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
-export { createOpenContext } from './migration/migration-options.ts';
 export { checkInteger } from './options/check-integer.ts';
-export {
-  checkGroup,
-  checkLease,
-  leaseRangeOf,
-  mergeWithDefaults,
-} from './options/options.ts';
+export { checkGroup, checkLease, leaseRangeOf, mergeWithDefaults } from './options/options.ts';
 export {
   checkOptionNames,
   type OptionNames,
@@ -47,7 +35,6 @@ export {
 } from './options/suggest.ts';
 export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
-export { sameInitialState } from './paxos/membership.ts';
 export { Quorum } from './paxos/quorum.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
 export { SessionSender } from './proposals/session-sender.ts';

@@ -30,7 +30,30 @@ export {
   type StopMessage,
 } from '@rsl/core';
 // Every type is needed, because the declarations of an application's machine may refer to it.
-export { type Call, type Classes, type CommandCalls, type CommandContext, type CommandHandlers, type Commands, type CreateMachineOptions, defineMachine, type FrozenMap, type Invocation, type Machine, type MachineContext, type MachineDefinition, type MachineInstance, type MachineWarning, type Queries, type QueryCallOptions, type QueryCalls, type QueryHandlers, type Schema, SnapshotMap, type State } from '@rsl/machine';
+export {
+  type Call,
+  type Classes,
+  type CommandCalls,
+  type CommandContext,
+  type CommandHandlers,
+  type Commands,
+  type CreateMachineOptions,
+  defineMachine,
+  type FrozenMap,
+  type Invocation,
+  type Machine,
+  type MachineContext,
+  type MachineDefinition,
+  type MachineInstance,
+  type MachineWarning,
+  type Queries,
+  type QueryCallOptions,
+  type QueryCalls,
+  type QueryHandlers,
+  type Schema,
+  SnapshotMap,
+  type State,
+} from '@rsl/machine';
 export type {
   AddressResolver,
   AuthorizeRequest,
