@@ -6,15 +6,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultLimits, migrateLog, silentLogger, startReplica } from '@rsl/core';
+import { migrateLog, startReplica } from '@rsl/core';
+import { createOpenContext } from '@rsl/core/protocol';
 import { defineMachine } from '@rsl/machine';
-import {
-  logStoreCases,
-  MemoryNetwork,
-  memoryTransport,
-  SeededRandom,
-  SimulatedClock,
-} from '@rsl/testing';
+import { logStoreCases, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { sqliteLog } from './sqlite-log.ts';
 
 const notebook = defineMachine({
@@ -39,14 +34,7 @@ async function writeUntilKilled(directory: string): Promise<never> {
 }
 
 async function checkConformance(folder: string): Promise<void> {
-  const context = {
-    group: 'conformance',
-    self: 1,
-    limits: defaultLimits,
-    clock: new SimulatedClock(),
-    random: new SeededRandom(1),
-    logger: silentLogger,
-  };
+  const context = createOpenContext({ group: 'conformance', self: 1 });
   for (const [i, { name, run }] of logStoreCases.entries()) {
     await run(() => sqliteLog(join(folder, `case-${i}`)).open(context)).catch((cause: unknown) => {
       throw new Error(`conformance case failed: ${name}`, { cause });
