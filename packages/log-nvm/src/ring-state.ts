@@ -4,7 +4,7 @@
  * The log has a random *store ID*, which identifies the replica as an acceptor. Changing the ID
  * discards the promise and the undecided votes.
  */
-import type { Ballot, Slot, StoreId } from '@rsl/core';
+import type { Slot, StoreId } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
 import { AcceptorState, byteViewOf, SlotIndex } from '@rsl/storage';

@@ -124,7 +124,10 @@ describe('direct I/O in a shared log', () => {
 
   for (const { name, run } of logStoreCases) {
     test(name, () => {
-      const shared = createSharedLog(createDirectoryOnDisk(), { ...direct, sync: 'inline' });
+      const shared = createSharedLog(
+        createDirectoryOnDisk(),
+        withInternalOptions({ ...direct, sync: 'inline' }),
+      );
       return run(() => openGroup(shared, 'test'));
     });
   }
