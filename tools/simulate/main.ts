@@ -11,7 +11,7 @@ import { formatScript, shrinkFailure } from './shrink.ts';
 import { summarize } from './summary.ts';
 
 const exitCodes = { contract: 127, liveness: 128, safety: 129 } as const;
-const scriptsFolder = new URL('../../packages/core/test/scripts/', import.meta.url);
+const scriptsFolder = new URL('../../packages/simulator/test/scripts/', import.meta.url);
 
 const cliArgs = parseArguments();
 const pool = new ProcessPool(cliArgs.trace ? 0 : cliArgs.jobs, cliArgs.build);
