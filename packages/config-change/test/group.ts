@@ -7,7 +7,7 @@ import {
   startReplica,
   type Timings,
 } from '@rsl/core';
-import { withInternalOptions } from '@rsl/core/internal';
+import { startReplicaWithInProcessWorker, withInternalOptions } from '@rsl/core/internal';
 import {
   DigestMachine,
   MemoryDisk,
@@ -16,7 +16,6 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 import { afterAll } from 'vitest';
 import { type ConfigChangeOptions, type ConfigChange, configChange } from '../src/index.ts';

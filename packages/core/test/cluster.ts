@@ -1,5 +1,5 @@
 /** An in-process cluster with simulated time and in-memory ports, for end-to-end tests. */
-import { withInternalOptions } from '@rsl/core/internal';
+import { startReplicaWithInProcessWorker, withInternalOptions } from '@rsl/core/internal';
 import { afterAll } from 'vitest';
 import {
   type ElectionOptions,
@@ -29,7 +29,6 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 
 export interface ClusterOptions {

@@ -4,7 +4,7 @@
  *
  * @module @rsl/simulator
  */
-export type { LogBounds } from './checkers/bounds.ts';
+export type { SeededRandom } from '@rsl/testing';
 export { CheckFailedError, type FailureKind } from './checkers/check.ts';
 export {
   type Operation,
@@ -16,17 +16,13 @@ export {
   checkLinearizability,
   explainViolation,
 } from './checkers/linearizability.ts';
-export type { SnapshotCounts } from './checkers/snapshots.ts';
 export {
   type Workload,
   ReplicaDownError,
   ClientTurn,
-  type ClientTurnOptions,
 } from './client-turn.ts';
-export type { DivergenceCounts } from './faults/divergence-faults.ts';
 export {
   type FaultKind,
-  faultKinds,
   type FaultLevel,
   frameFaultKinds,
   type FaultProfile,
@@ -38,7 +34,6 @@ export { Simulation, type SimulationOptions } from './simulation.ts';
 export type { SimulationReport } from './simulation-report.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
 export type {
-  CommandCounts,
   GeneratedCall,
   MachineReport,
   SimulateMachineOptions,

@@ -20,7 +20,7 @@ import {
   type StateMachine,
   type Timings,
 } from '@rsl/core';
-import { withInternalOptions } from '@rsl/core/internal';
+import { startReplicaWithInProcessWorker, withInternalOptions } from '@rsl/core/internal';
 import type { Layer, LogRecord } from '@rsl/core/protocol';
 import {
   type IoDelay,
@@ -30,7 +30,6 @@ import {
   MemorySnapshotDisk,
   memoryTransport,
   type SeededRandom,
-  startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 import { exceededLogBound, type LogBounds } from './checkers/bounds.ts';
 import { MonotonicityChecker } from './checkers/monotonicity.ts';

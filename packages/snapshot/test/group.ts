@@ -10,7 +10,7 @@ import {
   startReplica,
   type StateMachine,
 } from '@rsl/core';
-import { withInternalOptions } from '@rsl/core/internal';
+import { startReplicaWithInProcessWorker, withInternalOptions } from '@rsl/core/internal';
 import type { SnapshotStore } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -22,7 +22,6 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 import { afterAll, assert, vi } from 'vitest';
 import { type SnapshotProgress, type Snapshots, snapshots } from '../src/index.ts';

@@ -4,10 +4,8 @@
  *
  * @module @rsl/testing
  */
-export { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 export * from './digest-machine.ts';
-export { type PendingAppend, MemoryDisk } from './memory-disk.ts';
-export type { ClientDirection } from './memory-client-connection.ts';
+export { MemoryDisk } from './memory-disk.ts';
 export { MemoryClientNetwork, type MemoryClientNetworkOptions } from './memory-client-network.ts';
 export { memoryLog, type MemoryLogOptions } from './memory-log-store.ts';
 export { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
@@ -20,7 +18,7 @@ export {
 } from './memory-transport.ts';
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
-export { type LinkClock, SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
+export { SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
 export type { ConformanceCase } from './conformance/case.ts';
 export { clientTransportCases } from './conformance/client-transport-cases.ts';
 export type {

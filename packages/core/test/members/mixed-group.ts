@@ -11,6 +11,7 @@ import {
 } from '@rsl/core';
 import { type Client, connectClient, serveClients } from '@rsl/client';
 import type { Layer } from '@rsl/core/protocol';
+import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 import {
   MemoryClientNetwork,
   MemoryDisk,
@@ -19,7 +20,6 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaWithInProcessWorker,
 } from '@rsl/testing';
 import type { Batch, BatchResults } from '../../src/ports/state-machine.ts';
 import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';

@@ -1,12 +1,8 @@
 /** Tests that a worker engine connects to its peers only after the application is ready. */
 import type { Factory, Replica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
-import {
-  DigestMachine,
-  MemoryDisk,
-  memoryLog,
-  startReplicaWithInProcessWorker,
-} from '@rsl/testing';
+import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
+import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../real-time.ts';
 import { bytesOf } from '../cluster.ts';
