@@ -23,6 +23,7 @@ export {
 } from './client-turn.ts';
 export {
   type FaultKind,
+  faultKinds,
   type FaultLevel,
   frameFaultKinds,
   type FaultProfile,
