@@ -83,6 +83,9 @@ function createFixture() {
   return { ...components, decide, events, failures, deliverEvents, requests };
 }
 
+const statusWith = (fields: Partial<EngineStatus>): EngineStatus =>
+  ({ members: [], peers: [], ...fields }) as EngineStatus;
+
 const batch = sealBatch(0, { configuration: 1, round: 1, proposer: 1 }, []);
 
 test('stops the replica and closes the engine when the state machine throws', async () => {
@@ -104,7 +107,7 @@ test('returns a status while the engine thread holds the lock', () => {
   const { statusWords, engine } = createFixture();
   statusWords[lockWord] = 1;
   expect(() => engine.status()).toThrow('has not started');
-  const status = { state: 'leader', counters: { quiescences: 3 } } as unknown as EngineStatus;
+  const status = statusWith({ state: 'leader', counters: { quiescences: 3 } });
   engine.onMessage({ kind: 'running', update: { status, resetCount: 0 } as StatusUpdate });
   expect(engine.status()).toMatchObject({ state: 'leader', counters: { quiescences: 3 } });
 });
@@ -117,7 +120,7 @@ test('refuses calls once its status shows a failure whose message has not arrive
     verdict: 'this-replica',
     others: [2],
   });
-  const status = { state: 'stopped', members: [] } as unknown as EngineStatus;
+  const status = statusWith({ state: 'stopped' });
   const update = { status, failure: serializeError(error) } as StatusUpdate;
   new SharedStatusWriter(shared.status).tryWriteStatus(update);
   expect(engine.status().state).toBe('stopped');

@@ -128,7 +128,14 @@ export class EngineProxy implements Engine {
   status(): EngineStatus {
     const update = this.#readStatus();
     this.#stopIfFailed(update);
-    const status = { ...update.status, counters: this.counters() };
+    // Copy the parts that a caller might sort or edit, because later reads return the same update.
+    const status = {
+      ...update.status,
+      members: update.status.members.map((member) => ({ ...member })),
+      peers: update.status.peers.map((peer) => ({ ...peer })),
+      log: { ...update.status.log },
+      counters: this.counters(),
+    };
     if (this.#stopped === undefined) return status;
     const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
@@ -155,11 +162,11 @@ export class EngineProxy implements Engine {
       this.#resetCount += 1;
       this.#options.send({ kind: 'reset-metrics' });
     }
-    return isCurrent ? metrics : emptyMetrics;
+    return structuredClone(isCurrent ? metrics : emptyMetrics);
   }
 
   histograms(): EngineHistograms | undefined {
-    return this.#readStatus().histograms;
+    return structuredClone(this.#readStatus().histograms);
   }
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
