@@ -4,7 +4,6 @@ import { decodeMessage } from '@rsl/core/internal';
 import {
   compareBallots,
   formatBallot,
-  type Message,
   type Phase1b,
   type Phase2b,
   readFrame,
