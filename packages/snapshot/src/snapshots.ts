@@ -93,7 +93,10 @@ export function snapshots(options: SnapshotsOptions): Snapshots {
   checkOptionValues(options);
   const { store } = options;
   const saveOptions = resolveSaveOptions(options);
-  const impliedOptions = saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {};
+  const impliedOptions = {
+    ...(saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {}),
+    chunkBytes: chunkBytesAt(saveOptions.bytesPerSecondMax),
+  };
   const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...options });
   checkNoDuplicateCore({ store });
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
@@ -111,6 +114,13 @@ const leaderDownloadOptions = ({
   downloadAfterBytes: everyBytes,
   downloadAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
 });
+
+/**
+ * Returns a chunk size that a peer with the same rate limit sends within a second. If one chunk
+ * took longer than `noSourceMs`, the download would time out again and again.
+ */
+const chunkBytesAt = (bytesPerSecondMax: number): number =>
+  Math.min(defaultProtocolOptions.chunkBytes, Math.max(512, bytesPerSecondMax || Infinity));
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
 export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<EngineLayer> => ({

@@ -44,7 +44,7 @@ const options = {
 
 /** Stops a follower, and runs the other two replicas until they have truncated its next slot. */
 async function createLaggingReplica(
-  snapshots = options,
+  snapshots: Partial<typeof options> = options,
   extraLimits: Partial<Limits> = {},
 ): Promise<number> {
   // A leader can serve truncated slots from its cache, so make the cache small.
@@ -112,6 +112,17 @@ test('a snapshot is copied even if the frame limit is below the chunk size', asy
   await group.start(id);
   await expectEqualStates(id, other as number);
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
+});
+
+test('a copy makes steady progress at a rate limit of less than 1 MiB per minute', async () => {
+  const { everySlots, retainSlots, spareSnapshots } = options;
+  const snapshots = { everySlots, retainSlots, spareSnapshots, bytesPerSecondMax: 10_000 };
+  const id = await createLaggingReplica(snapshots);
+  await group.start(id);
+  const copiedBytes = (): number => group.snapshotDisk(id).partialCopy?.bytes.length ?? 0;
+  await until('the copy has started', () => copiedBytes() > 0);
+  const bytes = copiedBytes();
+  await until('the copy continues', () => copiedBytes() >= bytes + 30_000);
 });
 
 test('a snapshot is sent once over a link on which a chunk takes longer than stallMs', async () => {
