@@ -54,14 +54,15 @@ export {
   SnapshotMap,
   type State,
 } from '@rsl/machine';
-export type {
-  AddressResolver,
-  AuthorizeRequest,
-  AuthorizeResult,
-  TlsIdentity,
-  TlsMode,
-  TlsOptions,
-  TlsStatus,
+export {
+  type AddressResolver,
+  type AuthorizeRequest,
+  type AuthorizeResult,
+  enableLookupProcess,
+  type TlsIdentity,
+  type TlsMode,
+  type TlsOptions,
+  type TlsStatus,
 } from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
