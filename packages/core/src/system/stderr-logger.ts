@@ -112,7 +112,7 @@ const createLogger = (source: string): Logger => ({
 /**
  * The default logger. It writes each warning and error to stderr as one line, and discards the
  * other levels. It never throws. Like `console.error`, it writes to `process.stderr`, which blocks
- * while a terminal is paused or a file system hangs.
+ * while a terminal is paused, a file system hangs, or a pipe shared with a child process is full.
  *
  * Lines are dropped if stderr fails or has 1 MiB of output queued, or if the process logs more than
  * 50 warnings or 50 errors in 10 seconds. A later line says how many were dropped.
