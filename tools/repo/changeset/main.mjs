@@ -45,14 +45,12 @@ function readVersions() {
 }
 
 function setRanges(folders, rangeOf) {
-  for (const { path, manifest } of readManifests(folders)) {
-    let text = readFileSync(path, 'utf8');
-    const ranges = { ...manifest.dependencies, ...manifest.peerDependencies };
-    for (const [name, range] of Object.entries(ranges)) {
-      // Private packages use a range without a version, which never changes.
-      if (!name.startsWith('@rsl/') || !/\d/.test(range)) continue;
-      text = text.replace(`"${name}": "${range}"`, `"${name}": "${rangeOf(name)}"`);
-    }
+  for (const { path } of readManifests(folders)) {
+    // Private packages and development dependencies use `workspace:*`, which never changes.
+    const text = readFileSync(path, 'utf8').replace(
+      /"(@rsl\/[\w-]+)": "[^"]*\d[^"]*"/g,
+      (_, name) => `"${name}": "${rangeOf(name)}"`,
+    );
     writeFileSync(path, text);
   }
 }

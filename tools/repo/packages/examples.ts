@@ -29,17 +29,12 @@ await withTempDir('examples', (folder) => {
 
 /** Installs the dependencies of all examples at once, with the tarballs replacing @rsl packages. */
 function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {
-  const manifests = names.map(readManifest);
-  const devDependencies = Object.assign({}, ...manifests.map((example) => example.devDependencies));
-  const tarballDependencies = Object.fromEntries(
-    [...tarballs].map(([name, path]) => [name, `file:${path}`]),
-  );
   const dependencies = Object.assign(
     {},
-    ...manifests.map((example) => example.dependencies),
-    tarballDependencies,
+    ...names.map(readManifest).flatMap((one) => [one.dependencies, one.devDependencies]),
+    Object.fromEntries([...tarballs].map(([name, path]) => [name, `file:${path}`])),
   );
-  const manifest = { private: true, type: 'module', dependencies, devDependencies };
+  const manifest = { private: true, type: 'module', dependencies };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest));
   run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd);
 }
