@@ -20,10 +20,12 @@ export type StateBytes = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8
 
 /** A machine from `defineMachine`, and a function that edits its state. */
 export interface EditedState<S> {
-  /** The result of `defineMachine` in `@rsl/machine`. */
+  /** The result of `defineMachine`. This package does not depend on `@rsl/machine`. */
   readonly machine: {
+    /** Creates a state machine with the initial state. */
     create(options: { checks: false }): StateMachine & {
       readonly state: S;
+      /** Calls `edit` with the state. */
       editOffline(edit: (state: S) => unknown): Promise<void>;
     };
   };
