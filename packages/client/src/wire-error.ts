@@ -1,8 +1,42 @@
 /** Converts errors to and from the form that is sent to clients, keeping their class and fields. */
-import * as errors from '@rsl/core';
+import {
+  ConnectError,
+  CorruptionError,
+  DivergedError,
+  errorCodes,
+  IllegalChangeError,
+  InvalidOptionError,
+  LogTruncatedError,
+  OverloadedError,
+  RetiredError,
+  RslError,
+  type RslErrorCode,
+  SnapshotCorruptError,
+  StateMachineFailedError,
+  StreamBehindError,
+  TransferError,
+} from '@rsl/core';
 import type { WireError } from './client-messages.ts';
 
-const { errorCodes, RslError } = errors;
+/**
+ * The error classes by name. They are listed one by one, because a namespace import would put all
+ * of @rsl/core into the bundle of a client.
+ */
+const classes: Readonly<Record<string, unknown>> = {
+  ConnectError,
+  CorruptionError,
+  DivergedError,
+  IllegalChangeError,
+  InvalidOptionError,
+  LogTruncatedError,
+  OverloadedError,
+  RetiredError,
+  RslError,
+  SnapshotCorruptError,
+  StateMachineFailedError,
+  StreamBehindError,
+  TransferError,
+};
 
 /** `DivergedError.subject` is named `of` on the wire. */
 const toWireKey = (code: string, key: string): string =>
@@ -24,11 +58,8 @@ export function toWireError(error: unknown): WireError {
 }
 
 /** Rebuilds an error. An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
-export function fromWireError({ code, outcome, message, fields }: WireError): errors.RslError {
-  const knownCode = Object.hasOwn(errorCodes, code)
-    ? (code as errors.RslErrorCode)
-    : 'RSL_INTERNAL';
-  const classes: Readonly<Record<string, unknown>> = errors;
+export function fromWireError({ code, outcome, message, fields }: WireError): RslError {
+  const knownCode = Object.hasOwn(errorCodes, code) ? (code as RslErrorCode) : 'RSL_INTERNAL';
   const name = errorCodes[knownCode].class ?? 'RslError';
   // Create an instance of the subclass, but run only the RslError constructor. A subclass's
   // constructor would compose a new message instead of keeping the received one.
