@@ -4,30 +4,51 @@
  *
  * @module @rsl/node
  */
-export { createUsers, type Credentials, hashPassword, type Users } from '@rsl/client';
+export {
+  type Client,
+  type ClientServer,
+  createUsers,
+  type Credentials,
+  hashPassword,
+  type Users,
+} from '@rsl/client';
 export {
   type Alarm,
   type AlarmMessage,
   ApplicationError,
   type CallOptions,
   type CommandMessage,
+  ConnectError,
+  CorruptionError,
   type DiagnosticSource,
+  DivergedError,
   type ExecutedSlot,
+  IllegalChangeError,
+  InvalidOptionError,
   isRslError,
   type Leadership,
   type LeadershipMessage,
   type Logger,
   type MembershipMessage,
+  type MigrationResult,
+  OverloadedError,
   type ProposeOptions,
   type ReadMessage,
+  type Replica,
+  type ReplicaMetrics,
   type ReplicaStatus,
+  RetiredError,
   RslError,
   type RslErrorCode,
   type SessionId,
   silentLogger,
   type SlotMessage,
+  SnapshotCorruptError,
   type StateMachine,
+  StateMachineFailedError,
   type StopMessage,
+  StreamBehindError,
+  TransferError,
 } from '@rsl/core';
 // Every type is needed, because the declarations of an application's machine may refer to it.
 export {
@@ -54,6 +75,8 @@ export {
   SnapshotMap,
   type State,
 } from '@rsl/machine';
+export type { Snapshots } from '@rsl/snapshot';
+export type { RestoredBackup } from '@rsl/snapshot/offline';
 export {
   type AddressResolver,
   type AuthorizeRequest,
