@@ -97,7 +97,7 @@ function unsupportedTypeProblem(prototype: object): string {
     return ' inherits from another object; use a plain object or a class';
   const name = constructor.name || 'an anonymous class';
   if (Object.hasOwn(prototype, Symbol.toStringTag) && name === 'SnapshotMap')
-    return ' is a SnapshotMap of another copy of @rsl/core; run "npm dedupe"';
+    return ' is a SnapshotMap of another copy of @rsl/machine; run "npm dedupe"';
   return whyNotRestorable(prototype) === undefined
     ? ` is an instance of ${name}; add that class to \`classes\``
     : ` is an instance of ${name}, which cannot be encoded; use plain data instead`;
