@@ -1,6 +1,6 @@
 /** Tests a custom counter under simulated faults: no two callers may get the same total. */
 import assert from 'node:assert/strict';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine } from '@rsl/node';
 import { Simulation } from '@rsl/simulator';
 
 const counter = defineMachine({

@@ -44,7 +44,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/core/src/engine/local-engine.ts',
     find: 'this.#components.readGate.onReadReady(',
     replace: 'application.onReadReady(',
-    killer: 'packages/core/test/divergence/restarts.test.ts',
+    killer: 'packages/core/test/integration/divergence-restarts.test.ts',
   },
   {
     name: 'P9: executes a batch of a lower ballot after one of a higher ballot',

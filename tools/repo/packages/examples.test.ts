@@ -13,17 +13,18 @@ const paths = source.allFiles('examples').filter((path) => path.endsWith('/packa
 
 test.each(paths)('%s pins the same versions as this repository', (path) => {
   const { dependencies = {}, devDependencies = {} } = readManifest(path);
-  for (const [name, version] of Object.entries(dependencies)) {
+  const catalog = source.read('pnpm-workspace.yaml').split('\ncatalog:')[1] ?? '';
+  for (const [name, version] of Object.entries({ ...dependencies, ...devDependencies })) {
+    if (name.startsWith('@rsl/')) {
+      const workspaceManifest = readManifest(`packages/${name.replace('@rsl/', '')}/package.json`);
+      expect([name, version]).toEqual([name, workspaceManifest.version]);
+      continue;
+    }
     // A third-party dependency is pinned to the exact version that the example was tested with.
-    if (!name.startsWith('@rsl/')) {
+    if (name in dependencies) {
       expect(version).toMatch(/^\d+\.\d+\.\d+$/);
       continue;
     }
-    const workspaceManifest = readManifest(`packages/${name.replace('@rsl/', '')}/package.json`);
-    expect([name, version]).toEqual([name, workspaceManifest.version]);
-  }
-  const catalog = source.read('pnpm-workspace.yaml').split('\ncatalog:')[1] ?? '';
-  for (const [name, version] of Object.entries(devDependencies)) {
     const lines = [`  ${name}: ${version}`, `  '${name}': ${version}`, `npm:${name}@${version}`];
     expect(lines.some((line) => catalog.includes(`${line}\n`))).toBe(true);
   }

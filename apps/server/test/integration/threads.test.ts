@@ -2,4 +2,4 @@
 import { clusterOptions } from '../cluster.ts';
 
 clusterOptions.isolation = 'thread';
-await import('../cluster.test.ts');
+await import('./cluster.test.ts');

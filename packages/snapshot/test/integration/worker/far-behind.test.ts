@@ -2,4 +2,4 @@
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;
-await import('../../far-behind.test.ts');
+await import('../far-behind.test.ts');

@@ -1,6 +1,6 @@
 /** A smoke test of the whole system: three real server processes, with files and sockets. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ServerGroup } from './server-group.ts';
+import { ServerGroup } from '../server-group.ts';
 
 const ids = [1, 2, 3];
 

@@ -9,7 +9,7 @@ import {
   joinAsRawPeer,
   type RawClient,
   until,
-} from './peer-helpers.ts';
+} from '../peer-helpers.ts';
 
 afterEach(closeAll);
 

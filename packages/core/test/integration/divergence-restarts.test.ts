@@ -20,7 +20,7 @@ import {
   reach,
   restart,
   startGroup,
-} from './fixture.ts';
+} from '../divergence/fixture.ts';
 
 const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
 

@@ -2,9 +2,9 @@
 import type { Limits } from '@rsl/core';
 import { SimulatedLinks } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { defaultProtocolOptions } from '../src/protocol/protocol-options.ts';
-import { clock, Group, until } from './group.ts';
-import { KeyValueMachine } from './key-value-machine.ts';
+import { defaultProtocolOptions } from '../../src/protocol/protocol-options.ts';
+import { clock, Group, until } from '../group.ts';
+import { KeyValueMachine } from '../key-value-machine.ts';
 
 let group: Group;
 

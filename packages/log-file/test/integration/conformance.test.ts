@@ -1,10 +1,10 @@
 /** Runs the LogStore conformance suite with writes on the calling thread. */
 import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
-import { fileLog } from '../src/index.ts';
-import type { FileLogOptions } from '../src/options.ts';
-import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from './fixture.ts';
-import { createFileSystem } from '../src/format/file-system.ts';
+import { fileLog } from '../../src/index.ts';
+import type { FileLogOptions } from '../../src/options.ts';
+import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from '../fixture.ts';
+import { createFileSystem } from '../../src/format/file-system.ts';
 
 const variants: Record<string, FileLogOptions> = {
   'inline writes': { sync: 'inline', segmentBytes: 4096 * KiB },

@@ -2,7 +2,7 @@
 import dns from 'node:dns';
 import { createServer } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
-import { skipUnlessAddressAvailable } from './loopback.ts';
+import { skipUnlessAddressAvailable } from '../loopback.ts';
 import {
   type TestPeer,
   openTestPeer,
@@ -12,8 +12,8 @@ import {
   storeOf,
   until,
   FaultyProxy,
-} from './peer-helpers.ts';
-import { seededRandom } from './context.ts';
+} from '../peer-helpers.ts';
+import { seededRandom } from '../context.ts';
 
 afterEach(closeAll);
 
