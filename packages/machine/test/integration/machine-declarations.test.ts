@@ -60,6 +60,7 @@ test('an exported machine compiles under strict, and declares only public types'
   expect(declaration).toContain('export declare const bank');
   expect(declaration).not.toMatch(/\bany\b/);
   // This file is inside the package, so the compiler may name the entry point by its path.
+  const isEntryPoint = /^@rsl\/(core|machine)$|\/src\/index\.ts$/;
   const imports = [...declaration.matchAll(/import\(["'](.+?)["']\)/g)].map(([, name]) => name);
-  expect(imports.filter((name) => !/^@rsl\/core$|\/src\/index\.ts$/.test(name ?? ''))).toEqual([]);
+  expect(imports.filter((name) => !isEntryPoint.test(name ?? ''))).toEqual([]);
 });
