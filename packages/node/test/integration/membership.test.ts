@@ -143,7 +143,7 @@ test('a wiped majority creates no second group', async () => {
       .map(({ store }) => store);
   const original = stores();
   // If node 3 took over and still led, it would receive the write, whose outcome would be unknown.
-  group.node(3).replica.setCanLead(false);
+  await group.node(3).replica.setCanLead(false);
   await expect.poll(() => group.node(3).status().leader).toBeOneOf([1, 2]);
   await Promise.all([group.wipe(1), group.wipe(2)]);
   for (const id of [1, 2]) await group.start(id, three);
