@@ -13,7 +13,7 @@ import {
   hashPassword,
   machineCalls,
   serveClients,
-} from '@rsl/client';
+} from '../src/index.ts'; // A build would not load the mock below.
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';

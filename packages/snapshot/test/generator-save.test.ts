@@ -1,12 +1,13 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
-import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
-import { stateMachineCases } from '@rsl/testing';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import { ImageStream } from '@rsl/core/internal';
+import { SnapshotMap } from '@rsl/machine';
+import { stateMachineCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
+import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';
 import { writeSnapshot } from '../src/offline/write-snapshot.ts';
-import { SnapshotMap } from '@rsl/machine';
 import { membershipOf } from './offline/decided-log.ts';
 import { createTempDirectory } from './store-fixture.ts';
 
@@ -78,23 +79,26 @@ test('the conformance suite detects a freeze that follows an await', async () =>
   await expect(frozenView?.run(open)).rejects.toThrow(/deep-equal/);
 });
 
+/** Starts a save as a replica does. `ImageStream` must be from the same build as `SnapshotMap`. */
+const startSave = (save: Save, counts: Counts) => new ImageStream(new Uint8Array(0), save(counts));
+
 describe('a map that is frozen after the first chunk', () => {
   function* headerFirst(counts: Counts): Generator<Uint8Array> {
     yield Buffer.from('version-1\n');
     yield* lines(counts);
   }
 
-  function saveTo(directory: string, duringSave: (source: StandaloneMachine) => void) {
-    const source = new StandaloneMachine(createCounter(headerFirst));
-    source.execute('alice');
+  function saveTo(directory: string, duringSave: (counts: Counts) => void) {
+    const counts: Counts = new SnapshotMap();
+    counts.set('alice', 1);
     const descriptor = {
       slot: 1,
       membership: membershipOf('feedfacefeedface'),
       layout: imageLayout,
     };
     const image = () => {
-      const saved = source.state.save();
-      queueMicrotask(() => duringSave(source));
+      const saved = startSave(headerFirst, counts);
+      queueMicrotask(() => duringSave(counts));
       return saved;
     };
     return writeSnapshot({ directory, group: 'tested', descriptor, image });
@@ -102,7 +106,7 @@ describe('a map that is frozen after the first chunk', () => {
 
   test('fails the save if the map has changed, and leaves no snapshot', async () => {
     const directory = createTempDirectory();
-    await expect(saveTo(directory, (source) => source.execute('alice'))).rejects.toThrow(
+    await expect(saveTo(directory, (counts) => counts.set('alice', 2))).rejects.toThrow(
       /Freeze every map before save\(\) yields its first chunk/,
     );
     expect((await inspectSnapshots(directory)).snapshots).toEqual([]);
@@ -118,10 +122,10 @@ test('a save that iterates a map without freezing it fails once the map changes'
   function* unfrozen(counts: Counts): Generator<Uint8Array> {
     for (const [name, count] of counts) yield Buffer.from(`${name} ${count}\n`);
   }
-  const source = new StandaloneMachine(createCounter(unfrozen));
-  source.execute('alice');
-  const image = source.state.save();
-  source.execute('bob');
-  const load = new StandaloneMachine(createCounter(unfrozen)).state.load(1, image);
-  await expect(load).rejects.toMatchObject({ cause: { message: expect.stringMatching(/Freeze/) } });
+  const counts: Counts = new SnapshotMap();
+  counts.set('alice', 1);
+  const image = startSave(unfrozen, counts);
+  counts.set('bob', 1);
+  await image.next();
+  await expect(image.next()).rejects.toThrow(/Freeze/);
 });
