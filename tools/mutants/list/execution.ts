@@ -37,14 +37,14 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/core/src/engine/members/member-monitor.ts',
     find: "if (divergence?.verdict === 'this-replica') return this.#stop(divergence);",
     replace: '',
-    killer: 'packages/core/test/divergence/detection.test.ts',
+    killer: 'packages/core/test/integration/divergence/detection.test.ts',
   },
   {
     name: 'P7: serves linearizable reads before comparing checksums',
     file: 'packages/core/src/engine/local-engine.ts',
     find: 'this.#components.readGate.onReadReady(',
     replace: 'application.onReadReady(',
-    killer: 'packages/core/test/integration/divergence-restarts.test.ts',
+    killer: 'packages/core/test/integration/divergence/restarts.test.ts',
   },
   {
     name: 'P9: executes a batch of a lower ballot after one of a higher ballot',
@@ -114,7 +114,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/core/src/engine/batcher.ts',
     find: 'const timestampMs = group.timestampMs();',
     replace: 'const timestampMs = group.timestampMs() && this.#options.clock.wallMs();',
-    killer: 'packages/core/test/members/clocks.test.ts',
+    killer: 'packages/core/test/integration/members/clocks.test.ts',
   },
   {
     name: 'P10: lets replicated time decrease',

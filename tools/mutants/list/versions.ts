@@ -28,6 +28,6 @@ export const versionMutants: readonly Mutant[] = [
     file: 'packages/core/src/proposals/command-size-limit.ts',
     find: 'if (error !== undefined) throw error;',
     replace: '',
-    killer: 'packages/core/test/members/limits.test.ts',
+    killer: 'packages/core/test/integration/members/limits.test.ts',
   },
 ];

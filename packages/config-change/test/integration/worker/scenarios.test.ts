@@ -2,4 +2,4 @@
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;
-await import('../../scenarios.test.ts');
+await import('../scenarios.test.ts');

@@ -9,10 +9,10 @@ import { silentLogger } from '@rsl/core';
 import { startNode } from '@rsl/node';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { type CliActions, createProgram } from '../src/cli/program.ts';
-import type { CheckResult } from '../src/doctor/doctor.ts';
-import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { freePort } from './free-port.ts';
+import { type CliActions, createProgram } from '../../src/cli/program.ts';
+import type { CheckResult } from '../../src/doctor/doctor.ts';
+import { KeyValueMachine } from '../../src/key-value-machine.ts';
+import { freePort } from '../free-port.ts';
 
 let directory = '';
 

@@ -1,7 +1,7 @@
 /** Tests replicated time, leadership and alarms in groups with wrong wall clocks. */
 import { silentLogger } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
-import { type Isolation, type MemberOptions, MixedGroup } from './mixed-group.ts';
+import { type Isolation, type MemberOptions, MixedGroup } from '../../members/mixed-group.ts';
 
 const yearMs = 365 * 86_400_000;
 type WallClock = (trueMs: number) => number;

@@ -1,14 +1,14 @@
 /** Tests groups whose members have different limits and timings. */
 import { withInternalOptions } from '@rsl/core/internal';
 import { describe, expect, test } from 'vitest';
-import { messageKinds } from '../../src/codec/message-codec.ts';
+import { messageKinds } from '../../../src/codec/message-codec.ts';
 import {
   commandOf,
   type Isolation,
   type MemberOptions,
   MixedGroup,
   outcomeOf,
-} from './mixed-group.ts';
+} from '../../members/mixed-group.ts';
 
 const KiB = 1024;
 const tooLarge = 'RSL_COMMAND_TOO_LARGE';

@@ -1,20 +1,20 @@
 /** Checks that a script or transaction has no effect if the server stops it. */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { BundleWriter } from '../../src/bundle/bundle-writer.ts';
-import { sha1Of } from '../../src/lua/lua-engine.ts';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
-import { HashValue } from '../../src/state/collections/item-table.ts';
-import { List } from '../../src/state/list.ts';
-import { parseEventFlags } from '../../src/state/pubsub/event-flags.ts';
-import { scriptWorkLimits } from '../../src/state/scripts/script-meter.ts';
-import { scriptLimits } from '../../src/state/scripts/script-state.ts';
-import { stateLimits } from '../../src/state/state-limits.ts';
-import { workLimits } from '../../src/state/work.ts';
-import { stateCommands } from '../../src/state-commands/state-commands.ts';
-import { items, long, samples, types } from '../command-samples.ts';
-import { Database, parseStateCommand } from '../database.ts';
-import { propertyTimeoutMs, runParameters } from '../properties/run-parameters.ts';
+import { BundleWriter } from '../../../src/bundle/bundle-writer.ts';
+import { sha1Of } from '../../../src/lua/lua-engine.ts';
+import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
+import { HashValue } from '../../../src/state/collections/item-table.ts';
+import { List } from '../../../src/state/list.ts';
+import { parseEventFlags } from '../../../src/state/pubsub/event-flags.ts';
+import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
+import { scriptLimits } from '../../../src/state/scripts/script-state.ts';
+import { stateLimits } from '../../../src/state/state-limits.ts';
+import { workLimits } from '../../../src/state/work.ts';
+import { stateCommands } from '../../../src/state-commands/state-commands.ts';
+import { items, long, samples, types } from '../../command-samples.ts';
+import { Database, parseStateCommand } from '../../database.ts';
+import { propertyTimeoutMs, runParameters } from '../../properties/run-parameters.ts';
 
 type Words = readonly (number | string)[];
 

@@ -2,16 +2,16 @@
 import { Readable } from 'node:stream';
 import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { encodeServerBundle } from '../src/bundle/server-bundle.ts';
-import type { ClientLimits } from '../src/client-limits.ts';
-import { subscriptionLimits } from '../src/state/pubsub/subscription-counts.ts';
-import { eventFlagsCommand, subscriberCountsCommand } from '../src/state-commands/pubsub.ts';
-import { Cluster } from './cluster.ts';
-import { bundleOf, Database } from './database.ts';
-import { RealRedis } from './real-redis.ts';
-import { RedisClient } from './redis-client.ts';
-import { textOf } from './resp-reader.ts';
-import { ServerUnderTest } from './server-under-test.ts';
+import { encodeServerBundle } from '../../src/bundle/server-bundle.ts';
+import type { ClientLimits } from '../../src/client-limits.ts';
+import { subscriptionLimits } from '../../src/state/pubsub/subscription-counts.ts';
+import { eventFlagsCommand, subscriberCountsCommand } from '../../src/state-commands/pubsub.ts';
+import { Cluster } from '../cluster.ts';
+import { bundleOf, Database } from '../database.ts';
+import { RealRedis } from '../real-redis.ts';
+import { RedisClient } from '../redis-client.ts';
+import { textOf } from '../resp-reader.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
 
 /** `subscriber` is subscribed to the channel `a`. */
 async function start(limits: Partial<ClientLimits> = {}) {

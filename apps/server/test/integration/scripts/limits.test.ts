@@ -1,10 +1,10 @@
 /** Checks that scripts are bounded, deterministic and part of the replicated state. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LuaReplyWriter } from '../../src/lua/engine-codec.ts';
-import { LuaEngine, sha1Of } from '../../src/lua/lua-engine.ts';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
-import { ScriptCalls } from '../../src/state-commands/scripts/script-calls.ts';
-import { bundleOf, Database } from '../database.ts';
+import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
+import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
+import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
+import { ScriptCalls } from '../../../src/state-commands/scripts/script-calls.ts';
+import { bundleOf, Database } from '../../database.ts';
 
 const loop = 'while(1)do(type)(1)end';
 const evaluate = (database: Database, source: string): string =>

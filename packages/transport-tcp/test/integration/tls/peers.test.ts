@@ -5,8 +5,8 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { createAuthority, issueCertificate } from '@rsl/certificates';
 import { encodeHandshake, encodeJoin, refusalReasons } from '@rsl/peering';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import type { TlsOptions } from '../../src/index.ts';
-import { realClock } from '../context.ts';
+import type { TlsOptions } from '../../../src/index.ts';
+import { realClock } from '../../context.ts';
 import {
   closeAll,
   encodeEnvelope,
@@ -19,7 +19,7 @@ import {
   type TestPeer,
   until,
   waitUntilConnected,
-} from '../peer-helpers.ts';
+} from '../../peer-helpers.ts';
 import {
   authority,
   clientTls,
@@ -29,7 +29,7 @@ import {
   otherAuthority,
   RawTlsClient,
   untilLogged,
-} from './helpers.ts';
+} from '../../tls/helpers.ts';
 
 afterEach(closeAll);
 

@@ -5,8 +5,8 @@ import { defineMachine, type Invocation } from '@rsl/machine';
 import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { clock, type Cluster } from '../cluster.ts';
-import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';
+import { clock, type Cluster } from '../../cluster.ts';
+import { createGossipLayer, GossipApplicationLayer } from '../../gossip-layer.ts';
 import {
   at,
   codeOf,
@@ -20,7 +20,7 @@ import {
   reach,
   restart,
   startGroup,
-} from '../divergence/fixture.ts';
+} from '../../divergence/fixture.ts';
 
 const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
 

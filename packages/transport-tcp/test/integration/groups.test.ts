@@ -11,8 +11,8 @@ import {
   openRawLink,
   until,
   FaultyProxy,
-} from './peer-helpers.ts';
-import { seededRandom } from './context.ts';
+} from '../peer-helpers.ts';
+import { seededRandom } from '../context.ts';
 
 afterEach(closeAll);
 

@@ -1,6 +1,6 @@
 /** Tests membership changes on complete replicas. */
 import { afterEach, expect, test } from 'vitest';
-import { clock, Group, memberAt, until } from './group.ts';
+import { clock, Group, memberAt, until } from '../group.ts';
 
 let group: Group;
 

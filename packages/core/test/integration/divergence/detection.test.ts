@@ -3,8 +3,8 @@ import { ApplicationError, type DivergedError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { sealValue } from '../../src/codec/checksum.ts';
-import { clock, type Cluster } from '../cluster.ts';
+import { sealValue } from '../../../src/codec/checksum.ts';
+import { clock, type Cluster } from '../../cluster.ts';
 import {
   at,
   codeOf,
@@ -20,7 +20,7 @@ import {
   run,
   startGroup,
   stateless,
-} from './fixture.ts';
+} from '../../divergence/fixture.ts';
 
 interface Load extends GroupOptions {
   readonly commandBytes?: number;

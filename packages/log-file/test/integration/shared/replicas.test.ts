@@ -3,8 +3,8 @@ import { type Replica, startReplica } from '@rsl/core';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { sharedFileLog } from '../../src/index.ts';
-import { KiB, createTempDirectory } from '../fixture.ts';
+import { sharedFileLog } from '../../../src/index.ts';
+import { KiB, createTempDirectory } from '../../fixture.ts';
 
 const summer = defineMachine({
   state: () => ({ sum: 0 }),
