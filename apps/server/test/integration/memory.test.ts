@@ -1,60 +1,25 @@
 /** Compares the counted memory with the real heap, and fills the heaps of real servers. */
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
-setFlagsFromString('--expose-gc');
-const collectGarbage = runInNewContext('gc') as () => void;
+const text = (i: number, length: number): string => String(i).padStart(length, '0');
 
-function heapBytes(): number {
-  collectGarbage();
-  return process.memoryUsage().heapUsed;
-}
-
-const text = (i: number, length = 9): string => String(i).padStart(length, '0');
-
-/** Runs the commands that `linesOf` returns for each number below `count`. */
-function repeat(database: Database, count: number, linesOf: (i: number) => string[]): void {
-  for (let first = 0; first < count; first += 100) {
-    database.runBundle(...Array.from({ length: 100 }, (_, i) => linesOf(first + i)).flat());
+test('the counted memory covers the heap of every shape of data', async () => {
+  const program = fileURLToPath(new URL('../heap-process.ts', import.meta.url));
+  // Otherwise V8 would add and drop compiled code between two measurements.
+  const flags = ['--expose-gc', '--single-threaded', '--no-flush-bytecode'];
+  const args = [...process.execArgv, ...flags, program];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  const results = JSON.parse(stdout) as { shape: string; usedBytes: number; realBytes: number }[];
+  expect(results).toHaveLength(9);
+  for (const { shape, usedBytes, realBytes } of results) {
+    expect.soft(usedBytes, shape).toBeGreaterThanOrEqual(realBytes);
+    expect.soft(usedBytes, shape).toBeLessThan(4 * realBytes);
   }
-}
-
-/** Three quarters of the items are deleted again, which leaves V8's tables at their emptiest. */
-const sparse = (add: string, remove: string) => (database: Database) => {
-  repeat(database, 16_400, (i) => [add.replace('$', text(i))]);
-  repeat(database, 8_100, (i) => [remove.replace('$', text(i))]);
-};
-
-const shapes: Readonly<Record<string, (database: Database) => void>> = {
-  'keys with expiries': sparse('SET $ 123456789 EX 999', 'DEL $'),
-  'a hash': sparse('HSET hash $ 123456789', 'HDEL hash $'),
-  'a set': sparse('SADD set $', 'SREM set $'),
-  'a sorted set': sparse('ZADD zset 1.5 $', 'ZREM zset $'),
-  'a list': (db) => repeat(db, 10_000, (i) => [`RPUSH list ${text(i)} ${text(i)} ${text(i)}`]),
-  'small lists': (db) => repeat(db, 3_000, (i) => [`RPUSH ${text(i)} ${text(i)}`]),
-  'small hashes': (db) => repeat(db, 3_000, (i) => [`HSET ${text(i)} ${text(i)} ${text(i)}`]),
-  'long values': (db) => repeat(db, 100, (i) => [`SET ${text(i)} ${text(i, 140_000)}`]),
-  'appended values': (db) =>
-    repeat(db, 20_000, (i) => [`APPEND ${i % 100} ${text(i, i < 100 ? 100_000 : 2)}`]),
-};
-
-test.each(Object.entries(shapes))('the counted memory covers the heap of %s', (_, fill) => {
-  // The difference is taken when the keys are dropped, so that it excludes compiled code.
-  const database = new Database();
-  fill(database);
-  const { keyspace } = database.machine;
-  const { usedBytes } = keyspace;
-  // Recording the removals for WATCH would allocate memory, and hide some of what is freed.
-  keyspace.removedKeys.add = () => {};
-  const fullBytes = heapBytes();
-  keyspace.clear();
-  const realBytes = fullBytes - heapBytes();
-  expect(usedBytes).toBeGreaterThanOrEqual(realBytes);
-  expect(usedBytes).toBeLessThan(4 * realBytes);
 });
 
 test('a group refuses writes before the smallest heap is full, until a delete', async () => {

@@ -1,0 +1,58 @@
+/**
+ * Fills a keyspace with data of several shapes, and prints the counted and the real bytes of each
+ * as JSON. It needs its own process, because other tests' garbage would distort the heap's size.
+ */
+import { Database } from './database.ts';
+
+function heapBytes(): number {
+  // One collection can leave garbage behind that only the next one frees.
+  for (let previous = Infinity; ; ) {
+    (globalThis.gc as () => void)();
+    const bytes = process.memoryUsage().heapUsed;
+    if (bytes >= previous) return previous;
+    previous = bytes;
+  }
+}
+
+const text = (i: number, length = 9): string => String(i).padStart(length, '0');
+
+/** Runs the commands that `linesOf` returns for each number below `count`. */
+function repeat(database: Database, count: number, linesOf: (i: number) => string[]): void {
+  for (let first = 0; first < count; first += 100) {
+    database.runBundle(...Array.from({ length: 100 }, (_, i) => linesOf(first + i)).flat());
+  }
+}
+
+/** Three quarters of the items are deleted again, which leaves V8's tables at their emptiest. */
+const sparse = (add: string, remove: string) => (database: Database) => {
+  repeat(database, 16_400, (i) => [add.replace('$', text(i))]);
+  repeat(database, 8_100, (i) => [remove.replace('$', text(i))]);
+};
+
+const shapes: Readonly<Record<string, (database: Database) => void>> = {
+  'keys with expiries': sparse('SET $ 123456789 EX 999', 'DEL $'),
+  'a hash': sparse('HSET hash $ 123456789', 'HDEL hash $'),
+  'a set': sparse('SADD set $', 'SREM set $'),
+  'a sorted set': sparse('ZADD zset 1.5 $', 'ZREM zset $'),
+  'a list': (db) => repeat(db, 10_000, (i) => [`RPUSH list ${text(i)} ${text(i)} ${text(i)}`]),
+  'small lists': (db) => repeat(db, 3_000, (i) => [`RPUSH ${text(i)} ${text(i)}`]),
+  'small hashes': (db) => repeat(db, 3_000, (i) => [`HSET ${text(i)} ${text(i)} ${text(i)}`]),
+  'long values': (db) => repeat(db, 100, (i) => [`SET ${text(i)} ${text(i, 140_000)}`]),
+  'appended values': (db) =>
+    repeat(db, 20_000, (i) => [`APPEND ${i % 100} ${text(i, i < 100 ? 100_000 : 2)}`]),
+};
+
+const results = Object.entries(shapes).map(([shape, fill]) => {
+  // The difference is taken when the keys are dropped, so that it excludes compiled code.
+  const database = new Database();
+  fill(database);
+  const { keyspace } = database.machine;
+  const { usedBytes } = keyspace;
+  // Recording the removals for WATCH would allocate memory, and hide some of what is freed.
+  keyspace.removedKeys.add = () => {};
+  const fullBytes = heapBytes();
+  keyspace.clear();
+  const realBytes = fullBytes - heapBytes();
+  return { shape, usedBytes, realBytes };
+});
+console.log(JSON.stringify(results));
