@@ -106,7 +106,7 @@ function packageNameOf(name: string): string {
     .join('/');
 }
 
-test('relative imports name an existing file in the same package, with its extension', () => {
+test('relative imports name an existing file, and only those of tests leave their package', () => {
   // Build configurations share presets and plugins, and tests share fixtures.
   const modules = inPackages.filter((path) => !path.endsWith('/tsup.config.ts'));
   const wrong = modules.flatMap((path) =>
