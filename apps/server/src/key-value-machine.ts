@@ -14,7 +14,7 @@ import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
-import { narrowToNextCommand } from './bundle/framing.ts';
+import { execCommandId, narrowToNextCommand, readTransactionHeader } from './bundle/framing.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
 import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesNeededFor } from './memory/memory-plan.ts';
@@ -25,7 +25,9 @@ import { applicationVersion } from './state/application-version.ts';
 import type { Keyspace } from './state/keyspace.ts';
 import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
-import { type Refusal, Work, workLimits, WorkMeter } from './state/work.ts';
+import { type ReadConditions, UnloggedRead } from './state/scripts/unlogged-read.ts';
+import { type Refusal, Work, workLimits } from './state/work.ts';
+import { stateCommandById } from './state-commands/state-commands.ts';
 
 /**
  * The size limit for one bundle's replies. Replicas compare results, and cache them in the
@@ -39,6 +41,11 @@ const resultBytesMax = 64 * 1024 * 1024;
  * queries. 10,000 steps take about a millisecond, so queries get at most about half of the CPU.
  */
 const queryStepsPerIdleMs = 10_000;
+
+const queryConditions: ReadConditions = { hasCurrentTime: false, allowsCostlyScripts: true };
+
+/** The least work of a script, in steps. The rest is known only once the script has run. */
+const scriptStepsMin = 400;
 
 /** A bundle's result if its replies are not needed here, or exceed `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
@@ -55,10 +62,10 @@ export class KeyValueMachine implements StateMachine {
   });
   readonly #capacityBytes: number;
   /** Rate-limits the work of `query`. */
-  readonly #queryMeter = new WorkMeter();
+  readonly #query = new UnloggedRead();
   #lastQueryEndMs = 0;
   /** Limits the work of a single `read`. Limiting the rate of reads is up to the caller. */
-  readonly #readMeter = new WorkMeter();
+  readonly #read = new UnloggedRead();
   readonly #readWork = new Work();
   readonly #cursor = new Cursor();
   /** Separate from `#cursor`, so that proposing never disturbs execution. */
@@ -140,18 +147,40 @@ export class KeyValueMachine implements StateMachine {
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;
     const id = narrowToNextCommand(cursor);
+    const work = this.#readWork.reset(/* stepsAvailable */ 0);
+    let fixedSteps = stateCommandById[id]?.kind === 'read-script' ? scriptStepsMin : 0;
+    if (id === execCommandId) {
+      // Estimates omit the work on arguments and watched keys, so count one step per byte.
+      fixedSteps = cursor.end - cursor.offset;
+      estimateNextCommands(cursor, readTransactionHeader(cursor), this.keyspace, work);
+    }
     cursor.offset = offset;
     cursor.end = end;
     if (isFastCommandById[id] === true) return 0;
-    const work = this.#readWork.reset(/* stepsAvailable */ 0);
-    estimateNextCommands(cursor, 1, this.keyspace, work);
-    return work.steps > workLimits.stepsMax ? 0 : work.itemSteps;
+    if (id !== execCommandId) estimateNextCommands(cursor, 1, this.keyspace, work);
+    return fixedSteps + (work.steps > workLimits.stepsMax ? 0 : work.itemSteps);
   }
 
-  /** Executes the next command of a read-only bundle from a Redis connection. */
-  read(cursor: Cursor, reply: ReplySink): void {
-    this.#readMeter.steps = 0;
-    this.#executor.executeOneRead(cursor, reply, this.#readMeter);
+  /**
+   * Executes the next command or transaction of a read-only bundle from a Redis connection. If the
+   * result has an `unmetCondition`, neither `cursor` nor `reply` has advanced, and the caller must
+   * meet that condition and call again. The result is valid until the next call.
+   */
+  read(
+    cursor: Cursor,
+    reply: ReplySink,
+    conditions: ReadConditions,
+  ): Pick<UnloggedRead, 'scriptSteps' | 'unmetCondition'> {
+    const read = this.#read.reset(conditions);
+    const { offset } = cursor;
+    const replyStart = reply.length;
+    read.workMeter.steps = 0;
+    this.#executor.executeOneRead(cursor, reply, read);
+    if (read.unmetCondition !== undefined) {
+      cursor.offset = offset;
+      reply.truncate(replyStart);
+    }
+    return read;
   }
 
   /** Executes a read-only bundle from @rsl/client, and returns its RESP-encoded replies. */
@@ -163,9 +192,9 @@ export class KeyValueMachine implements StateMachine {
     writer.version = version;
     cursor.offset = 1; // Rewind to just after the RESP version.
     const idleMs = performance.now() - this.#lastQueryEndMs;
-    this.#queryMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));
+    this.#query.workMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));
     try {
-      this.#executor.executeQuery(cursor, writer, this.#queryMeter);
+      this.#executor.executeQuery(cursor, writer, this.#query.reset(queryConditions));
       if (writer.overflowed) throw new Error('the reply is larger than --max-output-bytes');
       return writer.take();
     } catch (error) {

@@ -8,6 +8,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
+import { TimeRefresher } from '../src/connection/time-refresher.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
 import { encodeRequest } from './redis-client.ts';
@@ -190,7 +191,9 @@ test('clients that do not read take no share of the pending commands', () => {
   const output = { isFull: true } as OutputBuffer;
   const callbacks = { onProgress() {}, onReplyOverflow() {} };
   const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
-  const pipeline = new Pipeline(replica, machine, defaultClientLimits, output, share, callbacks);
+  const timeRefresher = new TimeRefresher(replica, 1);
+  const server = { limits: defaultClientLimits, machine, replica, timeRefresher };
+  const pipeline = new Pipeline(server, output, share, callbacks);
   pipeline.enqueueSlotQuery(2);
   expect(share.busyCount).toBe(1);
   pipeline.advance();

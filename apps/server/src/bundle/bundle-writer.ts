@@ -23,6 +23,8 @@ export class BundleWriter {
   /** The lowest state machine version that supports every command in the bundle. */
   applicationVersion = 1;
   hasTransaction = false;
+  /** Whether a command has the kind `write`, so that the bundle must go through the log. */
+  hasWrites = false;
   /** The number of scripting commands, including those in transactions. */
   scriptCount = 0;
   #bytes: Buffer;
@@ -59,6 +61,7 @@ export class BundleWriter {
     }
     this.#offset = offset;
     this.applicationVersion = Math.max(this.applicationVersion, stateCommandById[id]?.version ?? 1);
+    this.hasWrites ||= stateCommandById[id]?.kind === 'write';
     if (isScriptingById[id] === true) this.scriptCount++;
     this.count++;
   }
@@ -79,6 +82,7 @@ export class BundleWriter {
     this.#offset = offset + queued.#bytes.copy(this.#bytes, offset, 1, queued.#offset);
     this.applicationVersion = Math.max(this.applicationVersion, queued.applicationVersion);
     this.hasTransaction = true;
+    this.hasWrites ||= queued.hasWrites;
     this.scriptCount += queued.scriptCount;
     this.count++;
   }

@@ -10,9 +10,10 @@ import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
 import { formatDiscarded, formatWrongArity, undoLogFull } from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
-import { scriptWorkLimits } from '../state/scripts/script-meter.ts';
-import { type Refusal, Work, workLimits, type WorkMeter } from '../state/work.ts';
+import type { UnloggedRead } from '../state/scripts/unlogged-read.ts';
+import { type Refusal, Work, workLimits } from '../state/work.ts';
 import {
+  checkTimeIsCurrent,
   CommandError,
   LimitError,
   matchesArity,
@@ -99,21 +100,31 @@ export class BundleExecutor {
   }
 
   /** Executes all commands of a read-only bundle, starting at `cursor`. */
-  executeQuery(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
-    this.#budget.begin(meter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
+  executeQuery(cursor: Cursor, reply: ReplySink, read: UnloggedRead): void {
+    this.#budget.begin(read.workMeter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
     this.#begin(reply, undefined);
-    while (cursor.offset < cursor.end) this.#executeNext(cursor);
+    while (cursor.offset < cursor.end) this.#executeUnlogged(cursor, read);
   }
 
   /**
-   * Executes only the next command of a read-only bundle. Commands with Redis's `fast` flag skip
-   * the cost check. The caller limits the size of `reply`.
+   * Executes only the next command or transaction of a read-only bundle. Commands with Redis's
+   * `fast` flag skip the cost check. The caller limits the size of `reply`.
    */
-  executeOneRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
-    this.#budget.begin(meter, /* bundleBytes */ 0, /* cheapSteps */ 0);
+  executeOneRead(cursor: Cursor, reply: ReplySink, read: UnloggedRead): void {
+    this.#budget.begin(read.workMeter, /* bundleBytes */ 0, /* cheapSteps */ 0);
     this.#begin(reply, undefined);
     this.#fastCommandsSkipCostCheck = true;
-    this.#executeNext(cursor);
+    this.#executeUnlogged(cursor, read);
+  }
+
+  #executeUnlogged(cursor: Cursor, read: UnloggedRead): void {
+    const { scripts } = this.keyspace;
+    scripts.unloggedRead = read;
+    try {
+      this.#executeNext(cursor);
+    } finally {
+      scripts.unloggedRead = undefined;
+    }
   }
 
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
@@ -142,9 +153,10 @@ export class BundleExecutor {
     } catch (error) {
       // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
       // could make this replica diverge.
-      if (isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
+      if (this.#results !== undefined && isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
-      if (error instanceof LimitError && error.refusal !== undefined)
+      const willBeRepeated = this.keyspace.scripts.unloggedRead?.unmetCondition !== undefined;
+      if (error instanceof LimitError && error.refusal !== undefined && !willBeRepeated)
         this.#onRefusal(error.refusal);
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
@@ -202,12 +214,14 @@ export class BundleExecutor {
     readArguments(cursor, args);
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
+    checkTimeIsCurrent(command, keyspace);
     if (isInTransaction) this.#chargeEstimateInTransaction(command);
     else if (!this.#fastCommandsSkipCostCheck || isFastCommandById[id] !== true)
       this.#chargeEstimate(command);
-    this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
+    const mayChangeState = command.kind === 'write' || command.kind === 'read-script';
+    this.#isSkippableRead = this.#isSummarized && !mayChangeState;
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
-    this.#isWriting = command.kind === 'write';
+    this.#isWriting = mayChangeState;
     if (command.group !== 'scripting') command.execute(keyspace, args, this.#reply);
     else if (isInTransaction) this.#executeScript(command);
     else keyspace.atomically(this.#executeScript.bind(this, command));
@@ -244,10 +258,11 @@ export class BundleExecutor {
     estimateCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
     this.#budget.checkNext(work, keyspace);
     this.#charge();
-    keyspace.scripts.meter.chargeOtherWork(work.steps);
-    if (!keyspace.scripts.meter.isOverStepsMax) return;
+    const { allowance } = keyspace.scripts;
+    allowance.chargeOtherWork(work.steps);
+    if (!allowance.isOverStepsMax) return;
     const need = 'more steps of work for its scripts and other commands together';
-    throw new LimitError(formatTooCostly(need, scriptWorkLimits.stepsMax), 'too-costly');
+    throw new LimitError(formatTooCostly(need, allowance.stepsMax), 'too-costly');
   }
 
   /**
@@ -281,7 +296,7 @@ export class BundleExecutor {
       this.#budget.checkStart(work, keyspace);
       keyspace.atomically(() => {
         // Estimates omit the work on arguments, so count one step per byte.
-        keyspace.scripts.meter.chargeOtherWork(cursor.end - cursor.offset);
+        keyspace.scripts.allowance.chargeOtherWork(cursor.end - cursor.offset);
         this.#reply.array(count);
         for (let i = 0; i < count; i++) this.#executeNext(cursor, /* isInTransaction */ true);
       });

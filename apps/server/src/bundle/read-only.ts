@@ -4,9 +4,9 @@ import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { narrowToNextCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
-/** True for reads, and for `pure` commands such as PING, which use no state at all. */
+/** True for the commands that a query may contain. A query cannot obtain the current time. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
-  kind === 'read' || kind === 'pure';
+  kind === 'read' || kind === 'read-script' || kind === 'pure';
 
 /** True if all commands up to the cursor's end are reads. Throws MalformedError for bad bytes. */
 export function isReadOnlyBundle(cursor: Cursor): boolean {

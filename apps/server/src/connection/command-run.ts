@@ -51,6 +51,8 @@ export type CommandRun =
       offset: number;
       /** The number of commands before `offset`. */
       answered: number;
+      /** Whether reads such as TTL may use the time of the last executed slot. */
+      hasCurrentTime: boolean;
     }
   /** A reply that is already encoded, and only waits for the earlier replies to be sent. */
   | { readonly kind: 'reply'; readonly latin1: string }
@@ -84,6 +86,18 @@ export type CommandRun =
       readonly respVersion: RespVersion;
       readonly bytes: number;
     };
+
+export type ReadRun = CommandRun & { kind: 'read' };
+
+export function createReadRun(
+  bundle: BundleWriter,
+  level: ReadLevel,
+  receivedAtMs: number,
+): ReadRun {
+  const hasCurrentTime = level !== 'linearizable';
+  // The first command is at offset 1, after the byte that holds the RESP version.
+  return { kind: 'read', receivedAtMs, bundle, level, offset: 1, answered: 0, hasCurrentTime };
+}
 
 export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;

@@ -111,7 +111,7 @@ export class Connection implements ClientContext {
   #transaction: BundleWriter | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
-  readonly #sentScripts = new SentScripts();
+  readonly #sentScripts: SentScripts;
   #isCheckingPassword = false;
   /**
    * True while a subscribe or unsubscribe command runs. Parsing pauses meanwhile, because the
@@ -158,8 +158,9 @@ export class Connection implements ClientContext {
       onFlushed: () => this.#account.update(),
     });
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
-    const { limits, machine, replica } = server;
-    this.#pipeline = new Pipeline(replica, machine, limits, this.#output, workShare, {
+    const { limits, machine } = server;
+    this.#sentScripts = new SentScripts(machine);
+    this.#pipeline = new Pipeline(server, this.#output, workShare, {
       onProgress: () => {
         if (!this.#output.isWaitingForDrain) this.#account.onProgress();
         this.#pump();
@@ -474,16 +475,10 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     switch (command.kind) {
       case 'write':
-        if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
-        this.#sentScripts.note(command, args);
-        return this.#pipeline.enqueueWrite(command, args, this.respVersion);
-      // TTL and PTTL need the current time. At the linearizable level, they go through the log like
-      // writes, which gives them a timestamp.
-      case 'timed-read':
-        if (this.readLevel !== 'linearizable') return this.#enqueueRead(command);
-        return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       case 'read':
-        return this.#enqueueRead(command);
+      case 'timed-read':
+      case 'read-script':
+        return this.#enqueueCommand(command);
       case 'pure': // Needs no replicated state.
         if (command.name === 'unwatch') this.#watches = new WatchedKeys();
         return this.#reply((reply) => command.execute(this.server.machine.keyspace, args, reply));
@@ -529,19 +524,22 @@ export class Connection implements ClientContext {
         this.#isTransactionAborted = true;
         return this.#replyError('ERR Command not allowed inside a transaction');
       case 'write':
-      case 'timed-read':
       case 'read':
+      case 'timed-read':
+      case 'read-script':
       case 'pure':
         return this.#addToTransaction(command, queued);
     }
   }
 
   #addToTransaction(command: StateCommand, queued: BundleWriter): void {
-    const [id, args] = this.#sentScripts.resolve(command, this.#parser.args, queued);
+    const { args } = this.#parser;
+    const { id } = this.#sentScripts.resolveQueued(command, args, queued.count);
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
     const { commandBytesMax } = this.server.limits;
-    if (queued.length + commandLength(args) + overheadBytes.queuedCommand > commandBytesMax) {
+    const bytes = queued.length + this.#sentScripts.addedBytes + commandLength(args);
+    if (bytes + overheadBytes.queuedCommand > commandBytesMax) {
       this.#isTransactionAborted = true;
       return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
     }
@@ -551,18 +549,17 @@ export class Connection implements ClientContext {
 
   #exec(queued: BundleWriter): void {
     const watches = this.#watches;
-    const isAborted = this.#isTransactionAborted;
+    const sent = this.#isTransactionAborted ? undefined : this.#sentScripts.addSources(queued);
     this.#endTransaction();
-    if (isAborted) {
+    if (sent === undefined) {
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     }
-    if (queued.count > 0 || !watches.isEmpty) {
-      return this.#pipeline.enqueueExec(queued, watches, this.respVersion);
-    }
-    this.#reply((reply) => reply.array(0));
+    if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
+    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion);
   }
 
   #endTransaction(): void {
+    this.#sentScripts.endTransaction();
     this.#transaction = undefined;
     this.#isTransactionAborted = false;
     this.#watches = new WatchedKeys();
@@ -649,8 +646,11 @@ export class Connection implements ClientContext {
     }
   }
 
-  #enqueueRead(command: StateCommand): void {
-    this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
+  #enqueueCommand(command: StateCommand): void {
+    if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
+    let { args } = this.#parser;
+    if (command.group === 'scripting') [command, args] = this.#sentScripts.resolve(command, args);
+    this.#pipeline.enqueueCommand(command, args, this.readLevel, this.respVersion);
   }
 
   /**

@@ -19,13 +19,21 @@ import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
-import type { DeferredReply } from '../server-commands/command-types.ts';
+import type { DeferredReply, ServerContext } from '../server-commands/command-types.ts';
 import { formatDiscarded, overloaded } from '../state/error-messages.ts';
 import type { StateCommand } from '../state-commands/command.ts';
-import { type CommandRun, memoryBytesOf, replyCountOf, type WatchedKeys } from './command-run.ts';
+import {
+  type CommandRun,
+  createReadRun,
+  memoryBytesOf,
+  type ReadRun,
+  replyCountOf,
+  type WatchedKeys,
+} from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
+import type { TimeRefresher } from './time-refresher.ts';
 
 export interface PipelineCallbacks {
   /** Called when a run finishes or pauses, which may change `hasCapacity` and `memoryBytes`. */
@@ -61,6 +69,7 @@ export class Pipeline implements ResultListener {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
+  readonly #timeRefresher: TimeRefresher;
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
@@ -78,7 +87,7 @@ export class Pipeline implements ResultListener {
   #retryable: { bundle: BundleWriter; receivedAtMs: number; delayMs: number } | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
   /** A read run that is paused until the output buffer drains. */
-  #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
+  #pausedRun: ReadRun | undefined;
   #pendingCommands = 0;
   #pendingBytes = 0;
   /** The number of runs in `#runs`, excluding runs of kind `reply`. */
@@ -101,16 +110,15 @@ export class Pipeline implements ResultListener {
   #blockingCommand: BlockedCommand | undefined;
 
   constructor(
-    replica: Replica,
-    machine: KeyValueMachine,
-    limits: ClientLimits,
+    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher'>,
     output: OutputBuffer,
     share: WorkShare,
     callbacks: PipelineCallbacks,
   ) {
-    this.#replica = replica;
-    this.#machine = machine;
-    this.#limits = limits;
+    this.#replica = server.replica;
+    this.#machine = server.machine;
+    this.#limits = server.limits;
+    this.#timeRefresher = server.timeRefresher;
     this.#output = output;
     this.#workShare = share;
     this.#callbacks = callbacks;
@@ -146,18 +154,29 @@ export class Pipeline implements ResultListener {
     );
   }
 
-  enqueueWrite(command: StateCommand, args: Args, respVersion: RespVersion): void {
-    const bundle = this.#writeBundleFor(respVersion, commandLength(args), command.version);
+  /** Queues a command of the state machine. `level` applies if the command is a read. */
+  enqueueCommand(
+    command: StateCommand,
+    args: Args,
+    level: ReadLevel,
+    respVersion: RespVersion,
+  ): void {
+    const length = commandLength(args);
+    // A read such as TTL needs a new slot for its time. Let it join writes that need one anyway.
+    const joinsWrites =
+      command.kind === 'timed-read' &&
+      level === 'linearizable' &&
+      this.#runs.at(-1)?.kind === 'write';
+    const bundle =
+      command.kind === 'write' || joinsWrites
+        ? this.#writeBundleFor(respVersion, length, command.version)
+        : this.#readBundleFor(level, respVersion, length);
     this.#addCommand(bundle, command.id, args);
   }
 
   enqueueBlocking(command: BlockedCommand): void {
     this.#blockingCommand = command;
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
-  }
-
-  enqueueRead(commandId: number, args: Args, level: ReadLevel, respVersion: RespVersion): void {
-    this.#addCommand(this.#readBundleFor(level, respVersion, commandLength(args)), commandId, args);
   }
 
   /** Queues an encoded reply after the pending commands. */
@@ -192,13 +211,18 @@ export class Pipeline implements ResultListener {
     });
   }
 
-  enqueueExec(transaction: BundleWriter, watches: WatchedKeys, respVersion: RespVersion): void {
+  /** `level` applies if the transaction has only reads and watches no key. */
+  enqueueExec(
+    transaction: BundleWriter,
+    watches: WatchedKeys,
+    level: ReadLevel,
+    respVersion: RespVersion,
+  ): void {
     if (watches.isEmpty) {
-      const bundle = this.#writeBundleFor(
-        respVersion,
-        transaction.length,
-        transaction.applicationVersion,
-      );
+      const { applicationVersion, hasWrites, length } = transaction;
+      const bundle = hasWrites
+        ? this.#writeBundleFor(respVersion, length, applicationVersion)
+        : this.#readBundleFor(level, respVersion, length);
       const capacityBefore = bundle.capacity;
       bundle.addExec(watches.versions, transaction);
       this.#pendingBytes += bundle.capacity - capacityBefore;
@@ -328,9 +352,7 @@ export class Pipeline implements ResultListener {
     const isSameLevel = last?.kind === 'read' && last.level === level;
     if (isSameLevel && this.#fits(last.bundle, respVersion, length)) return last.bundle;
     const bundle = this.#newBundle(respVersion, length);
-    const receivedAtMs = performance.now();
-    // The first command is at offset 1, after the byte that holds the RESP version.
-    this.#addRun({ kind: 'read', receivedAtMs, bundle, level, offset: 1, answered: 0 });
+    this.#addRun(createReadRun(bundle, level, performance.now()));
     return bundle;
   }
 
@@ -438,11 +460,10 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * Continues the run from `offset` in a later turn of the event loop. Calls `barrier` again first,
-   * so that the reads fail if the replica has diverged or stopped in the meantime.
+   * Continues the run in a later turn of the event loop. Calls `barrier` again first, so that the
+   * reads fail if the replica has diverged or stopped in the meantime.
    */
-  #deferReads(run: CommandRun & { kind: 'read' }, offset: number): void {
-    run.offset = offset;
+  #deferReads(run: ReadRun): void {
     readScheduler.enqueue(async (allowance) => {
       try {
         await this.#replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
@@ -453,26 +474,41 @@ export class Pipeline implements ResultListener {
     });
   }
 
+  /** Continues the run once replicated time is current. */
+  #refreshTime(run: ReadRun): void {
+    this.#timeRefresher.refresh().then(
+      () => {
+        run.hasCurrentTime = true;
+        if (!this.#isClosed)
+          this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
+      },
+      (error: unknown) => {
+        if (!this.#isClosed) this.#failRun(error);
+      },
+    );
+  }
+
   /** `allowance` limits the work that reads may do in this turn of the event loop. */
-  #executeReads(
-    run: CommandRun & { kind: 'read' },
-    allowance: ReadAllowance = readScheduler,
-  ): void {
+  #executeReads(run: ReadRun, allowance: ReadAllowance = readScheduler): void {
+    const { allowsCostlyScripts } = allowance;
+    const conditions = { allowsCostlyScripts, hasCurrentTime: run.hasCurrentTime };
     const { reply } = this.#output;
     const { bytes } = run.bundle;
     reply.version = run.bundle.version;
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
       const steps = this.#machine.estimateRead(cursor);
-      if (!allowance.tryCharge(steps)) return this.#deferReads(run, cursor.offset);
+      if (!allowance.tryCharge(steps)) return this.#deferReads(run);
       const replyStart = reply.length;
-      this.#machine.read(cursor, reply);
-      allowance.chargeReply(reply.length - replyStart);
-      run.answered += 1;
+      const { scriptSteps, unmetCondition } = this.#machine.read(cursor, reply, conditions);
+      allowance.chargeResult(reply.length - replyStart, scriptSteps);
       if (reply.overflowed) return this.#callbacks.onReplyOverflow();
+      if (unmetCondition === 'allowsCostlyScripts') return this.#deferReads(run);
+      if (unmetCondition === 'hasCurrentTime') return this.#refreshTime(run);
+      run.offset = cursor.offset;
+      run.answered += 1;
       this.#output.scheduleFlush();
     }
-    run.offset = cursor.offset;
     if (cursor.offset === cursor.end) return this.#finishRun();
     this.#pausedRun = run;
     this.#isWaitingForClient = true;
@@ -514,7 +550,8 @@ export class Pipeline implements ResultListener {
     this.#finishRun();
   }
 
-  #exec({ transaction, watches, respVersion, receivedAtMs }: CommandRun & { kind: 'exec' }): void {
+  #exec(run: CommandRun & { kind: 'exec' }): void {
+    const { transaction, watches, respVersion, receivedAtMs } = run;
     if (watches.hasFailed) {
       this.#output.reply.error('EXECABORT Transaction discarded because a WATCH before it failed');
       this.#output.scheduleFlush();
@@ -522,7 +559,11 @@ export class Pipeline implements ResultListener {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    this.#propose(bundle, receivedAtMs);
+    if (bundle.hasWrites) return this.#propose(bundle, receivedAtMs);
+    const read = createReadRun(bundle, 'linearizable', receivedAtMs);
+    this.#pendingBytes += memoryBytesOf(read) - memoryBytesOf(run);
+    this.#currentRun = read;
+    this.#startRun(read);
   }
 
   /** The time left until a run times out. `receivedAtMs` is when its first command arrived. */

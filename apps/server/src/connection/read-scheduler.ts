@@ -16,13 +16,20 @@ const longTurnMs = 20;
 const pauseMsMax = 1_000;
 
 export interface ReadAllowance {
+  /**
+   * A script's cost cannot be estimated, so only the queue may run costly scripts. It runs one per
+   * turn, and then pauses.
+   */
+  readonly allowsCostlyScripts: boolean;
   /** Charges for a read with an estimated cost of `steps`, or returns false if it must wait. */
   tryCharge(steps: number): boolean;
-  chargeReply(bytes: number): void;
+  /** Charges for the work that is known only after a read. */
+  chargeResult(replyBytes: number, scriptSteps: number): void;
 }
 
 /** The allowance for queued reads in one turn. Accepts reads of any cost until it is used up. */
 class QueuedReadAllowance implements ReadAllowance {
+  readonly allowsCostlyScripts = true;
   spentSteps = 0;
 
   tryCharge(steps: number): boolean {
@@ -31,8 +38,8 @@ class QueuedReadAllowance implements ReadAllowance {
     return true;
   }
 
-  chargeReply(bytes: number): void {
-    this.spentSteps += bytes / bytesPerStep;
+  chargeResult(replyBytes: number, scriptSteps: number): void {
+    this.spentSteps += replyBytes / bytesPerStep + scriptSteps;
   }
 }
 
@@ -40,6 +47,7 @@ type Resume = (allowance: ReadAllowance) => Promise<void>;
 
 /** Runs new reads, and queues those that do not fit. Queued reads have a separate allowance. */
 class ReadScheduler implements ReadAllowance {
+  readonly allowsCostlyScripts = false;
   #spentSteps = 0;
   #isResetScheduled = false;
   /** The callbacks that resume waiting reads, at most one per connection. */
@@ -53,8 +61,8 @@ class ReadScheduler implements ReadAllowance {
     return fits;
   }
 
-  chargeReply(bytes: number): void {
-    this.#spend(bytes / bytesPerStep);
+  chargeResult(replyBytes: number, scriptSteps: number): void {
+    this.#spend(replyBytes / bytesPerStep + scriptSteps);
   }
 
   /** Calls `resume` in a later turn, in FIFO order. `resume` must resolve after doing its reads. */

@@ -25,6 +25,7 @@ import type { ServerContext, ServerCounters } from '../server-commands/command-t
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
 import { SocketPool } from './guest-pool.ts';
+import { TimeRefresher } from './time-refresher.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
@@ -107,6 +108,7 @@ export class RespServer {
       users,
       tls,
       refusals,
+      timeRefresher: new TimeRefresher(replica, limits.timeoutMs),
       waiters: new Waiters(replica, machine, limits.timeoutMs),
       limits,
       commands: allCommands.all,

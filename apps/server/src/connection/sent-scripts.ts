@@ -1,63 +1,145 @@
 /**
- * Remembers the scripts that one client has sent with EVAL.
+ * Remembers the scripts that one client has sent, and chooses the variant of EVAL that runs each of
+ * the client's scripts.
  *
- * Clients such as ioredis send a script once, and use EVALSHA from then on. But the script cache
- * lacks a script if the server has refused or undone its EVAL, or has evicted it. Outside a
- * transaction, the client recovers from the resulting NOSCRIPT error. Inside one it cannot, and
- * Bull even ignores the error and loses its jobs. The connection therefore queues a script's first
- * EVALSHA in each transaction as an EVAL. It does so even if the script is cached now, because the
- * script could be evicted before the transaction executes.
+ * Clients such as ioredis send a script once, and use EVALSHA from then on. But the replicated
+ * script cache lacks a script if the server has refused or undone its EVAL, has evicted it, or has
+ * run it only as a read. Outside a transaction, the client recovers from the resulting NOSCRIPT
+ * error. Inside one it cannot, and Bull even ignores the error and loses its jobs. The connection
+ * therefore sends a script's first EVALSHA in each transaction as an EVAL. It does so even if the
+ * script is cached now, because the script could be evicted before the transaction executes.
  */
 import { Args } from '../args.ts';
-import type { BundleWriter } from '../bundle/bundle-writer.ts';
+import { BundleWriter } from '../bundle/bundle-writer.ts';
+import { narrowToNextCommand, readArguments } from '../bundle/framing.ts';
+import { Cursor } from '../encoding.ts';
+import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { StateCommand } from '../state-commands/command.ts';
-import { sha1OfArg } from '../state-commands/scripts.ts';
-import { stateCommandByName } from '../state-commands/state-commands.ts';
+import { sha1HexLength, sha1OfArg } from '../state-commands/scripts.ts';
+import { declaresNoWrites, shebangLengthMax } from '../state-commands/scripts/shebang.ts';
+import { stateCommandById, stateCommandByName } from '../state-commands/state-commands.ts';
 
 /** Beyond either limit, the oldest scripts are forgotten. */
 const [countMax, bytesMax] = [64, 512 * 1024];
 
 interface SentScript {
   readonly source: string;
-  /** The transactions that already contain the source. */
-  readonly transactions: WeakSet<BundleWriter>;
+  /** Whether the source has been sent to the log since it last ran as a read. */
+  isLogged: boolean;
 }
 
+const commandNamed = (name: string): StateCommand => stateCommandByName.get(name) as StateCommand;
+const withoutSha = ({ name }: StateCommand): StateCommand => commandNamed(name.replace('sha', ''));
+const shaOf = (args: Args): string =>
+  args.length(0) === sha1HexLength ? args.text(0).toLowerCase() : '';
+const withSource = (source: string, args: Args): Args => Args.of([source, ...args.texts(1)]);
+
 export class SentScripts {
-  memoryBytes = 0;
+  /** The size of the sources that `addSources` will add to the current transaction. */
+  addedBytes = 0;
+  readonly #machine: KeyValueMachine;
   /** The scripts by SHA-1 hash, oldest first. */
   readonly #scripts = new Map<string, SentScript>();
+  #scriptBytes = 0;
+  /** The hashes of the sources that the current transaction has, or that will be added to it. */
+  readonly #queuedShas = new Set<string>();
+  /**
+   * The sources to add, by the index of their command in the transaction. They are copied only at
+   * EXEC, because a client could otherwise make the server copy them for the price of a DISCARD.
+   */
+  readonly #addedSources = new Map<number, string>();
 
-  /** Call this for each write. `queued` is the transaction that the command is for, if any. */
-  note(command: StateCommand, args: Args, queued?: BundleWriter): void {
-    if (command.group !== 'scripting') return;
-    if (command.name === 'script' && args.is(0, 'FLUSH')) {
-      this.#scripts.clear();
-      this.memoryBytes = 0;
-    }
-    const isEval = command.name === 'eval' || command.name === 'eval_ro';
-    if (!isEval || args.length(0) > bytesMax) return;
-    const sha = sha1OfArg(args, 0);
-    if (!this.#scripts.has(sha)) {
-      this.#scripts.set(sha, { source: args.text(0), transactions: new WeakSet() });
-      this.memoryBytes += args.length(0);
-    }
-    if (queued !== undefined) this.#scripts.get(sha)?.transactions.add(queued);
-    for (const [oldest, { source }] of this.#scripts) {
-      if (this.#scripts.size <= countMax && this.memoryBytes <= bytesMax) return;
-      this.#scripts.delete(oldest);
-      this.memoryBytes -= source.length;
-    }
+  constructor(machine: KeyValueMachine) {
+    this.#machine = machine;
   }
 
-  /** Returns what to add to the transaction `queued` for a command of the client. */
-  resolve(command: StateCommand, args: Args, queued: BundleWriter): [id: number, args: Args] {
-    this.note(command, args, queued);
-    if (!command.name.startsWith('evalsha')) return [command.id, args];
-    const script = this.#scripts.get(args.text(0).toLowerCase());
-    if (script === undefined || script.transactions.has(queued)) return [command.id, args];
-    script.transactions.add(queued);
-    const { id } = stateCommandByName.get(command.name.replace('sha', '')) as StateCommand;
-    return [id, Args.of([script.source, ...args.texts(1)])];
+  get memoryBytes(): number {
+    return this.#scriptBytes + this.addedBytes;
+  }
+
+  /** Returns what to run for a scripting command outside a transaction. */
+  resolve(sent: StateCommand, args: Args): [command: StateCommand, args: Args] {
+    const command = this.#preferRead(sent, args);
+    this.#note(command, args, /* isLogged */ command.kind === 'write');
+    if (command.name !== 'evalsha') return [command, args];
+    // Put a script that has run only as a read into the log, where EVALSHA would not find it.
+    const sha = shaOf(args);
+    const script = this.#scripts.get(sha);
+    if (script === undefined || script.isLogged) return [command, args];
+    script.isLogged = true;
+    return [withoutSha(command), withSource(script.source, args)];
+  }
+
+  /** Returns the command to queue at position `index` of the current transaction. */
+  resolveQueued(sent: StateCommand, args: Args, index: number): StateCommand {
+    if (sent.group !== 'scripting') return sent;
+    const command = this.#preferRead(sent, args);
+    const isBySha = command.name.startsWith('evalsha');
+    const sha = isBySha ? shaOf(args) : this.#note(command, args, command.kind === 'write');
+    if (sha === undefined || this.#queuedShas.has(sha)) return command;
+    const { scripts } = this.#machine.keyspace;
+    const source = this.#scripts.get(sha)?.source ?? scripts.findUnlogged(sha);
+    if (source === undefined) return command;
+    this.#queuedShas.add(sha);
+    if (!isBySha) return command;
+    this.#addedSources.set(index, source);
+    this.addedBytes += source.length;
+    return command;
+  }
+
+  /** Returns the current transaction, `queued`, with the sources of its scripts. */
+  addSources(queued: BundleWriter): BundleWriter {
+    if (this.#addedSources.size === 0) return queued;
+    const result = new BundleWriter(queued.version, queued.length + this.addedBytes);
+    const [cursor, args] = [new Cursor().reset(queued.bytes, 1, queued.length), new Args()];
+    for (let index = 0; index < queued.count; index++) {
+      const command = stateCommandById[narrowToNextCommand(cursor)] as StateCommand;
+      readArguments(cursor, args);
+      cursor.end = queued.length;
+      const source = this.#addedSources.get(index);
+      if (source === undefined) result.add(command.id, args);
+      else result.add(withoutSha(command).id, withSource(source, args));
+    }
+    return result;
+  }
+
+  endTransaction(): void {
+    if (this.#queuedShas.size === 0) return;
+    this.#queuedShas.clear();
+    this.#addedSources.clear();
+    this.addedBytes = 0;
+  }
+
+  /** Returns the read-only variant of `command` if its script has the flag `no-writes`. */
+  #preferRead(command: StateCommand, args: Args): StateCommand {
+    let source: string | undefined;
+    if (command.name === 'eval') {
+      const end = Math.min(args.end(0), args.start(0) + shebangLengthMax + 1);
+      source = args.bytes.toString('latin1', args.start(0), end);
+    } else if (command.name === 'evalsha') {
+      const [sha, { scripts }] = [shaOf(args), this.#machine.keyspace];
+      source = this.#scripts.get(sha)?.source ?? scripts.find(sha) ?? scripts.findUnlogged(sha);
+    }
+    return declaresNoWrites(source ?? '') ? commandNamed(`${command.name}_ro`) : command;
+  }
+
+  /** Remembers the source of EVAL or EVAL_RO, and returns its hash. */
+  #note(command: StateCommand, args: Args, isLogged: boolean): string | undefined {
+    if (command.name === 'script' && args.is(0, 'FLUSH')) {
+      this.#scripts.clear();
+      this.#scriptBytes = 0;
+    }
+    const isEval = command.name === 'eval' || command.name === 'eval_ro';
+    if (!isEval || args.length(0) > bytesMax) return undefined;
+    const sha = sha1OfArg(args, 0);
+    const known = this.#scripts.get(sha);
+    this.#scripts.set(sha, { source: known?.source ?? args.text(0), isLogged });
+    if (known === undefined) this.#scriptBytes += args.length(0);
+    for (const [oldest, { source }] of this.#scripts) {
+      if (this.#scripts.size <= countMax && this.#scriptBytes <= bytesMax) break;
+      this.#scripts.delete(oldest);
+      this.#scriptBytes -= source.length;
+    }
+    return sha;
   }
 }

@@ -21,6 +21,7 @@ import type { AccessLevel, Principal } from '../security/access-level.ts';
 import type { RefusalLog } from '../security/refusal-log.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
+import type { TimeRefresher } from '../connection/time-refresher.ts';
 
 interface ServerCommandSpec extends CommandSpec {
   /** The lowest role that may run the command, or a function if the role varies by subcommand. */
@@ -131,6 +132,7 @@ export interface ServerContext {
   readonly refusals: RefusalLog;
   /** The blocking commands, such as BLPOP, that are waiting for an item. */
   readonly waiters: Waiters;
+  readonly timeRefresher: TimeRefresher;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;

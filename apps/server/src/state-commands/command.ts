@@ -38,12 +38,14 @@ export interface CommandSpec {
 /**
  * A command that runs in the state machine. Its `kind` is one of:
  * - `write`: goes through the log.
- * - `timed-read`: changes nothing, but goes through the log to get the leader's current time.
  * - `read`: is served from this replica's state.
+ * - `timed-read`: a read that needs the current time, which only a new slot provides.
+ * - `read-script`: a script that is served like a read. If it is in the log, as part of a
+ *   transaction with writes, it changes the script cache and the scripts' budget like any script.
  * - `pure`: needs no state, but may be part of a transaction.
  */
 export interface StateCommand extends CommandSpec {
-  readonly kind: 'write' | 'timed-read' | 'read' | 'pure';
+  readonly kind: 'write' | 'read' | 'timed-read' | 'read-script' | 'pure';
   /** Identifies the command in the log (1 to 255). Never change or reuse an ID. */
   readonly id: number;
   /**
@@ -86,12 +88,21 @@ export interface BlockingRequest {
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
   write: 'read-write',
   'timed-read': 'read-only',
+  'read-script': 'read-only',
   read: 'read-only',
   pure: 'read-only',
 };
 
 /** Returns the lowest role that may run the command. */
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
+
+/** Throws LimitError if the command needs the current time, but is in a read that lacks it. */
+export function checkTimeIsCurrent({ kind, name }: StateCommand, { scripts }: Keyspace): void {
+  if (kind !== 'timed-read' || scripts.unloggedRead?.tryUseTime() !== false) return;
+  throw new LimitError(
+    `ERR '${name}' needs the current time, which a query does not have; propose it instead`,
+  );
+}
 
 /** Whether `count` arguments, including the command name, are valid for the command. */
 export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: number): boolean {

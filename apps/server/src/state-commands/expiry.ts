@@ -18,7 +18,6 @@ const writeDefaults = {
   group: 'generic',
 } as const;
 const readDefaults = { ...writeDefaults, kind: 'read', flags: ['readonly', 'fast'] } as const;
-// A `timed-read` changes nothing, but goes through the log to obtain the current time.
 const timedReadDefaults = { ...readDefaults, kind: 'timed-read' } as const;
 
 export const expiryCommands: readonly StateCommand[] = [

@@ -12,10 +12,6 @@ import type { FindCommand } from './scripts/script-calls.ts';
 
 const noFixedKeyPositions = [0, 0, 0] as const;
 
-/**
- * Even a read-only script is a `write`, because it changes replicated state: the script cache, and
- * the budget that limits how much work scripts may do.
- */
 const defaults = {
   kind: 'write',
   version: 1,
@@ -23,7 +19,7 @@ const defaults = {
   group: 'scripting',
 } as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
-const sha1HexLength = 40;
+export const sha1HexLength = 40;
 const noScript = 'NOSCRIPT No matching script. Please use EVAL.';
 
 const evalVariants = [
@@ -92,9 +88,9 @@ function createEval(
   return {
     ...defaults,
     ...variant,
+    kind: isReadOnly ? 'read-script' : 'write',
     arity: -3,
     flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
-    role: isReadOnly ? 'read-only' : 'read-write',
     differenceFromRedis:
       'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
     estimate: 'argument-size-only', // A script is charged while it runs.

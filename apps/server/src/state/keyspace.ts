@@ -122,7 +122,7 @@ export class Keyspace {
     this.#bytesMaxWithUndoLog =
       Math.max(usedBytes, memoryLimits.hardLimitBytes) + memoryLimits.undoLogBytes;
     undoLog.begin();
-    scripts.meter.begin();
+    scripts.allowance.begin();
     try {
       run();
       undoLog.commit();

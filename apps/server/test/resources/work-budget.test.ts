@@ -159,7 +159,7 @@ test('a transaction is abandoned when its client disconnects', async () => {
   const server = await ServerUnderTest.start();
   const client = await server.client();
   server.replica.pause();
-  client.send(Buffer.from('MULTI\r\nGET a\r\nEXEC\r\n'));
+  client.send(Buffer.from('MULTI\r\nINCR a\r\nEXEC\r\n'));
   await client.replies(2);
   expect(server.replica.signals.map((signal) => signal?.aborted)).toEqual([false]);
   await server.close();

@@ -8,11 +8,11 @@ import { LuaEngine, type ScriptRun } from '../../lua/lua-engine.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { outOfMemory, overloaded } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
 import { scriptLimits } from '../../state/scripts/script-state.ts';
 import { framingBytes } from '../../state/work.ts';
 import { CommandError, LimitError } from '../command.ts';
 import { type FindCommand, ScriptCalls } from './script-calls.ts';
+import { parseShebang } from './shebang.ts';
 
 interface ScriptRequest extends Omit<ScriptRun, 'seed'> {
   readonly sha: string;
@@ -21,19 +21,10 @@ interface ScriptRequest extends Omit<ScriptRun, 'seed'> {
 }
 
 const abortReasons = {
-  work: `it needs more than ${scriptWorkLimits.stepsMax} steps of work; do less at a time`,
   memory: `it needs more than ${memoryPages.max * pageBytes} bytes of memory; use smaller values`,
   stack: 'its calls, patterns or data are nested too deeply; use less nesting',
   fault: 'it caused a fault in the Lua engine; check its arguments to library functions',
 };
-const knownFlags = new Set([
-  'no-writes',
-  'allow-oom',
-  'allow-stale',
-  'no-cluster',
-  'allow-cross-slot-keys',
-]);
-const shebangLengthMax = 256;
 
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
@@ -68,19 +59,23 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
 
 /** Runs Lua, and returns a result of the form [type name, value, type name, value, ...]. */
 function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls): string[] {
-  const { compiled, meter } = scripts;
-  const { stepsLeft } = meter;
+  const { allowance, compiled } = scripts;
+  const { stepsLeft } = allowance;
   const engine = LuaEngine.shared;
   const result = engine.run(run, stepsLeft, calls, compiled);
   // If the Lua engine crashed, charge the whole remaining budget. The work measured at a
   // WebAssembly trap may depend on how V8 compiled the engine, and so may differ between replicas.
   const isFault =
     result instanceof ScriptAbort && result.reason === 'fault' && calls.exception === undefined;
-  meter.chargeScript(stepsLeft - (isFault ? 0 : engine.stepsLeft));
+  allowance.chargeScript(stepsLeft - (isFault ? 0 : engine.stepsLeft));
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) {
-    if (result.reason === 'work' && meter.isThrottled) throw new LimitError(overloaded, 'busy');
-    throw createStopError(abortReasons[result.reason]);
+    if (result.reason !== 'work') throw createStopError(abortReasons[result.reason]);
+    scripts.unloggedRead?.onExhausted();
+    if (allowance.isThrottled) throw new LimitError(overloaded, 'busy');
+    throw createStopError(
+      `it needs more than ${allowance.stepsMax} steps of work; do less at a time`,
+    );
   }
   if (result[0] === 'tooDeep') throw createStopError(abortReasons.stack);
   if (result[0] !== 'syntaxError') return result;
@@ -102,29 +97,14 @@ function chargeReply({ scripts }: Keyspace, result: readonly string[]): void {
 const createStopError = (reason: string): LimitError =>
   new LimitError(`ERR script stopped, and had no effect: ${reason}`, 'too-costly');
 
-/** Splits off a first line such as `#!lua flags=no-writes`. Without one, `flags` is absent. */
-function parseSource(source: string): { body: string; flags?: string[] } {
+function parseSource(source: string): ReturnType<typeof parseShebang> {
   const { sourceBytesMax } = scriptLimits;
   if (source.length > sourceBytesMax) {
     throw new CommandError(
       `ERR the script has ${source.length} bytes, more than ${sourceBytesMax}; pass data in ARGV`,
     );
   }
-  if (!source.startsWith('#!')) return { body: source };
-  const end = source.indexOf('\n');
-  if (end < 0 || end > shebangLengthMax) throw new CommandError('ERR Invalid script shebang');
-  const [engine, ...options] = source.slice(0, end).trim().split(/\s+/);
-  if (engine !== '#!lua')
-    throw new CommandError(`ERR Unexpected engine in script shebang: ${engine}`);
-  const flags = options.flatMap((option) => {
-    if (!option.startsWith('flags='))
-      throw new CommandError(`ERR Unknown lua shebang option: ${option}`);
-    return option === 'flags=' ? [] : option.slice('flags='.length).split(',');
-  });
-  const unknown = flags.find((flag) => !knownFlags.has(flag));
-  if (unknown !== undefined)
-    throw new CommandError(`ERR Unexpected flag in script shebang: ${unknown}`);
-  return { body: source.slice(end), flags };
+  return parseShebang(source);
 }
 
 /**

@@ -6,6 +6,7 @@ import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Work } from '../../state/work.ts';
 import {
+  checkTimeIsCurrent,
   CommandError,
   growthBytesMaxOf,
   LimitError,
@@ -63,6 +64,7 @@ export class ScriptCalls implements ScriptHost {
     reply.truncate(0);
     try {
       const command = this.#requireCommand(name);
+      checkTimeIsCurrent(command, this.#keyspace);
       this.#chargeWork(command, end - start);
       this.#checkMemory();
       this.#hasWritten ||= command.flags.includes('write');

@@ -32,10 +32,27 @@ export const scriptWorkLimits = {
   costlyStepsPerMs: 2_000,
 } as const;
 
-export class ScriptMeter {
+/** The work that one script, or one transaction with its scripts, may do. */
+export interface ScriptAllowance {
+  /** The limit, unless the script or transaction is throttled. */
+  readonly stepsMax: number;
+  /** Whether earlier work has reduced the allowance, so that a retry may succeed. */
+  readonly isThrottled: boolean;
+  /** The steps that the next script may take. */
+  readonly stepsLeft: number;
+  /** Whether the transaction must be stopped. */
+  readonly isOverStepsMax: boolean;
+  /** Sets the allowance for a script or transaction. */
+  begin(): void;
+  chargeScript(steps: number): void;
+  /** Counts other work of a transaction towards `stepsMax`. That work has its own rate limit. */
+  chargeOtherWork(steps: number): void;
+}
+
+export class ScriptMeter implements ScriptAllowance {
+  readonly stepsMax = scriptWorkLimits.stepsMax;
   /** The levels of three leaky buckets. Snapshots include them, and a rollback leaves them. */
   readonly levels = { burst: 0, reserve: 0, costly: 0 };
-  /** Whether the current script or transaction is throttled. */
   isThrottled = false;
   /** The part of `stepsMax` that the current script or transaction has not used. */
   #stepsLeft = 0;
@@ -43,7 +60,6 @@ export class ScriptMeter {
   /** The current bundle's remaining share of the reserve. A *bundle* is one client's commands. */
   #reserveShare = 0;
 
-  /** The steps that the next script may take. */
   get stepsLeft(): number {
     return Math.max(0, Math.min(this.#stepsLeft, this.#throttledStepsLeft));
   }
@@ -66,7 +82,6 @@ export class ScriptMeter {
     this.#reserveShare = (scriptWorkLimits.reserveStepsMax - this.levels.reserve) / bundlesLeft;
   }
 
-  /** Sets the allowance for a script or transaction. */
   begin(): void {
     const { burstStepsMax, cheapStepsMax, costlyStepsMax, stepsMax } = scriptWorkLimits;
     this.isThrottled = this.levels.burst > burstStepsMax || this.levels.costly > costlyStepsMax;
@@ -87,7 +102,6 @@ export class ScriptMeter {
     this.levels.reserve += steps;
   }
 
-  /** Counts other work of a transaction towards `stepsMax`. That work has its own rate limit. */
   chargeOtherWork(steps: number): void {
     this.#stepsLeft -= steps;
   }

@@ -1,12 +1,16 @@
-/** The replicated state of scripting: the script cache, and a meter of the scripts' recent work. */
+/**
+ * The replicated state of scripting: the script cache, and a meter of the scripts' recent work.
+ * Scripts that bypass the log have a cache and a budget of their own, which are not replicated.
+ */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import type { UndoLog } from '../undo-log.ts';
-import { ScriptMeter } from './script-meter.ts';
+import { type ScriptAllowance, ScriptMeter } from './script-meter.ts';
+import type { UnloggedRead } from './unlogged-read.ts';
 
 /** A change to these numbers needs a new application version. */
 export const scriptLimits = {
   sourceBytesMax: 1024 * 1024,
-  /** The limits of each of the two script caches: one for SCRIPT LOAD and one for EVAL. */
+  /** The limits of each script cache: for SCRIPT LOAD, for EVAL, and for unlogged scripts. */
   cachedCountMax: 4_096,
   cachedBytesMax: 4 * 1024 * 1024,
 } as const;
@@ -56,12 +60,20 @@ export class ScriptState {
   replyBytesLeft = 0;
   /** What the Lua engine has compiled for the current transaction. See `LuaEngine.run`. */
   readonly compiled = new Map<string, Buffer | undefined>();
+  /** Set while a read that bypasses the log is running. */
+  unloggedRead: UnloggedRead | undefined;
   readonly #undoLog: UndoLog;
   #loadCache = new ScriptCache();
   #evalCache = new ScriptCache();
+  /** Differs between replicas, so a logged command must never depend on it. */
+  #unloggedCache = new ScriptCache();
 
   constructor(undoLog: UndoLog) {
     this.#undoLog = undoLog;
+  }
+
+  get allowance(): ScriptAllowance {
+    return this.unloggedRead ?? this.meter;
   }
 
   /** True if a script has been evicted since the last `flush`. */
@@ -69,9 +81,15 @@ export class ScriptState {
     return this.#evalCache.hasEvicted;
   }
 
-  /** Returns the source of a cached script. */
+  /** Returns the source of a script that is cached for the current command. */
   find(sha: string): string | undefined {
-    return this.#loadCache.sources.get(sha) ?? this.#evalCache.sources.get(sha);
+    const source = this.#loadCache.sources.get(sha) ?? this.#evalCache.sources.get(sha);
+    return source ?? (this.unloggedRead && this.findUnlogged(sha));
+  }
+
+  /** Returns the source of a script that has run as a read on this replica. */
+  findUnlogged(sha: string): string | undefined {
+    return this.#unloggedCache.sources.get(sha);
   }
 
   /** Keeps the script until `flush`. Returns false if there is no room. */
@@ -87,6 +105,7 @@ export class ScriptState {
   /** Caches a script that has run, and evicts the least recently run ones to make room. */
   recordRun(sha: string, source: string): void {
     if (this.#loadCache.sources.has(sha)) return;
+    if (this.unloggedRead !== undefined) return this.#unloggedCache.renew(sha, source);
     const cache = this.#evalCache;
     if (!cache.sources.has(sha)) this.#add(cache, sha, source);
     this.#undoLog.afterCommit(() => cache.renew(sha, source));
@@ -94,12 +113,15 @@ export class ScriptState {
 
   flush(): void {
     const [loadCache, evalCache] = [this.#loadCache, this.#evalCache];
+    const unloggedCache = this.#unloggedCache;
     this.#undoLog.record(() => {
       this.#loadCache = loadCache;
       this.#evalCache = evalCache;
+      this.#unloggedCache = unloggedCache;
     });
     this.#loadCache = new ScriptCache();
     this.#evalCache = new ScriptCache();
+    this.#unloggedCache = new ScriptCache();
   }
 
   /** Copies the state as snapshot records, each of which is a list of fields. */

@@ -1,0 +1,75 @@
+/**
+ * The budget and the clock of a read that bypasses the log. Such a read runs on one replica only,
+ * so its scripts must not use the replicated `ScriptMeter`. Work is counted in *steps*.
+ */
+import { WorkMeter } from '../work.ts';
+import { type ScriptAllowance, scriptWorkLimits } from './script-meter.ts';
+
+/**
+ * The limit for a script or transaction that bypasses the log. Only this server is blocked while it
+ * runs, so the other members would take a long run on the leader for a failure.
+ */
+export const unloggedScriptStepsMax = 1_000_000;
+
+/** What the caller of a read provides. A read that needs more has no effect, and can be repeated. */
+export interface ReadConditions {
+  /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
+  readonly hasCurrentTime: boolean;
+  /** Scripts may take more than `scriptWorkLimits.cheapStepsMax` steps. */
+  readonly allowsCostlyScripts: boolean;
+}
+
+export class UnloggedRead implements ScriptAllowance {
+  readonly stepsMax = unloggedScriptStepsMax;
+  /** Pays for the read's commands and scripts. */
+  readonly workMeter = new WorkMeter();
+  /** The condition for lack of which the read has failed, if any. */
+  unmetCondition: keyof ReadConditions | undefined;
+  /** The steps that the read's scripts have taken. */
+  scriptSteps = 0;
+  isThrottled = false;
+  #conditions: ReadConditions = { hasCurrentTime: false, allowsCostlyScripts: false };
+  /** The part of `stepsMax` that the current script or transaction has not used. */
+  #stepsLeft = 0;
+
+  get stepsLeft(): number {
+    const cheapStepsLeft = scriptWorkLimits.cheapStepsMax - this.scriptSteps;
+    const allowedSteps = this.#conditions.allowsCostlyScripts ? Infinity : cheapStepsLeft;
+    return Math.max(0, Math.min(this.#stepsLeft, allowedSteps, this.workMeter.stepsAvailable));
+  }
+
+  /** Only scripts are limited here. A transaction's other commands have the limit of all reads. */
+  readonly isOverStepsMax = false;
+
+  reset(conditions: ReadConditions): this {
+    this.#conditions = conditions;
+    this.unmetCondition = undefined;
+    this.scriptSteps = 0;
+    return this;
+  }
+
+  /** Returns false if a command that needs the current time must not run. */
+  tryUseTime(): boolean {
+    if (!this.#conditions.hasCurrentTime) this.unmetCondition = 'hasCurrentTime';
+    return this.#conditions.hasCurrentTime;
+  }
+
+  begin(): void {
+    this.#stepsLeft = this.stepsMax;
+    this.isThrottled = this.stepsLeft < this.stepsMax;
+  }
+
+  chargeScript(steps: number): void {
+    this.scriptSteps += steps;
+    this.#stepsLeft -= steps;
+    this.workMeter.steps += steps;
+  }
+
+  chargeOtherWork(steps: number): void {
+    this.#stepsLeft -= steps;
+  }
+
+  onExhausted(): void {
+    if (!this.#conditions.allowsCostlyScripts) this.unmetCondition = 'allowsCostlyScripts';
+  }
+}
