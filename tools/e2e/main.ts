@@ -12,6 +12,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],
   overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],
+  'worst-requests': ['worst-requests/main.ts', 'no single request causes an election or a crash'],
   'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   'slow-links': ['slow-links.ts', 'the leader stays and no write fails on links of 2 Mbit/s'],
   combinations: ['combinations/main.ts', 'all stores, transports and layers work together'],

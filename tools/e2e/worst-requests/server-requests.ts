@@ -1,0 +1,223 @@
+/**
+ * The costliest known requests to rsl-server. Most are just within a limit, and some far beyond it.
+ * A *bundle* is the encoding of a list of commands, which a session client can send directly.
+ */
+import { crc32 } from 'node:zlib';
+import { type Command, textCodec } from '@rsl/server/codec';
+import {
+  collidingIntegers,
+  collidingLongKeys,
+  keysWithCollidingFnvHashes,
+} from './colliding-keys.ts';
+import { ServerGroup } from './server-group.ts';
+import type { PreparedRequest, Target } from './target.ts';
+
+type Words = readonly string[];
+/** Returns the writes that store the data for a request. */
+type Data = () => readonly Words[];
+type Row = readonly [name: string, encode: (group: ServerGroup) => PreparedRequest, data?: Data];
+
+const MiB = 2 ** 20;
+/** The most commands that a transaction may have. */
+const queuedMax = 16_383;
+
+const times = <T>(count: number, create: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => create(i));
+const copies = <T>(count: number, item: T): T[] => times(count, () => item);
+const names = (count: number, first = 0): string[] => times(count, (i) => (first + i).toString(36));
+const pairs = (keys: Words, value: string): string[] => keys.flatMap((key) => [key, value]);
+const scored = (score: string, members: Words): string[] => members.flatMap((m) => [score, m]);
+
+const encode = (words: Words): string =>
+  `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+const text = (input: () => string) => (group: ServerGroup) => group.overResp(input());
+const command = (words: () => Words) => text(() => encode(words()));
+const line = (input: string, count = 1) => text(() => `${input}\n`.repeat(count));
+const transaction = (input: string, count: number) =>
+  text(() => `MULTI\n${`${input}\n`.repeat(count)}EXEC\n`);
+
+/** Encodes `count` copies of a command. The first byte of a bundle precedes all its commands. */
+function bundleOf(input: Command, count = 1): Uint8Array {
+  const bytes = textCodec.encodeCommand(input);
+  return Buffer.concat([bytes.subarray(0, 1), ...copies(count, bytes.subarray(1))]);
+}
+const rawBundleOf = (hex: string, count: number): Uint8Array =>
+  Buffer.from(`02${hex.repeat(count)}`, 'hex');
+const proposal = (bundle: () => Uint8Array) => (group: ServerGroup) =>
+  group.overSession('propose', bundle());
+const query =
+  (bundle: () => Uint8Array, count = 1) =>
+  (group: ServerGroup) =>
+    group.overSession('query', bundle(), count);
+
+/** Encodes a payload for RESTORE. It must have from 2^14 to 2^21 − 1 short strings. */
+function payloadOf(type: string, strings: Words): string {
+  const { length } = strings;
+  const count = String.fromCharCode((length & 127) | 128, ((length >> 7) & 127) | 128, length >> 14);
+  const prefixed = (item: string): string => String.fromCharCode(item.length) + item;
+  const body = `RSL\x01${prefixed(type)}${count}${strings.map(prefixed).join('')}`;
+  const bytes = Buffer.from(`${body}\0\0\0\0`, 'latin1');
+  bytes.writeUInt32LE(crc32(bytes.subarray(0, -4)), body.length);
+  return bytes.toString('latin1');
+}
+
+/** Stores `count` distinct names, 10,000 at a time. */
+const filled =
+  (count: number, write: (batch: Words) => Words): Data =>
+  () =>
+    times(count / 10_000, (i) => write(names(10_000, 10_000 * i)));
+const keys = (count: number) => filled(count, (batch) => ['MSET', ...pairs(batch, '')]);
+const list = (count: number) => filled(count, (batch) => ['RPUSH', 'k', ...batch]);
+const set = (count: number) => filled(count, (batch) => ['SADD', 'k', ...batch]);
+const sortedSet = (count: number) => filled(count, (batch) => ['ZADD', 'k', ...scored('0', batch)]);
+const string = (length: number) => () => [['SETRANGE', 'k', String(length - 1), 'a']];
+const longKey: Data = () => [['SET', 'a'.repeat(200_000), '']];
+const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 'k', '0', name]);
+
+/** Takes about 1,400,000 steps to match against `longKey`. */
+const slowGlob = `*${'a'.repeat(110)}b`;
+/** Exceeds a limit, but only once it executes, so that its transaction is undone. */
+const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
+let cachedFnvKeys: Words | undefined;
+const fnvKeys = (): Words => (cachedFnvKeys ??= keysWithCollidingFnvHashes(16_000));
+
+const parsing: readonly Row[] = [
+  ['blank lines', line('', 2 * MiB)],
+  ['empty arrays', line('*0\r', MiB / 2)],
+  ['a huge count', line('*99999999999999\r')],
+  ['unknown commands', line('a', MiB / 4)],
+  ['inline commands of short words', line(`PING${' a'.repeat(32_000)}`, 32)],
+  ['inline commands of escapes', line(`ECHO "${'\\n'.repeat(32_000)}"`, 32)],
+  ['empty arguments', command(() => ['SADD', 'k', ...copies(65_534, '')])],
+  ['a pipeline of INFO', line('INFO a', 30_000)],
+  ['a pipeline of COMMAND', line('COMMAND', 2_000)],
+  ['a pipeline of invalid timeouts', line('BLPOP k -1e4900', 10_000)],
+  ['a pipeline of failing writes', line('INCR k', 100_000), list(10_000)],
+  ['a pipeline of failing reads', text(() => `READONLY\n${'ZCOUNT k 0x1 a\n'.repeat(50_000)}`)],
+  ['a transaction of failing writes', transaction('ZPOPMIN k', queuedMax), list(10_000)],
+  ['a transaction of too many commands', transaction('INCR k', 100_000), list(10_000)],
+  ['COMMAND INFO', command(() => ['COMMAND', 'INFO', ...copies(52_000, 'SORT')])],
+  ['COMMAND DOCS', command(() => ['COMMAND', 'DOCS', ...names(52_000)])],
+];
+
+const bundles: readonly Row[] = [
+  ['bundle: missing arguments', proposal(() => rawBundleOf('010a', 500_000))],
+  ['bundle: truncated arguments', proposal(() => rawBundleOf('020a01', 340_000))],
+  ['bundle: failing writes', proposal(() => bundleOf(['ZPOPMIN', 'k'], 32_768)), list(10_000)],
+  ['bundle: 1,000,000 keys', proposal(() => bundleOf(['SUNIONSTORE', ...copies(1e6, '')]))],
+  ['bundle: new keys', proposal(() => bundleOf(['MSET', ...pairs(names(65_536), '')]))],
+  ['bundle: new sets', proposal(() => bundleOf({ multi: setCreations() }))],
+  ['bundle: new members', proposal(() => bundleOf(['SADD', 'k', ...names(131_071)]))],
+  [
+    'bundle: ranges of names',
+    proposal(() => bundleOf(['ZREMRANGEBYLEX', 'k', '[b', '[a'], 32_768)),
+    sortedSet(200_000),
+  ],
+  [
+    'bundle: estimates of undone transactions',
+    proposal(() => bundleOf({ multi: [lateFailure, ['LRANGE', 'k', '0', '-1']] }, 1_000)),
+    list(400_000),
+  ],
+  [
+    'bundle: undone FLUSHALLs',
+    proposal(() => bundleOf({ multi: [['FLUSHALL'], lateFailure] }, 5_000)),
+    keys(10_000),
+  ],
+  [
+    'bundle: undone APPENDs',
+    proposal(() => bundleOf({ multi: [['APPEND', 'k', 'a'], lateFailure] }, 1_000)),
+    // The next APPEND makes the server copy the string's fragments into one piece.
+    () => [...string(896 * 10_000)(), ...copies(10_011, ['APPEND', 'k', 'a'])],
+  ],
+  ['query: missing arguments', query(() => rawBundleOf('010a', 500_000))],
+  ['query: truncated arguments', query(() => rawBundleOf('020a01', 340_000))],
+  ['query: failing reads', query(() => bundleOf(['ZRANGE', 'k', '0', 'a'], 32_768))],
+  ['query: 1,000,000 keys', query(() => bundleOf(['SUNION', ...copies(1e6, '')]))],
+  ['query: 131,072 keys', query(() => bundleOf(['SUNION', ...copies(131_072, '')]))],
+  [
+    'query: 4,096 cheap queries',
+    query(() => bundleOf(['SRANDMEMBER', 'k', '-40']), 4_096),
+    set(100_000),
+  ],
+];
+
+function setCreations(): Words[] {
+  return names(queuedMax).map((key) => ['SADD', key, ...names(7)]);
+}
+
+const numbersAndPatterns: readonly Row[] = [
+  ['RESTORE of a list', command(() => ['RESTORE', 'k', '0', payloadOf('list', copies(49e4, ''))])],
+  ['RESTORE of a set', command(() => ['RESTORE', 'k', '0', payloadOf('set', names(110_000))])],
+  [
+    'RESTORE of a sorted set',
+    command(() => ['RESTORE', 'k', '0', payloadOf('zset', pairs(names(36_000), '0x1'))]),
+  ],
+  ['hexadecimal scores', command(() => ['ZADD', 'k', ...scored('0x1', names(27_000))])],
+  ['a score of 500,000 digits', command(() => ['ZADD', 'k', `0.${'1'.repeat(500_000)}`, 'a'])],
+  ['a cursor of 500,000 digits', command(() => ['SCAN', '0'.repeat(500_000)])],
+  ['huge long doubles', transaction('INCRBYFLOAT k 1e4900', 145)],
+  ['tiny long doubles', transaction('INCRBYFLOAT k 1e-4900', 290)],
+  ['long doubles', transaction('INCRBYFLOAT k 1e99', 8_000)],
+  ['KEYS with a slow pattern', line(`KEYS ${slowGlob}`), longKey],
+  ['a pipeline of slow patterns', line(`SCAN 0 MATCH ${slowGlob}`, 20), longKey],
+  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(110)}]`), longKey],
+  ['CONFIG GET with a long class', command(() => ['CONFIG', 'GET', `*[${'0'.repeat(500_000)}]`])],
+  ['PSUBSCRIBE', command(() => ['PSUBSCRIBE', ...names(3_000).map((name) => `*${name}`)])],
+];
+
+const collisions: readonly Row[] = [
+  ['MSET of integers', command(() => ['MSET', ...pairs(collidingIntegers(22_000), '')])],
+  ['SADD of integers', command(() => ['SADD', 'k', ...collidingIntegers(30_000)])],
+  ['BLPOP of integers', command(() => ['BLPOP', ...collidingIntegers(30_000), '0.01'])],
+  ['SUBSCRIBE to integers', command(() => ['SUBSCRIBE', ...collidingIntegers(30_000)])],
+  ['WATCH of integers', command(() => ['WATCH', ...collidingIntegers(5_000)])],
+  [
+    'MGET of long keys',
+    command(() => ['MGET', ...collidingLongKeys(31)]),
+    () => collidingLongKeys(1_000).map((key) => ['SET', key, '']),
+  ],
+  [
+    'DEL of keys with colliding FNV hashes',
+    command(() => ['DEL', ...fnvKeys()]),
+    () => [['MSET', ...pairs(fnvKeys(), '')]],
+  ],
+  ['ZADD of equal scores', command(() => ['ZADD', 'k', ...scored('0', names(30_000, 1e6))])],
+  ['ZUNIONSTORE of long members', line('ZUNIONSTORE other 1 k'), () => longMembers().slice(100)],
+  ['ZPOPMIN of long members', line('ZPOPMIN k 999'), longMembers],
+];
+
+const largeEffects: readonly Row[] = [
+  ['SETRANGE', transaction('SETRANGE k 33554431 a', 3)],
+  ['MGET of one key', command(() => ['MGET', ...copies(60_000, 'k')]), string(MiB)],
+  ['LCS', line('LCS k k'), string(4_200)],
+  ['SRANDMEMBER', line('SRANDMEMBER k -235000'), set(100_000)],
+  ['SRANDMEMBER beyond the limit', line('SRANDMEMBER k -9223372036854775807'), set(10_000)],
+  ['SPOP', line('SPOP k 120000'), set(130_000)],
+  ['SUNION of one key', line(`SUNION${' k'.repeat(20)}`), set(10_000)],
+  ['SUNION', line('SUNION k'), set(190_000)],
+  ['SUNIONSTORE', line('SUNIONSTORE other k'), set(120_000)],
+  ['ZUNIONSTORE', line('ZUNIONSTORE other 1 k'), sortedSet(40_000)],
+  ['ZPOPMIN', line('ZPOPMIN k 38000'), sortedSet(200_000)],
+  ['SORT', line('SORT k ALPHA STORE other'), list(40_000)],
+  ['SORT with many patterns', line(`SORT_RO k ALPHA${' GET *'.repeat(20)}`), list(10_000)],
+  ['COPY', line('COPY k other'), set(110_000)],
+  ['DUMP', line('DUMP k'), list(280_000)],
+  ['LRANGE', line('LRANGE k 0 -1'), list(1_100_000)],
+  ['KEYS', line('KEYS *'), keys(420_000)],
+  ['SUBSCRIBE', command(() => ['SUBSCRIBE', ...names(52_000)])],
+  ['BLPOP', command(() => ['BLPOP', ...names(52_000), '0.01'])],
+];
+
+export const serverTarget: Target<ServerGroup> = {
+  name: 'rsl-server',
+  start: ServerGroup.start,
+  requests: [...parsing, ...bundles, ...numbersAndPatterns, ...collisions, ...largeEffects].map(
+    ([name, encodeFor, data]) => ({
+      name,
+      async prepare(group) {
+        for (const words of data?.() ?? []) await group.store(words);
+        return encodeFor(group);
+      },
+    }),
+  ),
+};
