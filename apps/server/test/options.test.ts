@@ -82,6 +82,7 @@ test('omitted options take their defaults', async () => {
     snapshotFollowersOnly: false,
     snapshotEverySlots: 1_000_000,
     snapshotEveryBytes: 536_870_912,
+    snapshotEveryExecutionMs: 5_000,
     snapshotKeep: 2,
     snapshotAlarmBytes: 0,
     snapshotBytesPerSecond: 0,

@@ -11,6 +11,12 @@ export const defaultSnapshotsOptions = {
   /** Saves after executing slots that total this many bytes. 0 disables this trigger. */
   everyBytes: 512 * MiB,
   /**
+   * Saves after the state machine has spent this long executing slots, which bounds the time that a
+   * restart spends replaying them. If a save takes more than a quarter of this time, the interval
+   * grows to four times the duration of a save. 0 disables this trigger.
+   */
+  everyExecutionMs: 5_000,
+  /**
    * Saves after this much leader time: the time for which the group has had a leader, as recorded
    * in executed slots. Wall clocks do not affect it. 0 disables this trigger.
    */
@@ -63,6 +69,7 @@ export type NumericOptions = { readonly [K in keyof typeof defaultSnapshotsOptio
 const ranges: Readonly<Record<keyof NumericOptions, readonly [min: number, max: number]>> = {
   everySlots: [0, Number.MAX_SAFE_INTEGER],
   everyBytes: [0, Number.MAX_SAFE_INTEGER],
+  everyExecutionMs: [0, 2 ** 40],
   everyMs: [0, 2 ** 40],
   compareEverySlots: [0, Number.MAX_SAFE_INTEGER],
   compareEveryMs: [0, 2 ** 40],

@@ -79,6 +79,7 @@ async function start(folder: string) {
     // Turn off the periodic saves.
     everySlots: 0,
     everyBytes: 0,
+    everyExecutionMs: 0,
     onProgress({ kind }) {
       if (kind === 'loading') stats.loadStartMs ||= performance.now();
       if (kind !== 'loaded') return;

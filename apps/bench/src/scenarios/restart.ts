@@ -31,7 +31,7 @@ const timeoutMs = 60_000;
 const restartCount = 7;
 /** The log bytes between snapshots. Low enough that the first measurement has a snapshot. */
 const snapshotEveryBytes = 1 * MiB;
-const saveBySizeOnly = { everySlots: 0, everyBytes: snapshotEveryBytes };
+const saveBySizeOnly = { everySlots: 0, everyExecutionMs: 0, everyBytes: snapshotEveryBytes };
 const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));

@@ -67,6 +67,7 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
   const snapshots = withInternalOptions({
     everySlots: 0,
     everyBytes: 0,
+    everyExecutionMs: 0,
     keep: 1,
     spareSnapshots: 0,
   });

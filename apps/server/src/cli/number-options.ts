@@ -77,6 +77,13 @@ export const numberOptions = {
     defaultValue: defaultSnapshotsOptions.everyBytes,
     description: 'save a snapshot after this many bytes of commands (0 disables this trigger)',
   },
+  snapshotEveryExecutionMs: {
+    flags: '--snapshot-every-execution-ms <ms>',
+    min: 0,
+    max: 2 ** 40,
+    defaultValue: defaultSnapshotsOptions.everyExecutionMs,
+    description: 'save a snapshot after executing commands for this long (0 disables this trigger)',
+  },
   snapshotKeep: {
     flags: '--snapshot-keep <n>',
     min: 1,

@@ -207,6 +207,7 @@ function addStorageOptions(command: Command): void {
     command,
     'snapshotEverySlots',
     'snapshotEveryBytes',
+    'snapshotEveryExecutionMs',
     'snapshotKeep',
     'snapshotAlarmBytes',
     'snapshotBytesPerSecond',

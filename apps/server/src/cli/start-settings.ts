@@ -66,6 +66,7 @@ export interface StartSettings extends SecuritySettings {
   readonly window: number;
   readonly snapshotEverySlots: number;
   readonly snapshotEveryBytes: number;
+  readonly snapshotEveryExecutionMs: number;
   readonly snapshotKeep: number;
   readonly snapshotAlarmBytes: number;
   readonly snapshotBytesPerSecond: number;

@@ -163,6 +163,7 @@ function openNode(
 const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   store: { direct: settings.direct },
   everyBytes: settings.snapshotEveryBytes,
+  everyExecutionMs: settings.snapshotEveryExecutionMs,
   everySlots: settings.snapshotEverySlots,
   retainBytes: settings.retainBytes,
   retainSlots: settings.retainSlots,

@@ -45,6 +45,10 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.sessions.leaderTimeMs;
   }
 
+  get replayCostMs(): number {
+    return this.#runner.replayCostMs;
+  }
+
   lookUpSession(id: SessionId): SessionLookup {
     const session = this.#runner.sessions.find(id);
     if (session !== undefined) return { owner: session.owner };

@@ -37,7 +37,10 @@ export interface SnapshotExecutionState {
 export type ExecutingMachine = Pick<
   StateMachine,
   'backlog' | 'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
->;
+> & {
+  /** The total time spent executing slots, if it is measured. */
+  readonly executionMs?: number;
+};
 
 /** The result hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
 const skippedSlotHash = 1;
@@ -94,6 +97,11 @@ export class StateMachineRunner {
    */
   get #appliedThrough(): Slot {
     return this.stored.appliedThrough;
+  }
+
+  /** The total time spent executing slots that a restart would have to execute again. */
+  get replayCostMs(): number {
+    return this.stored.resumesAfterRestart ? 0 : (this.#machine.executionMs ?? 0);
   }
 
   get settings(): GroupSettings {

@@ -48,6 +48,11 @@ export class StoredState {
   status: StoredStateStatus;
   /** The last slot that the state includes, but that neither the log nor a peer has. 0 if none. */
   lastLostSlot: Slot = 0;
+  /**
+   * True if a restart is expected to use the stored state instead of executing its slots again. A
+   * state without a history is rebuilt at every start, but an empty state has no history yet.
+   */
+  readonly resumesAfterRestart: boolean;
 
   /** `group` is the group's name. `position` is undefined for a machine without `open`. */
   constructor(group = '', position?: OpenedPosition) {
@@ -55,6 +60,7 @@ export class StoredState {
     this.position = position ?? { slot: 0 };
     if (position === undefined) this.status = 'in-memory';
     else this.status = position.slot === 0 ? 'empty' : 'untrusted';
+    this.resumesAfterRestart = this.status === 'empty' || position?.history !== undefined;
   }
 
   /**

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
 import { silentLogger } from '../system/silent-logger.ts';
-import type { Batch, StateMachine } from '../ports/state-machine.ts';
+import type { Batch } from '../ports/state-machine.ts';
 import { Counters } from './counters.ts';
 import { commandsPerSample, InstrumentedStateMachine, Metrics } from './metrics.ts';
 import { Histogram } from './histogram.ts';
@@ -123,15 +123,23 @@ test('warns on a tick about a stalled log, but not about one that makes progress
   expect(warnings).toEqual([{ slow: 'append', ms: 600, outstanding: true, suppressed: 0 }]);
 });
 
-test('measures live slots but not replayed ones', () => {
-  const { clock, metrics, snapshot, wait, warnings } = setUp();
-  const machine = { execute: () => void wait(60) } as unknown as StateMachine;
-  const instrumented = new InstrumentedStateMachine(machine, clock, metrics);
-  const batch = { slot: 5, live: true, count: 3, bytes: new Uint8Array(90) } as unknown as Batch;
+test('times all slots with two clock reads each, but records only live ones', () => {
+  const { clock, clockReads, metrics, snapshot, wait, warnings } = setUp();
+  const machine = { execute: () => void wait(40), endSlot: () => void wait(20) };
+  const instrumented = new InstrumentedStateMachine(machine as never, clock, metrics);
   const results = { isWanted: () => false, push() {}, recordError() {} };
-  instrumented.execute({ ...batch, live: false } as Batch, results);
-  instrumented.execute(batch, results);
-  instrumented.execute({ ...batch, count: 0, bytes: new Uint8Array(32) } as Batch, results);
+  const executeSlot = (changes: Partial<Batch>): void => {
+    const batch = { slot: 5, live: true, count: 3, bytes: new Uint8Array(90), ...changes } as Batch;
+    instrumented.execute(batch, results);
+    instrumented.endSlot(batch);
+    wait(100);
+  };
+  const readsBefore = clockReads();
+  executeSlot({ live: false });
+  expect(clockReads() - readsBefore).toBe(2);
+  executeSlot({});
+  executeSlot({ count: 0, bytes: new Uint8Array(32) });
+  expect(instrumented.executionMs).toBe(180);
   const { executeUs, batchCommands, batchBytes } = snapshot();
   expect(executeUs.count).toBe(2);
   expect(batchCommands).toMatchObject({ count: 1, max: 3 });

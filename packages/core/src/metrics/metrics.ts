@@ -129,8 +129,7 @@ export class Metrics {
     this.#warnings.checkCommandSize(bytes, bytesMax);
   }
 
-  onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {
-    const ms = this.#clock.nowMs() - startedMs;
+  onExecuted(slot: Slot, ms: number, commands: number, bytes: number): void {
     this.#histograms.executeUs.record(1_000 * ms);
     this.#warnings.checkExecute(slot, ms);
     if (commands === 0) return;
@@ -237,11 +236,19 @@ class ProposalTimes {
   }
 }
 
-/** Wraps the user's state machine and times each slot, except during log replay. */
+/**
+ * Wraps the user's state machine and times each slot, from the start of `execute` to the end of
+ * `endSlot`. The metrics omit the slots of a log replay.
+ */
 export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'save'> {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
+  #startedMs = 0;
+  #commands = 0;
+  #bytes = 0;
+  /** The total time that all slots have taken, including those of a log replay. */
+  executionMs = 0;
 
   constructor(machine: StateMachine, clock: Clock, metrics: Metrics) {
     this.#machine = machine;
@@ -250,12 +257,11 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    if (!batch.live) return this.#machine.execute(batch, results);
-    const startedMs = this.#clock.nowMs();
+    this.#startedMs = this.#clock.nowMs();
     this.#machine.execute(batch, results);
     // A state machine that packs several operations into one command reports its own count.
-    const commands = this.#machine.lastBatchCommands ?? batch.count;
-    this.#metrics.onExecuted(batch.slot, startedMs, commands, batch.bytes.length);
+    this.#commands = this.#machine.lastBatchCommands ?? batch.count;
+    this.#bytes = batch.bytes.length;
   }
 
   get version(): number {
@@ -280,5 +286,8 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
 
   endSlot(context: SlotContext): void {
     this.#machine.endSlot?.(context);
+    const ms = this.#clock.nowMs() - this.#startedMs;
+    this.executionMs += ms;
+    if (context.live) this.#metrics.onExecuted(context.slot, ms, this.#commands, this.#bytes);
   }
 }

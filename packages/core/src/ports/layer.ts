@@ -190,6 +190,12 @@ export interface ReplicatedState {
    */
   readonly leaderTimeMs: number;
   /**
+   * The time that the state machine has spent executing slots since this replica started, including
+   * the log replay. It differs between replicas, and never decreases. It stays 0 for a state
+   * machine that resumes from its own stored state, because a restart does not repeat that work.
+   */
+  readonly replayCostMs: number;
+  /**
    * False while the state does not correspond to `executedThrough`. That happens during a load, and
    * while a state machine that persists its own state has already applied later slots.
    */

@@ -5,6 +5,7 @@ import { type SavePolicyOptions, SavePolicy } from './save-policy.ts';
 
 const disabled: SavePolicyOptions = {
   everyBytes: 0,
+  everyExecutionMs: 0,
   everyMs: 0,
   everySlots: 0,
   followersOnly: false,
@@ -16,7 +17,7 @@ const createPolicy = (options: Partial<SavePolicyOptions>): SavePolicy =>
 function collectSaves(policy: SavePolicy, slots: number, bytes = 10): number[] {
   const saves: number[] = [];
   for (let slot = 1; slot <= slots; slot += 1) {
-    policy.onExecuted(slot, bytes, 1_000 + slot);
+    policy.onExecuted(slot, bytes, 1_000 + slot, /* executionMs */ slot);
     if (!policy.isDue) continue;
     policy.restartIntervals(slot, 1_000 + slot);
     saves.push(slot);
@@ -40,16 +41,16 @@ describe('save triggers', () => {
 
   test('ignores leader time before the first executed slot', () => {
     const policy = createPolicy({ everyMs: 1_000 });
-    policy.onExecuted(1, 1, 1_700_000_000_500);
+    policy.onExecuted(1, 1, 1_700_000_000_500, 0);
     expect(policy.isDue).toBe(false);
-    policy.onExecuted(2, 1, 1_700_000_001_000);
+    policy.onExecuted(2, 1, 1_700_000_001_000, 0);
     expect(policy.isDue).toBe(true);
   });
 
   test('a save stays due until it happens', () => {
     const policy = createPolicy({ everySlots: 10 });
     for (const slot of [10, 11, 12]) {
-      policy.onExecuted(slot, 1, slot);
+      policy.onExecuted(slot, 1, slot, 0);
       expect(policy.isDue).toBe(true);
     }
     policy.restartIntervals(12, 12);
@@ -59,9 +60,9 @@ describe('save triggers', () => {
   test('counts intervals from a loaded snapshot, not from the first slot', () => {
     const policy = createPolicy({ everySlots: 100, everyMs: 100 });
     policy.restartIntervals(1_050, 5_050);
-    policy.onExecuted(1_051, 1, 5_051);
+    policy.onExecuted(1_051, 1, 5_051, 0);
     expect(policy.isDue).toBe(false);
-    policy.onExecuted(1_100, 1, 5_099);
+    policy.onExecuted(1_100, 1, 5_099, 0);
     expect(policy.isDue).toBe(true);
   });
 
@@ -78,13 +79,43 @@ describe('save triggers', () => {
 
   test('with followersOnly, a leader skips saves only if it has followers', () => {
     const policy = createPolicy({ everySlots: 1, followersOnly: true });
-    policy.onExecuted(1, 1, 1);
+    policy.onExecuted(1, 1, 1, 0);
     policy.setLeader(true);
     expect(policy.isDue).toBe(true);
     policy.stagger(0, 3);
     expect(policy.isDue).toBe(false);
     policy.setLeader(false);
     expect(policy.isDue).toBe(true);
+  });
+});
+
+describe('the trigger on execution time', () => {
+  const savesAfter = (...durationsMs: number[]): number[] => {
+    const policy = createPolicy({ everyExecutionMs: 100 });
+    for (const ms of durationsMs) policy.onSnapshotDuration(ms);
+    return collectSaves(policy, 4_000).slice(0, 2);
+  };
+
+  test('keeps its interval while saves are fast', () => {
+    expect(savesAfter()).toEqual([100, 200]);
+    expect(savesAfter(25)).toEqual([100, 200]);
+  });
+
+  test('leaves slow saves at most a quarter of the time', () => {
+    expect(savesAfter(150)).toEqual([600, 1_200]);
+    expect(savesAfter(500, 500)).toEqual([2_000, 4_000]);
+  });
+
+  test('recovers from a pause of the process during a save', () => {
+    const dayMs = 86_400_000;
+    expect(savesAfter(dayMs)).toEqual([800, 1_600]);
+    expect(savesAfter(dayMs, 1)).toEqual([100, 200]);
+  });
+
+  test('stays disabled after a slow save', () => {
+    const policy = createPolicy({});
+    policy.onSnapshotDuration(10);
+    expect(collectSaves(policy, 1_000)).toEqual([]);
   });
 });
 

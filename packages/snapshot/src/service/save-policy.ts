@@ -1,6 +1,6 @@
 /**
- * Decides when a snapshot is due. Intervals are measured in slots, in bytes, and in leader time
- * (how long the group has had a leader).
+ * Decides when a snapshot is due. Intervals are measured in slots, in bytes, in execution time (how
+ * long the state machine has worked), and in leader time (how long the group has had a leader).
  *
  * Saves are staggered, so that the members do not all save at once. With three members and
  * `everySlots: 300`, one saves at slots 100, 400, …, another at 200, 500, …, and the third at 300,
@@ -12,8 +12,19 @@ import type { SaveOptions } from './save-options.ts';
 
 export type SavePolicyOptions = Pick<
   SaveOptions,
-  'everyBytes' | 'everyMs' | 'everySlots' | 'followersOnly'
+  'everyBytes' | 'everyExecutionMs' | 'everyMs' | 'everySlots' | 'followersOnly'
 >;
+
+/**
+ * The interval of execution time is at least this many times the duration of a save. Otherwise a
+ * busy replica with a large state would save continuously.
+ */
+const executionPerSaveMin = 4;
+/**
+ * One slow save multiplies that interval by at most this factor, because the process may only have
+ * been paused during the save.
+ */
+const intervalGrowthMax = 8;
 
 /** Fires once per interval of a growing value: the slot number or the leader time. */
 class IntervalTrigger {
@@ -52,14 +63,53 @@ class IntervalTrigger {
   }
 }
 
+/**
+ * Fires when an amount that each member counts for itself, bytes or execution time, has reached the
+ * interval since the last save.
+ */
+class AmountTrigger {
+  interval: number;
+  #amount = 0;
+  /** Only the first interval needs staggering, because later ones count from the last save. */
+  #firstIntervalShare = 1;
+  #isFirstInterval = true;
+
+  constructor(interval: number) {
+    this.interval = interval;
+  }
+
+  stagger(index: number, memberCount: number): void {
+    this.#firstIntervalShare = (index + 1) / memberCount;
+  }
+
+  add(amount: number): void {
+    this.#amount += amount;
+  }
+
+  onSaved(): void {
+    // Stay in the first interval if nothing has executed yet, as when loading at startup.
+    if (this.#amount > 0) this.#isFirstInterval = false;
+    this.#amount = 0;
+  }
+
+  staggerAgain(): void {
+    this.#isFirstInterval = true;
+  }
+
+  get isDue(): boolean {
+    const share = this.#isFirstInterval ? this.#firstIntervalShare : 1;
+    return this.interval > 0 && this.#amount >= this.interval * share;
+  }
+}
+
 export class SavePolicy {
   readonly #options: SavePolicyOptions;
   readonly #slotTrigger: IntervalTrigger;
   readonly #timeTrigger: IntervalTrigger;
-  #bytesSinceSave = 0;
-  #bytesThreshold: number;
-  #isPastFirstByteInterval = false;
-  #memberIndex = 0;
+  readonly #byteTrigger: AmountTrigger;
+  readonly #executionTrigger: AmountTrigger;
+  /** The state machine's total execution time, as of the last executed slot. */
+  #executionMs = 0;
   #memberCount = 1;
   #isLeader = false;
   #isPaused = false;
@@ -73,7 +123,8 @@ export class SavePolicy {
     this.#slotTrigger = new IntervalTrigger(options.everySlots);
     this.#timeTrigger = new IntervalTrigger(options.everyMs);
     this.#slotTrigger.onSaved(/* slot */ 0);
-    this.#bytesThreshold = options.everyBytes;
+    this.#byteTrigger = new AmountTrigger(options.everyBytes);
+    this.#executionTrigger = new AmountTrigger(options.everyExecutionMs);
   }
 
   /** Offsets this member's saves by `index / memberCount` of an interval. */
@@ -82,13 +133,11 @@ export class SavePolicy {
       () => index >= 0 && index < memberCount,
       'policy-1: the member index is within the member count',
     );
-    this.#memberIndex = index;
     this.#memberCount = memberCount;
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
-    if (this.#isPastFirstByteInterval) return;
-    // Only the first byte threshold needs staggering, because later ones count from the last save.
-    this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
+    this.#byteTrigger.stagger(index, memberCount);
+    this.#executionTrigger.stagger(index, memberCount);
   }
 
   setLeader(isLeader: boolean): void {
@@ -99,22 +148,28 @@ export class SavePolicy {
     this.#isPaused = isPaused;
   }
 
-  onExecuted(slot: Slot, bytes: number, leaderTimeMs: number): void {
+  /** `bytes` is the size of this slot, and the two times are running totals. */
+  onExecuted(slot: Slot, bytes: number, leaderTimeMs: number, executionMs: number): void {
     this.#slotTrigger.advance(slot);
     this.#timeTrigger.advance(leaderTimeMs);
-    this.#bytesSinceSave += bytes;
+    this.#byteTrigger.add(bytes);
+    this.#executionTrigger.add(executionMs - this.#executionMs);
+    this.#executionMs = executionMs;
+  }
+
+  /** Adapts the interval of execution time to how long a save, a download or a load has taken. */
+  onSnapshotDuration(ms: number): void {
+    const trigger = this.#executionTrigger;
+    const affordableMs = Math.min(executionPerSaveMin * ms, intervalGrowthMax * trigger.interval);
+    trigger.interval = Math.max(this.#options.everyExecutionMs, affordableMs);
   }
 
   /** Called when a save starts, and when a snapshot is loaded. */
   restartIntervals(slot: Slot, leaderTimeMs: number): void {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(leaderTimeMs);
-    // Keep the staggered threshold if nothing has executed yet, as when loading at startup.
-    if (this.#bytesSinceSave > 0) {
-      this.#isPastFirstByteInterval = true;
-      this.#bytesThreshold = this.#options.everyBytes;
-    }
-    this.#bytesSinceSave = 0;
+    this.#byteTrigger.onSaved();
+    this.#executionTrigger.onSaved();
     this.#isSnapshotMissing = false;
     this.#isNeededByPeer = false;
     this.#isSpaceNeeded = false;
@@ -127,8 +182,8 @@ export class SavePolicy {
    */
   onRequestedSave(slot: Slot, leaderTimeMs: number): void {
     this.restartIntervals(slot, leaderTimeMs);
-    this.#isPastFirstByteInterval = false;
-    this.stagger(this.#memberIndex, this.#memberCount);
+    this.#byteTrigger.staggerAgain();
+    this.#executionTrigger.staggerAgain();
   }
 
   markSnapshotMissing(): void {
@@ -152,14 +207,31 @@ export class SavePolicy {
     return this.#isSpaceNeeded;
   }
 
+  /** True if a restart would spend too long replaying the slots since the last save. */
+  get isReplayTooLong(): boolean {
+    return this.#executionTrigger.isDue;
+  }
+
   get isDue(): boolean {
     if (this.#isPaused) return false;
     if (this.#isSpaceNeeded) return true;
     if (this.#isNeededByPeer) return true;
-    const { everyBytes, followersOnly } = this.#options;
-    if (followersOnly && this.#isLeader && this.#memberCount > 1) return false;
+    if (this.#leavesSavesToFollowers) return false;
     if (this.#isSnapshotMissing) return true;
     if (this.#slotTrigger.isDue || this.#timeTrigger.isDue) return true;
-    return everyBytes > 0 && this.#bytesSinceSave >= this.#bytesThreshold;
+    return this.#byteTrigger.isDue || this.isReplayTooLong;
+  }
+
+  /** True if this leader should shorten its replay by downloading a follower's snapshot. */
+  get isDownloadDue(): boolean {
+    return this.#leavesSavesToFollowers && !this.#isPaused && this.isReplayTooLong;
+  }
+
+  onDownloadStarted(): void {
+    this.#executionTrigger.onSaved();
+  }
+
+  get #leavesSavesToFollowers(): boolean {
+    return this.#options.followersOnly && this.#isLeader && this.#memberCount > 1;
   }
 }

@@ -251,7 +251,7 @@ export class SnapshotSaver {
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, startupMembership, policy, state } = this.#context;
     const { membership, stopSlot } = appliedMembership;
-    const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded;
+    const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded && !policy.isReplayTooLong;
     if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
     return startupMembership && membershipAppliesToSave(startupMembership, position)
@@ -281,7 +281,7 @@ export class SnapshotSaver {
     try {
       const meta = existing ?? (await this.#write(save));
       const location = catalog.store.locationOf(meta);
-      if (existing === undefined) this.#reportSaved(meta, location, clock.nowMs() - startMs);
+      if (existing === undefined) this.#onSaved(meta, location, clock.nowMs() - startMs);
       for (const { resolve } of waiters) resolve({ meta, location });
     } catch (cause) {
       const nowMs = clock.nowMs();
@@ -322,9 +322,10 @@ export class SnapshotSaver {
     return meta;
   }
 
-  #reportSaved(meta: SnapshotMeta, location: string, ms: number): void {
-    const { logger, reporter } = this.#context;
+  #onSaved(meta: SnapshotMeta, location: string, ms: number): void {
+    const { logger, policy, reporter } = this.#context;
     const { bytes, slot } = meta;
+    policy.onSnapshotDuration(ms);
     logger.info({ slot, bytes, location, ms: Math.round(ms) }, 'snapshot saved');
     reporter.report({ kind: 'saved', meta, location, ms });
   }

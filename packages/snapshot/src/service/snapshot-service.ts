@@ -106,8 +106,12 @@ export class SnapshotService implements ApplicationLayer {
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
     const { alarms, catalog, loader, space } = this.#components;
+    const { clock } = this.#context;
+    const startMs = clock.nowMs();
     const result = await loader.loadNewest(firstSlot, replica);
     if (result.kind === 'loaded') {
+      // Until the first save, the load is the only measure of what this state costs to save.
+      this.#policy.onSnapshotDuration(clock.nowMs() - startMs);
       this.#onLoaded(result.meta, replica);
       const { membership } = result.meta;
       if (membership.number !== emptyMembership.number) replica.setMembership(membership);
@@ -125,11 +129,26 @@ export class SnapshotService implements ApplicationLayer {
   onExecuted(slot: Slot, value: Value): void {
     const { hasher, replica, saver } = this.#startedComponents;
     this.#countReplayed(slot, value.bytes.length);
-    this.#policy.onExecuted(slot, value.bytes.length, replica.state.leaderTimeMs);
+    const { leaderTimeMs, replayCostMs } = replica.state;
+    this.#policy.onExecuted(slot, value.bytes.length, leaderTimeMs, replayCostMs);
     this.#appliedMembership.onExecuted(slot, value);
     hasher.onExecuted(slot);
     if (replica.state.isSnapshotRequested) saver.onSaveRequested();
     saver.saveIfDue();
+    if (this.#policy.isDownloadDue) void this.#downloadInsteadOfSaving();
+  }
+
+  /** If this fails, or no follower has a newer snapshot, the next interval brings another try. */
+  async #downloadInsteadOfSaving(): Promise<void> {
+    const { clock, logger } = this.#context;
+    const startMs = clock.nowMs();
+    this.#policy.onDownloadStarted();
+    try {
+      const fetched = await this.fetchNow();
+      if (fetched !== undefined) this.#policy.onSnapshotDuration(clock.nowMs() - startMs);
+    } catch (err) {
+      logger.debug({ err }, "failed to download a follower's snapshot");
+    }
   }
 
   onRequest(layerRequest: LayerRequest): void {

@@ -16,7 +16,7 @@ const ids = [...sourceIds, followerId];
 /** The size of each replica's cache of recent log values. */
 const cacheBytesMax = 64 * 1024;
 /** Saving is not being measured, so replicas save snapshots only on request, at full speed. */
-const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
+const manualSaves = { everySlots: 0, everyBytes: 0, everyExecutionMs: 0, saveBytesPerSecondMax: 0 };
 
 /** The proxies between the follower and one source. Either side may dial, so there are two. */
 interface ProxyPair {
