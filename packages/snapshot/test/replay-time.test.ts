@@ -80,7 +80,7 @@ test('a member that restarts more often than it saves does not lose count', asyn
   expect(newestSlotOf(3)).toBe(intervalSlots);
 });
 
-test('a member without a snapshot saves after a long replay, even if the group is idle', async () => {
+test('a member without a snapshot saves after a long replay, even in an idle group', async () => {
   await startGroup({ snapshots: { everyExecutionMs: 0 } });
   await group.proposeCommands(intervalSlots + 5);
   await idleFor(2_000);
