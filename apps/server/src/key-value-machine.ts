@@ -10,12 +10,10 @@ import {
   type SlotContext,
   type StateMachine,
 } from '@rsl/core';
-import { bundleRoleOf } from './bundle/bundle-role.ts';
-import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
 import { narrowToNextCommand } from './bundle/framing.ts';
-import { isReadOnlyBundle } from './bundle/read-only.ts';
+import { inspectBundle } from './bundle/inspect-bundle.ts';
 import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesNeededFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
@@ -89,15 +87,11 @@ export class KeyValueMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    const cursor = this.#proposalCursor.reset(bytes, start, end);
-    cursor.readByte(); // The RESP version.
-    return bundleVersionOf(cursor);
+    return inspectBundle(this.#proposalCursor.reset(bytes, start, end)).version;
   }
 
   commandRole(bundle: Uint8Array): Role {
-    const cursor = this.#proposalCursor.reset(bundle, 0, bundle.length);
-    cursor.readByte(); // The RESP version.
-    return bundleRoleOf(cursor);
+    return inspectBundle(this.#proposalCursor.reset(bundle, 0, bundle.length)).role;
   }
 
   queryRole(bundle: Uint8Array): Role {
@@ -157,10 +151,10 @@ export class KeyValueMachine implements StateMachine {
   /** Executes a read-only bundle from @rsl/client, and returns its RESP-encoded replies. */
   query(bundle: Uint8Array): Uint8Array {
     const cursor = new Cursor().reset(bundle, 0, bundle.length);
-    const version = cursor.readByte() === 3 ? 3 : 2;
-    if (!isReadOnlyBundle(cursor)) throw new Error('a query must be read-only; propose it instead');
+    if (!inspectBundle(cursor).isReadOnly)
+      throw new Error('a query must be read-only; propose it instead');
     const writer = this.#queryWriter;
-    writer.version = version;
+    writer.version = bundle[0] === 3 ? 3 : 2;
     cursor.offset = 1; // Rewind to just after the RESP version.
     const idleMs = performance.now() - this.#lastQueryEndMs;
     this.#queryMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));

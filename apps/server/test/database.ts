@@ -73,7 +73,7 @@ export function bundleOf(...commands: readonly (string | readonly string[])[]): 
   for (const command of commands) {
     const target = typeof command === 'string' ? bundle : new BundleWriter(2, 0);
     for (const line of [command].flat()) target.add(...parseStateCommand(line.split(' ')));
-    if (target !== bundle) bundle.addExec(new Map([['watched', 0]]), target);
+    if (target !== bundle) bundle.addExec([['watched', 0]], target);
   }
   return bundle.bytes;
 }

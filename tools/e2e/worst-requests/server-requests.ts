@@ -43,6 +43,12 @@ function bundleOf(input: Command, count = 1): Uint8Array {
 }
 const rawBundleOf = (hex: string, count: number): Uint8Array =>
   Buffer.from(`02${hex.repeat(count)}`, 'hex');
+/** Encodes a command with 2^20 − 2^14 empty arguments, which the codec would refuse. */
+function manyKeysOf(name: string): Uint8Array {
+  const [version = 0, , id = 0] = bundleOf([name, '', '']);
+  const length = [0x81, 0x80, 0x3f];
+  return Buffer.concat([Uint8Array.of(version, ...length, id), Buffer.alloc(MiB - 2 ** 14)]);
+}
 const proposal = (bundle: () => Uint8Array) => (group: ServerGroup) =>
   group.overSession('propose', bundle());
 const query =
@@ -53,7 +59,11 @@ const query =
 /** Encodes a payload for RESTORE. It must have from 2^14 to 2^21 − 1 short strings. */
 function payloadOf(type: string, strings: Words): string {
   const { length } = strings;
-  const count = String.fromCharCode((length & 127) | 128, ((length >> 7) & 127) | 128, length >> 14);
+  const count = String.fromCharCode(
+    (length & 127) | 128,
+    ((length >> 7) & 127) | 128,
+    length >> 14,
+  );
   const prefixed = (item: string): string => String.fromCharCode(item.length) + item;
   const body = `RSL\x01${prefixed(type)}${count}${strings.map(prefixed).join('')}`;
   const bytes = Buffer.from(`${body}\0\0\0\0`, 'latin1');
@@ -103,14 +113,14 @@ const parsing: readonly Row[] = [
 const bundles: readonly Row[] = [
   ['bundle: missing arguments', proposal(() => rawBundleOf('010a', 500_000))],
   ['bundle: truncated arguments', proposal(() => rawBundleOf('020a01', 340_000))],
-  ['bundle: failing writes', proposal(() => bundleOf(['ZPOPMIN', 'k'], 32_768)), list(10_000)],
-  ['bundle: 1,000,000 keys', proposal(() => bundleOf(['SUNIONSTORE', ...copies(1e6, '')]))],
+  ['bundle: failing writes', proposal(() => bundleOf(['ZPOPMIN', 'k'], 16_384)), list(10_000)],
+  ['bundle: 1,000,000 keys', proposal(() => manyKeysOf('SUNIONSTORE'))],
   ['bundle: new keys', proposal(() => bundleOf(['MSET', ...pairs(names(65_536), '')]))],
   ['bundle: new sets', proposal(() => bundleOf({ multi: setCreations() }))],
   ['bundle: new members', proposal(() => bundleOf(['SADD', 'k', ...names(131_071)]))],
   [
     'bundle: ranges of names',
-    proposal(() => bundleOf(['ZREMRANGEBYLEX', 'k', '[b', '[a'], 32_768)),
+    proposal(() => bundleOf(['ZREMRANGEBYLEX', 'k', '[b', '[a'], 16_384)),
     sortedSet(200_000),
   ],
   [
@@ -131,8 +141,8 @@ const bundles: readonly Row[] = [
   ],
   ['query: missing arguments', query(() => rawBundleOf('010a', 500_000))],
   ['query: truncated arguments', query(() => rawBundleOf('020a01', 340_000))],
-  ['query: failing reads', query(() => bundleOf(['ZRANGE', 'k', '0', 'a'], 32_768))],
-  ['query: 1,000,000 keys', query(() => bundleOf(['SUNION', ...copies(1e6, '')]))],
+  ['query: failing reads', query(() => bundleOf(['ZRANGE', 'k', '0', 'a'], 16_384))],
+  ['query: 1,000,000 keys', query(() => manyKeysOf('SUNION'))],
   ['query: 131,072 keys', query(() => bundleOf(['SUNION', ...copies(131_072, '')]))],
   [
     'query: 4,096 cheap queries',

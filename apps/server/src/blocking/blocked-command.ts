@@ -15,7 +15,7 @@ const nullReplies = [nullArrayByVersion[2], nullArrayByVersion[3], Buffer.from('
 /** The longest delay that `setTimeout` supports. With a longer delay, the timer fires at once. */
 const timerMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead per key: a string header and a queue of waiters. */
-const keyOverheadBytes = 320;
+const keyOverheadBytes = 360;
 /** Room for the RESP version and the length that precede an encoded command. */
 const bundleHeaderBytesMax = 8;
 

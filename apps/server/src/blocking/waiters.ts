@@ -9,6 +9,7 @@
  */
 import { type Replica, isRslError } from '@rsl/core';
 import type { KeyValueMachine } from '../key-value-machine.ts';
+import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
 import type { KeyObserver } from '../state/keyspace.ts';
 import type { BlockingRequest } from '../state-commands/command.ts';
 import { Claims, encodeClaim } from './claims.ts';
@@ -28,13 +29,19 @@ export interface Waiter {
   fail(error: unknown): void;
 }
 
+interface Queue {
+  readonly key: string;
+  /** In order of arrival. */
+  readonly waiters: Set<Waiter>;
+}
+
 export class Waiters implements KeyObserver {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #timeoutMs: number;
   readonly #all = new Set<Waiter>();
-  readonly #queues = new Map<string, Set<Waiter>>();
-  readonly #changedKeys = new Set<string>();
+  readonly #queues = new Map<IndexKey, Queue>();
+  readonly #changedQueues = new Set<Queue>();
   readonly #claims = new Claims((key) => this.onChanged(key));
   /** The waiters that have a claim in flight. */
   readonly #claimants = new Set<Waiter>();
@@ -61,7 +68,10 @@ export class Waiters implements KeyObserver {
   add(waiter: Waiter): void {
     this.#all.add(waiter);
     for (const key of waiter.request.keys) {
-      this.#queues.set(key, (this.#queues.get(key) ?? new Set<Waiter>()).add(waiter));
+      const indexKey = indexKeyOf(key);
+      const queue = this.#queues.get(indexKey) ?? { key, waiters: new Set() };
+      queue.waiters.add(waiter);
+      this.#queues.set(indexKey, queue);
     }
     this.#scheduleQuorumCheck();
   }
@@ -70,9 +80,9 @@ export class Waiters implements KeyObserver {
   remove(waiter: Waiter): void {
     this.#all.delete(waiter);
     for (const key of waiter.request.keys) {
-      const queue = this.#queues.get(key);
-      queue?.delete(waiter);
-      if (queue?.size === 0) this.#queues.delete(key);
+      const waiters = this.#waitersOf(key);
+      waiters?.delete(waiter);
+      if (waiters?.size === 0) this.#queues.delete(indexKeyOf(key));
       else this.onChanged(key);
     }
   }
@@ -80,7 +90,7 @@ export class Waiters implements KeyObserver {
   /** True if an attempt by a new waiter could take an item that should go to an earlier waiter. */
   isContended(request: BlockingRequest): boolean {
     for (const key of request.keys) {
-      const waitersAhead = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
+      const waitersAhead = (this.#waitersOf(key)?.size ?? 0) + Number(this.#claims.has(key));
       // If this key has an item to spare, the attempt takes it and never reaches the later keys.
       if (this.#itemCount(request, key) > waitersAhead) return false;
       if (waitersAhead > 0) return true;
@@ -96,17 +106,18 @@ export class Waiters implements KeyObserver {
   }
 
   onChanged(key: string): void {
-    if (!this.#queues.has(key)) return;
+    const queue = this.#queues.get(indexKeyOf(key));
+    if (queue === undefined) return;
     // Defer the wake-up. Waiters must not see a half-executed transaction, or propose while a slot
     // executes.
-    if (this.#changedKeys.size === 0) queueMicrotask(() => this.#wakeForChangedKeys());
-    this.#changedKeys.add(key);
+    if (this.#changedQueues.size === 0) queueMicrotask(() => this.#wakeForChangedKeys());
+    this.#changedQueues.add(queue);
   }
 
   /** Called when a blocking command of any server has taken an item from `key`. */
   onServed(key: string): void {
     this.#claims.delete(key);
-    const [first] = this.#queues.get(key) ?? [];
+    const [first] = this.#waitersOf(key) ?? [];
     if (first !== undefined) first.missedItemCount++;
     this.onChanged(key);
   }
@@ -117,7 +128,11 @@ export class Waiters implements KeyObserver {
 
   /** Called when a snapshot has replaced all keys. */
   onLoaded(): void {
-    for (const key of this.#queues.keys()) this.onChanged(key);
+    for (const { key } of this.#queues.values()) this.onChanged(key);
+  }
+
+  #waitersOf(key: string): Set<Waiter> | undefined {
+    return this.#queues.get(indexKeyOf(key))?.waiters;
   }
 
   #itemCount(request: BlockingRequest, key: string): number {
@@ -125,9 +140,9 @@ export class Waiters implements KeyObserver {
   }
 
   #wakeForChangedKeys(): void {
-    const keys = [...this.#changedKeys];
-    this.#changedKeys.clear();
-    for (const key of keys) this.#wake(key);
+    const queues = [...this.#changedQueues];
+    this.#changedQueues.clear();
+    for (const { key } of queues) this.#wake(key);
   }
 
   /**
@@ -139,7 +154,7 @@ export class Waiters implements KeyObserver {
     const value = this.#machine.keyspace.find(key)?.value;
     if (value === undefined) return this.#claimIfLosing(key);
     let reserved = 0;
-    for (const waiter of this.#queues.get(key) ?? []) {
+    for (const waiter of this.#waitersOf(key) ?? []) {
       const itemCount = waiter.request.countItems(value);
       if (itemCount === 0) continue; // The waiter needs a value of another type.
       if (reserved >= itemCount) return;
@@ -152,7 +167,7 @@ export class Waiters implements KeyObserver {
   }
 
   #claimIfLosing(key: string): void {
-    const [first] = this.#queues.get(key) ?? [];
+    const [first] = this.#waitersOf(key) ?? [];
     if (first === undefined || !first.isWaiting || first.missedItemCount < missesBeforeClaim)
       return;
     if (this.#claimants.has(first) || !this.#claims.canAdd(key, first.sinceSlot)) return;

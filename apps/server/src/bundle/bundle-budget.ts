@@ -17,6 +17,8 @@ export class BundleBudget {
   /** The values of `steps` and `replyBytes` when the current command or transaction began. */
   #stepsBefore = 0;
   #replyBytesBefore = 0;
+  /** The work of estimating the current command or transaction before it began. */
+  #estimationSteps = 0;
   #freeStepsLeft = 0;
   #cheapStepsLeft = 0;
   #meter = new WorkMeter();
@@ -36,7 +38,7 @@ export class BundleBudget {
     cheapSteps: number,
     replyBytesMax: number = workLimits.replyBytesMax,
   ): void {
-    this.steps = 0;
+    this.steps = this.#stepsBefore = this.#estimationSteps = 0;
     this.replyBytes = 0;
     this.#replyBytesMax = replyBytesMax;
     this.#freeStepsLeft = bundleBytes;
@@ -61,6 +63,7 @@ export class BundleBudget {
   checkStart(work: Work, keyspace: Keyspace): void {
     this.#stepsBefore = this.steps;
     this.#replyBytesBefore = this.replyBytes;
+    this.#estimationSteps = work.estimationSteps;
     // As in Redis, the write that first exceeds `bytesMax` succeeds.
     if (work.growthBytes > 0 && keyspace.usedBytes > keyspace.memoryLimits.bytesMax)
       this.#refuse(work, outOfMemory, 'memory');
@@ -88,6 +91,15 @@ export class BundleBudget {
   charge(work: Work): void {
     this.replyBytes += work.replyBytes;
     this.#spend(work.steps);
+  }
+
+  /**
+   * Makes a transaction cost at least as much as its estimation did. It may have been undone before
+   * its costly commands, or its writes may have made them cheap.
+   */
+  endTransaction(): void {
+    const unpaidSteps = this.#estimationSteps - (this.steps - this.#stepsBefore);
+    if (unpaidSteps > 0) this.#spend(unpaidSteps);
   }
 
   /** Frees the room of the replies of a transaction that has been undone. Its steps stay spent. */

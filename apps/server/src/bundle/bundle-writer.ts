@@ -5,6 +5,8 @@ import type { RespVersion } from '../resp/reply-writer.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { execCommandId } from './framing.ts';
 
+export type WatchedKey = readonly [key: string, version: number];
+
 const capacityMin = 256;
 const isScriptingById = stateCommandById.map((command) => command?.group === 'scripting');
 
@@ -20,6 +22,9 @@ const isScriptingById = stateCommandById.map((command) => command?.group === 'sc
 export class BundleWriter {
   readonly version: RespVersion;
   count = 0; // The number of commands. A transaction counts as one.
+  /** The totals of all commands, including those in transactions. */
+  commandCount = 0;
+  argumentCount = 0;
   /** The lowest state machine version that supports every command in the bundle. */
   applicationVersion = 1;
   hasTransaction = false;
@@ -60,16 +65,18 @@ export class BundleWriter {
     this.#offset = offset;
     this.applicationVersion = Math.max(this.applicationVersion, stateCommandById[id]?.version ?? 1);
     if (isScriptingById[id] === true) this.scriptCount++;
+    this.commandCount++;
+    this.argumentCount += args.count;
     this.count++;
   }
 
   /** Adds a transaction that runs `queued` only if each watched key still has the given version. */
-  addExec(watched: ReadonlyMap<string, number>, queued: BundleWriter): void {
+  addExec(watched: readonly WatchedKey[], queued: BundleWriter): void {
     const length = execLength(watched, queued);
     this.#reserve(length + varintLength(length));
     let offset = writeVarint(this.#bytes, this.#offset, length);
     this.#bytes[offset++] = execCommandId;
-    offset = writeVarint(this.#bytes, offset, watched.size);
+    offset = writeVarint(this.#bytes, offset, watched.length);
     for (const [key, version] of watched) {
       offset = writeVarint(this.#bytes, offset, key.length);
       offset += this.#bytes.write(key, offset, 'latin1');
@@ -80,6 +87,8 @@ export class BundleWriter {
     this.applicationVersion = Math.max(this.applicationVersion, queued.applicationVersion);
     this.hasTransaction = true;
     this.scriptCount += queued.scriptCount;
+    this.commandCount += 1 + queued.commandCount;
+    this.argumentCount += queued.argumentCount;
     this.count++;
   }
 
@@ -98,9 +107,9 @@ export function commandLength(args: Args): number {
   return length;
 }
 
-function execLength(watched: ReadonlyMap<string, number>, queued: BundleWriter): number {
+function execLength(watched: readonly WatchedKey[], queued: BundleWriter): number {
   // Add a byte for the command ID, and subtract the RESP version byte of `queued`.
-  let length = 1 + varintLength(watched.size) + varintLength(queued.count) + queued.length - 1;
+  let length = 1 + varintLength(watched.length) + varintLength(queued.count) + queued.length - 1;
   for (const [key, version] of watched) {
     length += varintLength(key.length) + key.length + varintLength(version);
   }

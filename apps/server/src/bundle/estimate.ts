@@ -6,7 +6,7 @@ import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { memoryModel } from '../state/memory-model.ts';
-import type { Work } from '../state/work.ts';
+import { type Work, workLimits } from '../state/work.ts';
 import { growthBytesMaxOf, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { setStringCommand } from '../state-commands/set-string.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
@@ -58,7 +58,10 @@ export function estimateCommand(
   if (command.estimate !== 'argument-size-only') command.estimate(keyspace, args, work);
 }
 
-/** Estimates the next `count` commands in the current state, without moving the cursor. */
+/**
+ * Estimates the next `count` commands in the current state, without moving the cursor. Stops once
+ * the estimate exceeds the limit for a transaction.
+ */
 export function estimateNextCommands(
   cursor: Cursor,
   count: number,
@@ -67,6 +70,7 @@ export function estimateNextCommands(
 ): void {
   const { end: outerEnd, offset: start } = cursor;
   for (let i = 0; i < count && cursor.offset < outerEnd; i++) {
+    if (work.steps > workLimits.stepsMax) break;
     let end = outerEnd;
     try {
       const command = stateCommandById[narrowToNextCommand(cursor)];

@@ -289,6 +289,8 @@ export class BundleExecutor {
       if (!(error instanceof LimitError)) throw error;
       this.#budget.refundReplies();
       throw new LimitError(formatDiscarded(error.message), error.refusal);
+    } finally {
+      this.#budget.endTransaction();
     }
   }
 }

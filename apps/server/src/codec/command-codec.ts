@@ -2,7 +2,7 @@
 import { type CommandCodec, InvalidOptionError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';
-import { isReadOnlyCommand } from '../bundle/read-only.ts';
+import { findBundleExcess, isReadOnlyCommand } from '../bundle/inspect-bundle.ts';
 import { matchesArity } from '../state-commands/command.ts';
 import { stateCommands } from '../state-commands/state-commands.ts';
 import { type BulkFormat, decodeReply, type Reply } from './reply-reader.ts';
@@ -22,7 +22,8 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
  * PTTL with `propose`, because they need the current time, which is not available to queries.
  *
  * Calls fail with:
- * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.
+ * - RSL_INVALID_OPTION for an unsupported command, a wrong number of arguments, or more than 16,383
+ *   commands or 131,072 arguments in all. Nothing was sent.
  * - An ApplicationError for an error reply. Its `code` is the first word, such as WRONGTYPE.
  * - RSL_RESULT_GONE if the command executed but its reply exceeded 64 MiB.
  */
@@ -46,14 +47,13 @@ function encode(command: Command, method: 'propose' | 'query'): Uint8Array {
   const respVersion = 2;
   const initialCapacity = 0;
   const bundle = new BundleWriter(respVersion, initialCapacity);
-  if (!('multi' in command)) {
-    addCommand(command, bundle, isQuery);
-    return bundle.bytes;
-  }
-  const queued = new BundleWriter(respVersion, initialCapacity);
-  for (const words of command.multi) addCommand(words, queued, isQuery);
-  const noWatchedKeys = new Map<string, number>();
-  bundle.addExec(noWatchedKeys, queued);
+  if ('multi' in command) {
+    const queued = new BundleWriter(respVersion, initialCapacity);
+    for (const words of command.multi) addCommand(words, queued, isQuery);
+    bundle.addExec(/* watched */ [], queued);
+  } else addCommand(command, bundle, isQuery);
+  const excess = findBundleExcess(bundle.commandCount, bundle.argumentCount);
+  if (excess !== undefined) throw invalidCommandError(excess);
   return bundle.bytes;
 }
 

@@ -1,30 +1,41 @@
 /** A run is one or more consecutive commands of a connection that are executed as a unit. */
 import type { ReadLevel } from '@rsl/core';
 import type { BlockedCommand } from '../blocking/blocked-command.ts';
-import type { BundleWriter } from '../bundle/bundle-writer.ts';
+import type { BundleWriter, WatchedKey } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
+import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
 
 const watchedKeyOverheadBytes = 16;
 
 /** The keys that a connection watches, each with the version that it had when first watched. */
 export class WatchedKeys {
-  readonly versions = new Map<string, number>();
+  readonly #byIndexKey = new Map<IndexKey, WatchedKey>();
   /** The size of all watched keys, including those whose WATCH has not executed yet. */
   bytes = 0;
   /** True if a WATCH failed, in which case it is unknown whether its keys have changed. */
   hasFailed = false;
 
   /**
-   * A conservative estimate of heap use. Each key has about 80 bytes of overhead on the heap, five
+   * A conservative estimate of heap use. Each key has about 144 bytes of overhead on the heap, nine
    * times the 16 that are included in `bytes`.
    */
   get memoryBytes(): number {
-    return 5 * this.bytes;
+    return 9 * this.bytes;
   }
 
   get isEmpty(): boolean {
     return this.bytes === 0;
+  }
+
+  get versions(): readonly WatchedKey[] {
+    return [...this.#byIndexKey.values()];
+  }
+
+  /** Does nothing if the key is already watched. */
+  add(key: string, version: number): void {
+    const indexKey = indexKeyOf(key);
+    if (!this.#byIndexKey.has(indexKey)) this.#byIndexKey.set(indexKey, [key, version]);
   }
 
   /** The value that `bytes` would have with `keys` added. */

@@ -6,6 +6,7 @@ import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
 import { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
+import { findBundleExcess } from '../bundle/inspect-bundle.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
@@ -545,6 +546,8 @@ export class Connection implements ClientContext {
       this.#isTransactionAborted = true;
       return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
     }
+    const excess = findBundleExcess(queued.count + 2, queued.argumentCount + args.count);
+    if (excess !== undefined) return this.#rejectCommand(command, `ERR ${excess}`);
     queued.add(id, args);
     this.#reply((reply) => reply.simple('QUEUED'));
   }
@@ -628,14 +631,8 @@ export class Connection implements ClientContext {
 
   #enqueueAsync(command: AsyncCommand): void {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
-    const args = new Args();
-    args.resetTo(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
-    let end = 0;
-    for (const { length } of this.#parser.args.texts(0)) {
-      args.add(end, end + length);
-      end += length;
-    }
-    const bytes = end + overheadBytes.argument * args.count;
+    const args = Args.of(this.#parser.args.texts(0));
+    const bytes = args.bytes.length + overheadBytes.argument * args.count;
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }
 
@@ -682,6 +679,7 @@ export class Connection implements ClientContext {
   }
 
   #reply(write: (reply: ReplyWriter) => void): void {
+    this.#pipeline.countDirectReply(this.#parser.args.count);
     const isIdle = this.#pipeline.isIdle;
     const writer = isIdle ? this.#output.reply : this.#deferredWriter;
     writer.version = this.respVersion;

@@ -15,6 +15,7 @@ import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
 import type { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
+import { bundleLimits } from '../bundle/inspect-bundle.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
@@ -48,6 +49,12 @@ const queuedRunsMax = 8;
  * replicas for longer than an election timeout.
  */
 const bundleScriptsMax = 32;
+/**
+ * Some commands, such as INFO and invalid ones, get their reply as soon as they are parsed. After
+ * this many, parsing waits for the next turn of the event loop, so that heartbeats are not delayed.
+ */
+const directRepliesPerTurn = 256;
+const argumentsPerDirectReply = 16;
 /** The replies to a script or transaction that had no effect because the server was busy. */
 const busyReplies = [overloaded, formatDiscarded(overloaded)].map((text) =>
   Buffer.from(`-${text}\r\n`),
@@ -79,6 +86,7 @@ export class Pipeline implements ResultListener {
   #retryTimer: NodeJS.Timeout | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
+  #directReplies = 0;
   #pendingCommands = 0;
   #pendingBytes = 0;
   /** The number of runs in `#runs`, excluding runs of kind `reply`. */
@@ -140,6 +148,7 @@ export class Pipeline implements ResultListener {
     const { fraction } = this.#workShare;
     return (
       this.#blockingCommand === undefined &&
+      this.#directReplies < directRepliesPerTurn &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
       (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
@@ -158,6 +167,17 @@ export class Pipeline implements ResultListener {
 
   enqueueRead(commandId: number, args: Args, level: ReadLevel, respVersion: RespVersion): void {
     this.#addCommand(this.#readBundleFor(level, respVersion, commandLength(args)), commandId, args);
+  }
+
+  /** Counts a command towards `directRepliesPerTurn`. One with many arguments counts as several. */
+  countDirectReply(argumentCount: number): void {
+    if (this.#directReplies >= directRepliesPerTurn) return;
+    this.#directReplies += 1 + Math.floor(argumentCount / argumentsPerDirectReply);
+    if (this.#directReplies < directRepliesPerTurn) return;
+    setImmediate(() => {
+      this.#directReplies = 0;
+      if (!this.#isClosed) this.#callbacks.onProgress();
+    });
   }
 
   /** Queues an encoded reply after the pending commands. */
@@ -345,6 +365,8 @@ export class Pipeline implements ResultListener {
     const { bundleBytesMax, pendingBytesMax } = this.#limits;
     const { fraction } = this.#workShare;
     if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
+    // Each command of a transaction takes at least two of its `length` bytes.
+    if (bundle.commandCount + 1 + length / 2 > bundleLimits.commandsMax) return false;
     const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
     return bundle.version === respVersion && bundle.length + length <= bytesMax;
   }
@@ -504,10 +526,7 @@ export class Pipeline implements ResultListener {
   }
 
   #watch({ keys, watches, respVersion }: CommandRun & { kind: 'watch' }): void {
-    for (const key of keys) {
-      if (watches.versions.has(key)) continue;
-      watches.versions.set(key, this.#machine.keyspace.versionOf(key));
-    }
+    for (const key of keys) watches.add(key, this.#machine.keyspace.versionOf(key));
     this.#output.reply.version = respVersion;
     this.#output.reply.simple('OK');
     this.#output.scheduleFlush();

@@ -15,6 +15,7 @@ import type { RespVersion } from '../resp/reply-writer.ts';
 import type { PubSubListener } from '../state/pubsub/pubsub-state.ts';
 import {
   kindOfTopic,
+  nameOfTopic,
   subscriptionLimits,
   type TopicId,
   type TopicKind,
@@ -50,7 +51,6 @@ const pendingMatchStepsMax = 50_000_000;
 /** Estimates the memory of a queued message, including a fixed overhead. */
 const memoryBytesOf = ({ channel, payload }: Message): number =>
   channel.length + payload.length + 128;
-const nameOfTopic = (id: TopicId): string => id.slice(1);
 
 export class Broker implements PubSubListener {
   readonly #replica: Replica;

@@ -17,7 +17,7 @@ export function splitInline(line: string): string[] {
   const words: string[] = [];
   let index = 0;
   while (true) {
-    while (index < line.length && isWhitespace(line[index])) index++;
+    while (index < line.length && isWhitespace(line.charCodeAt(index))) index++;
     if (index >= line.length) return words;
     const word = readWord(line, index);
     words.push(word.text);
@@ -28,7 +28,7 @@ export function splitInline(line: string): string[] {
 function readWord(line: string, start: number): { text: string; end: number } {
   let text = '';
   let index = start;
-  while (index < line.length && !isWhitespace(line[index])) {
+  while (index < line.length && !isWhitespace(line.charCodeAt(index))) {
     const char = line[index] as string;
     if (char !== '"' && char !== "'") {
       text += char;
@@ -38,7 +38,7 @@ function readWord(line: string, start: number): { text: string; end: number } {
     const quoted = readQuoted(line, index + 1, char);
     text += quoted.text;
     index = quoted.end;
-    if (index < line.length && !isWhitespace(line[index])) throw unbalancedQuotes();
+    if (index < line.length && !isWhitespace(line.charCodeAt(index))) throw unbalancedQuotes();
   }
   return { text, end: index };
 }
@@ -71,7 +71,7 @@ function readEscape(
   return { text: escapes[next] ?? next, length: 2 };
 }
 
-const isWhitespace = (char: string | undefined): boolean =>
-  char === ' ' || char === '\t' || char === '\n' || char === '\r' || char === '\v' || char === '\f';
+/** True for a space, and for the codes of \t, \n, \v, \f and \r. */
+export const isWhitespace = (code: number): boolean => code === 32 || (code >= 9 && code <= 13);
 
 const unbalancedQuotes = (): ProtocolError => new ProtocolError('unbalanced quotes in request');

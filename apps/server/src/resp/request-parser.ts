@@ -1,6 +1,6 @@
 /** An incremental parser for requests in RESP, the Redis protocol. */
 import { Args } from '../args.ts';
-import { splitInline } from './inline.ts';
+import { isWhitespace, splitInline } from './inline.ts';
 import { ProtocolError } from './protocol-error.ts';
 
 export interface RequestLimits {
@@ -105,6 +105,7 @@ export class RequestParser {
 
   /** Reads an array header or a whole inline command. Returns false if more input is needed. */
   #startCommand(): boolean {
+    this.#skipBlankLines();
     if (this.#offset >= this.#end) return false;
     if (this.#bytes[this.#offset] !== star) return this.#readInline();
     const count = this.#readHeader('invalid multibulk length');
@@ -114,6 +115,15 @@ export class RequestParser {
     this.#remainingArgs = Math.max(0, count);
     this.#bulkBytes = -1;
     return true;
+  }
+
+  /** A blank line can be a single byte, so it must cost much less than an inline command. */
+  #skipBlankLines(): void {
+    if (this.#searchOffset > this.#offset) return; // The start of this line was examined before.
+    for (let i = this.#offset; i < this.#end && isWhitespace(this.#bytes[i] as number); i++) {
+      if (i - this.#offset >= this.limits.inlineBytesMax) return;
+      if (this.#bytes[i] === lf) this.#commandStart = this.#offset = i + 1;
+    }
   }
 
   #readArgument(): boolean {

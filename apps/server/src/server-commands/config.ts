@@ -8,6 +8,8 @@ import { eventFlagsCommand } from '../state-commands/pubsub.ts';
 import type { AsyncCommand, DeferredReply, ServerContext } from './command-types.ts';
 
 const eventsSetting = 'notify-keyspace-events';
+/** Every pattern is matched against every name, so the total length of the patterns is limited. */
+const patternBytesMax = 16 * 1024;
 const noKeys = [0, 0, 0] as const;
 
 export const configCommand: AsyncCommand = {
@@ -32,6 +34,9 @@ export const configCommand: AsyncCommand = {
 
 async function getSettings(server: ServerContext, globs: string[]): Promise<DeferredReply> {
   if (globs.length === 0) throw new CommandError(formatWrongArity('config|get'));
+  if (globs.join(' ').length > patternBytesMax) {
+    throw new CommandError(`ERR the patterns may have at most ${patternBytesMax} bytes in all`);
+  }
   const patterns = globs.map((glob) => glob.toLowerCase());
   // `notify-keyspace-events` is replicated, so an up-to-date read needs a quorum. Wait for the
   // quorum only if the exact name was given, so that `CONFIG GET *` still works during an outage.

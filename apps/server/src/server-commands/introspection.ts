@@ -51,9 +51,10 @@ function describeAll(commands: readonly CommandSpec[], reply: ReplySink): void {
 
 function describeNamed(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
   if (args.count === 1) return describeAll(commands, reply);
+  const byName = indexByName(commands);
   reply.array(args.count - 1);
   for (let i = 1; i < args.count; i++) {
-    const command = findCommand(commands, args.text(i));
+    const command = byName.get(args.text(i).toLowerCase());
     if (command === undefined) reply.null();
     else describe(command, reply);
   }
@@ -74,8 +75,9 @@ function describe(command: CommandSpec, reply: ReplySink): void {
 }
 
 function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
-  const requested = args.count === 1 ? undefined : args.texts(1).map((name) => name.toLowerCase());
-  const documented = commands.filter(({ name }) => requested?.includes(name) ?? true);
+  const byName = indexByName(commands);
+  const requested = new Set(args.texts(1).map((name) => byName.get(name.toLowerCase())));
+  const documented = commands.filter((command) => args.count === 1 || requested.has(command));
   reply.map(documented.length);
   for (const { name, summary, group } of documented) {
     reply.bulk(name);
@@ -88,7 +90,8 @@ function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySin
 }
 
 function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
-  const command = args.count > 1 ? findCommand(commands, args.text(1)) : undefined;
+  const name = args.count > 1 ? args.text(1).toLowerCase() : undefined;
+  const command = commands.find((candidate) => candidate.name === name);
   if (command === undefined) throw new CommandError('ERR Invalid command specified');
   if (!hasKeys(command)) throw new CommandError('ERR The command has no key arguments');
   if (!matchesArity(command, args.count - 1)) {
@@ -99,5 +102,5 @@ function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink
   for (const key of keys) reply.bulk(key);
 }
 
-const findCommand = (commands: readonly CommandSpec[], name: string): CommandSpec | undefined =>
-  commands.find((command) => command.name === name.toLowerCase());
+const indexByName = (commands: readonly CommandSpec[]): Map<string, CommandSpec> =>
+  new Map(commands.map((command) => [command.name, command]));

@@ -6,6 +6,7 @@ import { formatWrongArity, notAnInteger, syntaxError } from '../state/error-mess
 import type { Keyspace } from '../state/keyspace.ts';
 import {
   isTopicId,
+  nameOfTopic,
   subscriptionLimits,
   type TopicId,
   type TopicKind,
@@ -157,9 +158,9 @@ function executePubsub({ pubsub: { counts } }: Keyspace, args: Args, reply: Repl
         );
       }
       const [glob] = rest;
-      const names = [...totals.keys()].filter(
-        (name) => glob === undefined || matchesGlob(glob, name),
-      );
+      const names = [...totals.keys()]
+        .map(nameOfTopic)
+        .filter((name) => glob === undefined || matchesGlob(glob, name));
       reply.array(names.length);
       for (const name of names.sort()) reply.bulk(name);
       return;
@@ -169,7 +170,7 @@ function executePubsub({ pubsub: { counts } }: Keyspace, args: Args, reply: Repl
       reply.array(2 * rest.length);
       for (const name of rest) {
         reply.bulk(name);
-        reply.integer(totals.get(name) ?? 0);
+        reply.integer(totals.get(`${kind}${name}`) ?? 0);
       }
       return;
     case 'numpat':

@@ -81,13 +81,16 @@ export class Entry implements ReadonlyEntry {
   }
 
   append(text: string): void {
-    let value = (this.value as string) + text;
-    if (!fitsEstimatedSize(value.length, ++this.fragmentCount)) {
-      // V8 keeps a concatenated string as a tree of fragments. Flatten it to limit the overhead.
-      value = Buffer.from(value, 'latin1').toString('latin1');
-      this.fragmentCount = 0;
-    }
-    this.value = value;
+    this.value = (this.value as string) + text;
+    flattenUnlessFits(this, ++this.fragmentCount);
+  }
+
+  /**
+   * Flattens a string that has half as many fragments as it may have. Call it before saving the
+   * entry for a rollback. Otherwise every transaction that is undone could flatten the same string.
+   */
+  flattenEarly(): void {
+    if (this.fragmentCount > 0) flattenUnlessFits(this, 2 * this.fragmentCount);
   }
 
   pushItem(end: ListEnd, item: string): void {
@@ -214,6 +217,14 @@ export class Entry implements ReadonlyEntry {
     copy.countedBytes = this.countedBytes;
     return copy;
   }
+}
+
+/** V8 keeps a concatenated string as a tree of fragments. Flattening it limits the overhead. */
+function flattenUnlessFits(entry: Entry, fragmentCount: number): void {
+  const value = entry.value as string;
+  if (fitsEstimatedSize(value.length, fragmentCount)) return;
+  entry.value = Buffer.from(value, 'latin1').toString('latin1');
+  entry.fragmentCount = 0;
 }
 
 const recordingLogOf = ({ undoLog }: Entry): UndoLog | undefined =>

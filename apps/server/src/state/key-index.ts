@@ -1,5 +1,6 @@
 /** Looks up entries by key, without the size limit or long resize pauses of a single Map. */
-import { indexKeyOf, NameIndex } from './collections/name-index.ts';
+import { indexKeyOf } from './collections/index-key.ts';
+import { NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 
 /**

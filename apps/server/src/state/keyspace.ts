@@ -9,6 +9,7 @@
  */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
+import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
 import { SortedSet } from './collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
 import { EntryTable } from './entry-table.ts';
@@ -88,7 +89,7 @@ export class Keyspace {
   #changesAtBegin = 0;
   #bytesMaxWithUndoLog = Infinity;
   /** The keys to report to `keyObserver` when the current script or transaction commits. */
-  readonly #uncommittedKeys = new Set<string>();
+  readonly #uncommittedKeys = new Map<IndexKey, string>();
 
   get size(): number {
     return this.#table.size;
@@ -126,7 +127,7 @@ export class Keyspace {
     try {
       run();
       undoLog.commit();
-      for (const key of this.#uncommittedKeys) this.keyObserver?.onChanged(key);
+      for (const key of this.#uncommittedKeys.values()) this.keyObserver?.onChanged(key);
     } catch (error) {
       if (undoLog.isRecording) {
         undoLog.rollBack();
@@ -178,7 +179,10 @@ export class Keyspace {
   /** Returns an entry that may be changed: `current`, or a copy of it if an open view shares it. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = this.#copyIfShared(current as Entry);
-    if (this.undoLog.isRecording && this.#isUnchanged(entry)) this.#recordEntry(entry, entry);
+    if (this.undoLog.isRecording && this.#isUnchanged(entry)) {
+      entry.flattenEarly();
+      this.#recordEntry(entry, entry);
+    }
     return entry;
   }
 
@@ -239,7 +243,7 @@ export class Keyspace {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
     if (typeof entry.value === 'string' || this.keyObserver?.hasWaiters !== true) return;
-    if (this.undoLog.isRecording) this.#uncommittedKeys.add(entry.key);
+    if (this.undoLog.isRecording) this.#uncommittedKeys.set(indexKeyOf(entry.key), entry.key);
     else this.keyObserver.onChanged(entry.key);
   }
 
@@ -275,10 +279,12 @@ export class Keyspace {
     if (size > rememberedKeysMin)
       undoLog.afterCommit(() => removedKeys.assumeAllRemovedUpTo(changes));
     else {
-      for (let i = 0; i < size; i++) {
-        const { key, version } = this.#table.at(i);
-        undoLog.afterCommit(() => removedKeys.add(key, version));
-      }
+      // Visit the keys only at the commit, so that a transaction that is undone stays cheap.
+      const shards = this.#table.freeze();
+      undoLog.afterCommit(() => {
+        for (const shard of shards)
+          for (const { key, version } of shard) removedKeys.add(key, version);
+      });
     }
     const undos = [this.#index.clear(), this.#table.clear(), this.expiries.clear()];
     if (undoLog.isRecording) {

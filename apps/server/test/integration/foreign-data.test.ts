@@ -62,7 +62,7 @@ test('malformed bundles neither stop a new server nor block its recovery', async
   await expect(propose()).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
   await expect(propose(2, 1, 255)).rejects.toMatchObject({ code: 'RSL_VERSION_NOT_ACTIVE' });
   await propose(255);
-  expect(Buffer.from(await propose(2, 2, 2, 99)).toString()).toContain('malformed');
+  await expect(propose(2, 2, 2, 99)).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
   await node.close();
   await recover(flags, operator);
   expect(existsSync(flags.to)).toBe(true);

@@ -83,7 +83,7 @@ test('the latest 64-bit expiry time survives a snapshot', async () => {
 });
 
 test('keys that have expired but await removal are not listed', () => {
-  const database = new Database();
+  const database = Database.inUse();
   database.runBundle(...Array.from({ length: 35_000 }, (_, i) => `SET ${i} 1 PX 1`), 'SET k 1');
   database.machine.keyspace.timeMs++;
   expect(database.runBundle('RANDOMKEY', 'KEYS *', 'SCAN 0 COUNT 99999')).toEqual([

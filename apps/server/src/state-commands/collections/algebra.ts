@@ -1,6 +1,6 @@
 /** Computes unions, intersections and differences. A member of a plain set has the score 1. */
 import type { SetValue } from '../../state/collections/item-table.ts';
-import { indexKeyOf } from '../../state/collections/name-index.ts';
+import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
 import type { ScoredMember, SortedSet } from '../../state/collections/sorted-set.ts';
 
 export type Operation = 'union' | 'inter' | 'diff';
@@ -43,7 +43,7 @@ export const combine = (combination: Combination): ScoredMember[] =>
   combination.operation === 'union' ? unite(combination) : intersectOrSubtract(combination);
 
 function unite({ aggregate, operands }: Combination): ScoredMember[] {
-  const result = new Map<string, { member: string; score: number }>();
+  const result = new Map<IndexKey, { member: string; score: number }>();
   for (const { members, weight } of operands) {
     for (let i = 0; i < members.size; i++) {
       const member = members.nameAt(i);

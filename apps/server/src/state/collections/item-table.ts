@@ -1,5 +1,6 @@
 /** The storage of hashes, sets and sorted sets: a dense array of items with unique names. */
-import { indexKeyOf, NameIndex } from './name-index.ts';
+import { type IndexKey, indexKeyOf } from './index-key.ts';
+import { NameIndex } from './name-index.ts';
 
 /** Up to this size, a hash keeps its fields in order when one is removed. */
 export const smallTableSizeMax = 128;
@@ -85,7 +86,7 @@ export abstract class ItemTable<Value> {
     return () => {
       const last = this.#size;
       this.#put(name, value);
-      const key = this.#cell(last, indexKeyCell) as string;
+      const key = this.#cell(last, indexKeyCell) as IndexKey;
       if (this.#shiftsOnRemoval(last)) {
         for (let i = last; i > position; i--) this.#move(i - 1, i);
       } else this.#move(position, last);
@@ -156,7 +157,7 @@ export abstract class ItemTable<Value> {
   #move(from: number, to: number): void {
     const cells = this.#writableCells(to);
     for (let i = 0; i < cellsPerItem; i++) cells[offsetOf(to) + i] = this.#cell(from, i);
-    this.#requireIndex().replace(this.#cell(to, indexKeyCell) as string, to);
+    this.#requireIndex().replace(this.#cell(to, indexKeyCell) as IndexKey, to);
   }
 
   #writableCells(position: number): unknown[] {

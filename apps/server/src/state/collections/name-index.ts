@@ -1,18 +1,6 @@
 /** An index of Redis keys, hash fields or set members that avoids the slow cases of V8's Map. */
-import { createHash } from 'node:crypto';
 import { SnapshotMap } from '@rsl/machine';
-
-/** The longest string whose contents V8 hashes. Longer strings of equal length all collide. */
-const hashedLengthMax = 16_383;
-
-/**
- * Returns the Map key for `name`: the name itself, or a digest if the name is too long for V8 to
- * hash. A digest cannot equal a name, because it starts with U+0100 and names are latin1.
- */
-export const indexKeyOf = (name: string): string =>
-  name.length <= hashedLengthMax
-    ? name
-    : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
+import type { IndexKey } from './index-key.ts';
 
 /** A Map below this size needs no tombstones (see `NameIndex`), because V8 rebuilds it often. */
 const tombstoneMapSizeMin = 1_024;
@@ -28,28 +16,28 @@ const tombstoneBudgetPerKey = 4;
  * a while as a tombstone, which has the value undefined and is reused if the key is added again.
  */
 export class NameIndex<Value = number> {
-  readonly #primary = new Map<string, Value | undefined>();
+  readonly #primary = new Map<IndexKey, Value | undefined>();
   readonly #primarySizeMax: number;
   /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
-  #overflow: SnapshotMap<string, Value> | undefined;
+  #overflow: SnapshotMap<IndexKey, Value> | undefined;
   /**
    * The keys deleted since the last cleanup, and their estimated size.
    *
    * If "a" is deleted and added again, `#primary` keeps the old string "a" while the caller holds a
    * new copy. `keys` maps each key to its newest copy, so that the cleanup can free the old one.
    */
-  #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
+  #tombstones: { readonly keys: Map<IndexKey, IndexKey>; bytes: number } | undefined;
 
   constructor(primarySizeMax = 2 ** 19) {
     this.#primarySizeMax = primarySizeMax;
   }
 
-  get(key: string): Value | undefined {
+  get(key: IndexKey): Value | undefined {
     return this.#primary.get(key) ?? this.#overflow?.get(key);
   }
 
   /** Adds a key, which must not be present. */
-  add(key: string, value: Value): void {
+  add(key: IndexKey, value: Value): void {
     const { size } = this.#primary;
     if (size >= this.#primarySizeMax) {
       (this.#overflow ??= new SnapshotMap()).set(key, value);
@@ -61,13 +49,13 @@ export class NameIndex<Value = number> {
   }
 
   /** Replaces the value of a key, which must be present. */
-  replace(key: string, value: Value): void {
+  replace(key: IndexKey, value: Value): void {
     if (this.#overflow?.has(key) === true) this.#overflow.set(key, value);
     else this.#primary.set(key, value);
   }
 
   /** Deletes a key, which must be present. */
-  delete(key: string): void {
+  delete(key: IndexKey): void {
     if (this.#overflow?.has(key) === true) this.#overflow.delete(key);
     else if (this.#primary.size < tombstoneMapSizeMin) this.#primary.delete(key);
     else this.#addTombstone(key);
@@ -76,12 +64,12 @@ export class NameIndex<Value = number> {
     if (!isFull && this.#overflow?.size === 0) this.#overflow = undefined;
   }
 
-  #addTombstone(key: string): void {
+  #addTombstone(key: IndexKey): void {
     const primary = this.#primary;
-    const tombstones = (this.#tombstones ??= { keys: new Map<string, string>(), bytes: 0 });
+    const tombstones = (this.#tombstones ??= { keys: new Map<IndexKey, IndexKey>(), bytes: 0 });
     primary.set(key, undefined);
     tombstones.keys.set(key, key);
-    tombstones.bytes += tombstoneOverheadBytes + 2 * key.length;
+    tombstones.bytes += tombstoneOverheadBytes + (typeof key === 'string' ? 2 * key.length : 0);
     if (tombstones.bytes <= primary.size * tombstoneBudgetPerKey) return;
     // Clean up all tombstones.
     for (const latestCopy of tombstones.keys.values()) {

@@ -13,6 +13,7 @@ export type TopicKind = (typeof topicKinds)[keyof typeof topicKinds];
 export type TopicId = `${TopicKind}${string}`;
 
 export const kindOfTopic = (id: TopicId): TopicKind => id[0] as TopicKind;
+export const nameOfTopic = (id: TopicId): string => id.slice(1);
 export const isTopicId = (text: string): text is TopicId => /^[cps]/.test(text);
 
 export const subscriptionLimits = {
@@ -57,7 +58,8 @@ export class SubscriptionCounts {
   readonly registrations = new Map<number, Registration>();
   /** The total length of the topics' names, by kind. */
   readonly nameBytes: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
-  readonly #totals: Record<TopicKind, Map<string, number>> = {
+  /** Keyed by ID, because names that look like integers can collide in a Map. */
+  readonly #totals: Record<TopicKind, Map<TopicId, number>> = {
     c: new Map(),
     p: new Map(),
     s: new Map(),
@@ -69,10 +71,10 @@ export class SubscriptionCounts {
   #patternSubscriptions = 0;
 
   /**
-   * Returns the subscriber counts by topic name. The map's order differs between replicas, so it
+   * Returns the subscriber counts by topic ID. The map's order differs between replicas, so it
    * must not affect a reply.
    */
-  totals(kind: TopicKind): ReadonlyMap<string, number> {
+  totals(kind: TopicKind): ReadonlyMap<TopicId, number> {
     return this.#totals[kind];
   }
 
@@ -90,7 +92,7 @@ export class SubscriptionCounts {
    * on every replica, and all replicas must spend the budget identically.
    */
   countReceivers(kind: TopicKind, channel: string): number {
-    let receivers = this.#totals[kind].get(channel) ?? 0;
+    let receivers = this.#totals[kind].get(`${kind}${channel}`) ?? 0;
     if (kind === topicKinds.shard) return receivers;
     const { fixed, per16Bytes } = this.#matchSteps;
     const steps = fixed + Math.ceil((per16Bytes * channel.length) / 16);
@@ -98,8 +100,8 @@ export class SubscriptionCounts {
       if (steps > this.#matchStepsLeft) return receivers + this.#patternSubscriptions;
       this.#matchStepsLeft -= steps;
     }
-    for (const [pattern, count] of this.#totals[topicKinds.pattern]) {
-      if (matchesGlob(pattern, channel)) receivers += count;
+    for (const [id, count] of this.#totals[topicKinds.pattern]) {
+      if (matchesGlob(nameOfTopic(id), channel)) receivers += count;
     }
     return receivers;
   }
@@ -113,11 +115,11 @@ export class SubscriptionCounts {
   }
 
   setCount(registration: Registration, id: TopicId, count: number): void {
-    const [kind, name] = [kindOfTopic(id), id.slice(1)];
+    const [kind, name] = [kindOfTopic(id), nameOfTopic(id)];
     const totals = this.#totals[kind];
     const previous = registration.counts.get(id) ?? 0;
     registration.weight += putCount(registration.counts, id, count) * topicWeightOf(id);
-    const topicsAdded = putCount(totals, name, (totals.get(name) ?? 0) + count - previous);
+    const topicsAdded = putCount(totals, id, (totals.get(id) ?? 0) + count - previous);
     this.nameBytes[kind] += topicsAdded * name.length;
     if (kind !== topicKinds.pattern) return;
     this.#patternSubscriptions += count - previous;

@@ -3,29 +3,49 @@
  * and then removed again.
  */
 import type { Cursor } from '../../encoding.ts';
+import { indexKeyOfInteger } from '../collections/index-key.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
 export const rememberedKeysMin = 16_384;
 /** Only this many bytes at each end of a key are hashed, to bound the cost of a long key. */
 const hashedBytesPerEnd = 512;
 
+/** A map from a removed key's hash to its highest version. */
+class Generation {
+  /** In the order in which they were first added. */
+  readonly hashes: number[] = [];
+  versionMax = 0;
+  /** Clients can compute the hashes, so the hashes must not be the keys of this Map. */
+  readonly #versions = new Map<number, number>();
+
+  add(hash: number, version: number): void {
+    const indexKey = indexKeyOfInteger(hash);
+    const previous = this.#versions.get(indexKey);
+    if (previous === undefined) this.hashes.push(hash);
+    this.#versions.set(indexKey, Math.max(version, previous ?? 0));
+    this.versionMax = Math.max(this.versionMax, version);
+  }
+
+  versionOf(hash: number): number {
+    return this.#versions.get(indexKeyOfInteger(hash)) ?? 0;
+  }
+}
+
 /**
  * The removed keys and their versions, which are part of the replicated state. A key's *version* is
  * the sequence number of its last change.
  */
 export class RemovedKeys {
-  /** Two generations of a map from a removed key's hash to its highest version. */
-  #newer = new Map<number, number>();
-  #older = new Map<number, number>();
+  #newer = new Generation();
+  #older = new Generation();
   #forgottenVersionMax = 0;
 
   add(key: string, version: number): void {
-    const hash = hashOf(key);
-    this.#newer.set(hash, Math.max(version, this.#newer.get(hash) ?? 0));
-    if (this.#newer.size < rememberedKeysMin) return;
-    for (const oldVersion of this.#older.values()) this.assumeAllRemovedUpTo(oldVersion);
+    this.#newer.add(hashOf(key), version);
+    if (this.#newer.hashes.length < rememberedKeysMin) return;
+    this.assumeAllRemovedUpTo(this.#older.versionMax);
     this.#older = this.#newer;
-    this.#newer = new Map();
+    this.#newer = new Generation();
   }
 
   /** Records that keys with versions up to `versionMax` were removed, but not which keys. */
@@ -36,26 +56,27 @@ export class RemovedKeys {
   /** Returns an upper bound on the key's version at its last removal. 0 means never removed. */
   versionMaxOf(key: string): number {
     const hash = hashOf(key);
-    const remembered = Math.max(this.#newer.get(hash) ?? 0, this.#older.get(hash) ?? 0);
+    const remembered = Math.max(this.#newer.versionOf(hash), this.#older.versionOf(hash));
     return Math.max(remembered, this.#forgottenVersionMax);
   }
 
   /** Returns the numbers that `load` reads, or none if no key was ever removed. */
   save(): number[] {
-    if (this.#forgottenVersionMax === 0 && this.#older.size + this.#newer.size === 0) return [];
+    const hashCount = this.#older.hashes.length + this.#newer.hashes.length;
+    if (this.#forgottenVersionMax === 0 && hashCount === 0) return [];
     const numbers = [this.#forgottenVersionMax];
-    for (const versions of [this.#older, this.#newer]) {
-      numbers.push(versions.size);
-      for (const [hash, version] of versions) numbers.push(hash, version);
+    for (const generation of [this.#older, this.#newer]) {
+      numbers.push(generation.hashes.length);
+      for (const hash of generation.hashes) numbers.push(hash, generation.versionOf(hash));
     }
     return numbers;
   }
 
   load(cursor: Cursor): void {
     this.#forgottenVersionMax = cursor.readVarint();
-    for (const versions of [this.#older, this.#newer]) {
+    for (const generation of [this.#older, this.#newer]) {
       for (let count = cursor.readVarint(); count > 0; count--) {
-        versions.set(cursor.readVarint(), cursor.readVarint());
+        generation.add(cursor.readVarint(), cursor.readVarint());
       }
     }
   }

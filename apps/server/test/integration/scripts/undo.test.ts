@@ -83,7 +83,7 @@ class ObservedDatabase extends Database {
     const queued = new BundleWriter(2);
     for (const words of commands) queued.add(...parseStateCommand(words));
     const transaction = new BundleWriter(2);
-    transaction.addExec(new Map(), queued);
+    transaction.addExec([], queued);
     return String(this.replica.executeNow((as === 'pipeline' ? queued : transaction).bytes));
   }
 }
