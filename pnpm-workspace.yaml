@@ -6,6 +6,7 @@ packages:
   - tools
   - tools/cluster
   - tools/docs
+  - tools/fuzz
   - tools/repo/changeset
   - tools/stryker
 
@@ -36,6 +37,8 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
+  '@jazzer.js/fuzzer': 4.0.0
+  '@jazzer.js/instrumentor': 4.0.0
   '@keyv/redis': 5.1.6
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0

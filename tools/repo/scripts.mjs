@@ -146,6 +146,7 @@ const scripts = {
   ],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
   stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],
+  fuzz: (args) => [onSources('tools/fuzz/main.ts', ...args)],
   bench,
   tarballs: () => [buildAll, onBuild('tools/repo/release/write-tarballs.ts')],
   changeset: (args) => [exec('changeset', ...args)],
@@ -155,7 +156,7 @@ const scripts = {
 /** Returns pnpm's selectors for the workspace packages whose dependencies a script needs. */
 export function installFilterFor(script) {
   if (script === 'start') return ['@rsl/demo...'];
-  return script === 'stryker' ? [] : ['!@rsl/stryker'];
+  return ['stryker', 'fuzz'].filter((tool) => tool !== script).map((tool) => `!@rsl/${tool}`);
 }
 
 /** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */
