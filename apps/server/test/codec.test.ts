@@ -121,6 +121,9 @@ test('rejects a result that is not a valid reply', () => {
     ':\r\n',
     '*2\r\n:1\r\n',
     ':1\r\n:2\r\n',
+    '$1.5\r\nab\r\n',
+    `:${'9'.repeat(20)}\r\n`,
+    `${'*1\r\n'.repeat(100_000)}:1\r\n`,
   ]) {
     expect(() => textCodec.decodeResult(Buffer.from(text))).toThrow('not a valid RESP2 reply');
   }

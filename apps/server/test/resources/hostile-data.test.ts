@@ -1,24 +1,34 @@
 /** Commands and key patterns that could take much longer than their size suggests. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { isFastCommandById } from '../../src/bundle/estimate.ts';
+import { indexKeyOf } from '../../src/state/collections/index-key.ts';
 import { NameIndex } from '../../src/state/collections/name-index.ts';
+import { EntryTable } from '../../src/state/entry-table.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
+import { RemovedKeys } from '../../src/state/watch/removed-keys.ts';
 import { Database, stateCommandNamed } from '../database.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i}`);
 
+/** Reports the first argument of each call of a method, until the returned function is called. */
+function observe(target: object, method: string, onCall: (argument: unknown) => void): () => void {
+  const original = Reflect.get(target, method) as (...args: unknown[]) => unknown;
+  Reflect.set(target, method, function (this: unknown, ...args: unknown[]) {
+    onCall(args[0]);
+    return original.apply(this, args);
+  });
+  return () => void Reflect.set(target, method, original);
+}
+
 /** Returns the keys that `run` passes to a method of any Map. */
 function keysPassedTo(method: 'get' | 'delete', run: () => void): unknown[] {
-  const original = Reflect.get(Map.prototype, method) as (key: unknown) => unknown;
   const keys: unknown[] = [];
-  Reflect.set(Map.prototype, method, function (this: unknown, key: unknown) {
-    keys.push(key);
-    return original.call(this, key);
-  });
+  const restore = observe(Map.prototype, method, (key) => keys.push(key));
   try {
     run();
   } finally {
-    Reflect.set(Map.prototype, method, original);
+    restore();
   }
   return keys;
 }
@@ -55,6 +65,81 @@ test('a key that V8 would hash by its length alone is looked up by its digest', 
   const [database, key] = [new Database(), 'k'.repeat(16_384)];
   expect(keysPassedTo('get', () => database.run('SET', key, 'abc')).includes(key)).toBe(false);
   expect(database.runBundle(`STRLEN ${key}`, `DEL ${key}`, `EXISTS ${key}`)).toEqual([3, 1, 0]);
+});
+
+test.each([
+  ['an integer', '655360'],
+  ['very long', 'k'.repeat(16_384)],
+])('a name that is %s is never the key of a Map or Set', async (_, name) => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const [blocked, client] = [await server.client(), await server.client()];
+  const keys: unknown[] = [];
+  const restores = [
+    observe(Map.prototype, 'set', (key) => keys.push(key)),
+    observe(Set.prototype, 'add', (key) => keys.push(key)),
+  ];
+  try {
+    const popping = blocked.call('BLPOP', name, 0);
+    await expect.poll(() => server.machine.hasWaitingClients).toBe(true);
+    await client.pipeline(['WATCH', name], ['MULTI'], ['RPUSH', name, 'a'], ['EXEC']);
+    expect(await popping).toEqual([name, 'a']);
+    await client.pipeline(['SADD', 's', name], ['SUNION', 's'], ['SUBSCRIBE', name]);
+  } finally {
+    for (const restore of restores) restore();
+  }
+  expect(keys.includes(indexKeyOf(name))).toBe(true);
+  expect(keys.includes(name)).toBe(false);
+});
+
+test('names that look like the same integer have different index keys', () => {
+  const names = ['', '0', '00', '-0', '1', '01', '1.0', '4294967295', '4294967296', '4294967297'];
+  for (let i = 1; i < 10_000; i++) names.push(String(i * 65_536));
+  expect(new Set(names.map(indexKeyOf)).size).toBe(names.length);
+});
+
+test('the hashes of removed keys, which clients can compute, are not the keys of a Map', () => {
+  const removed = new RemovedKeys();
+  const keys = keysPassedTo('get', () => namesOf(2).forEach((name) => removed.add(name, 1)));
+  const [, , , firstHash, , secondHash] = removed.save();
+  expect(keys).toHaveLength(2);
+  expect(keys).not.toEqual([firstHash, secondHash]);
+});
+
+/** Exceeds a limit only once it executes, so that its transaction is undone. */
+const lateFailure = 'SETRANGE other 40000000 a';
+
+test.each([
+  ['is undone', [lateFailure, 'LRANGE list 0 -1']],
+  ['makes its costly command cheap', ['RENAME list a', 'LRANGE list 0 -1', 'RENAME a list']],
+])('a transaction that %s still pays for its estimate', (_, transaction) => {
+  const database = new Database();
+  database.run('RPUSH', 'list', ...namesOf(10_000));
+  database.runBundle(transaction);
+  expect(database.machine.keyspace.workMeter.steps).toBeGreaterThan(9_000);
+});
+
+test('a FLUSHALL that is undone does not visit the keys', () => {
+  const database = new Database();
+  database.run('MSET', ...namesOf(200));
+  const at = vi.spyOn(EntryTable.prototype, 'at');
+  onTestFinished(() => at.mockRestore());
+  expect(database.runBundle(['FLUSHALL', lateFailure], 'DBSIZE')[1]).toBe(100);
+  expect(at).not.toHaveBeenCalled();
+});
+
+test('APPENDs that are undone do not copy the same string again and again', () => {
+  const [database, length] = [new Database(), 896 * 100];
+  database.run('SETRANGE', 'k', length - 1, 'a');
+  // One more fragment would make the string exceed its estimated size.
+  for (let i = 0; i < 100; i++) database.run('APPEND', 'k', '');
+  let copies = 0;
+  const restore = observe(Buffer, 'from', (value) => {
+    if (typeof value === 'string' && value.length >= length) copies++;
+  });
+  onTestFinished(restore);
+  for (let i = 0; i < 10; i++) database.runBundle(['APPEND k a', 'APPEND k b', lateFailure]);
+  expect([copies, database.run('STRLEN', 'k')]).toEqual([1, length]);
 });
 
 test.each([

@@ -8,7 +8,6 @@ import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Cursor, MalformedError, varintLength, writeVarint } from '../../encoding.ts';
-import type { Entry } from '../../state/entry.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
@@ -69,7 +68,7 @@ export function encodePayload(type: string, strings: readonly string[]): string 
 }
 
 export const estimateRestore = ignoreCommandErrors((_, args, work) =>
-  readPayload(args, (type, count) => {
+  readPayload(payloadOf(args), (type, count) => {
     work.itemSteps += estimateCreationSteps(type, count, args.length(payloadIndex));
     work.growthBytes += overheadBytesOf(type, count);
   }),
@@ -84,7 +83,8 @@ export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   }
   const time = requireInteger(args.text(1));
   if (time < 0) throw new CommandError('ERR Invalid TTL value, must be >= 0');
-  const source = readPayload(args, readEntry);
+  const { type, strings } = decodePayload(payloadOf(args));
+  const source = createEntry(type, strings);
   const format = options.has('ABSTTL') ? 'PXAT' : 'PX';
   const expireAtMs = time === 0 ? 0 : computeExpireAtMs(keyspace, time, format, 'restore');
   if (expireAtMs !== 0 && expireAtMs <= keyspace.timeMs) deleteKey(keyspace, key);
@@ -95,9 +95,14 @@ export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   reply.simple('OK');
 }
 
+const payloadOf = (args: Args): Buffer =>
+  args.bytes.subarray(args.start(payloadIndex), args.end(payloadIndex));
+
 /** Checks the signature and the checksum, and calls `read` with a cursor at the first string. */
-function readPayload<T>(args: Args, read: (type: string, count: number, cursor: Cursor) => T): T {
-  const bytes = args.bytes.subarray(args.start(payloadIndex), args.end(payloadIndex));
+function readPayload<T>(
+  bytes: Buffer,
+  read: (type: string, count: number, cursor: Cursor) => T,
+): T {
   const end = bytes.length - checksumBytes;
   const hasSignature = bytes.toString('latin1', 0, signature.length) === signature;
   if (!hasSignature || crc32(bytes.subarray(0, end)) !== bytes.readUInt32LE(end)) {
@@ -114,10 +119,13 @@ function readPayload<T>(args: Args, read: (type: string, count: number, cursor: 
   }
 }
 
-function readEntry(type: string, count: number, cursor: Cursor): Entry {
-  const strings = Array.from({ length: count }, () => cursor.readString());
-  if (cursor.offset < cursor.end) throw new CommandError(badDataMessage);
-  return createEntry(type, strings);
+/** Reverses `encodePayload`, or throws CommandError. */
+export function decodePayload(bytes: Buffer): { type: string; strings: string[] } {
+  return readPayload(bytes, (type, count, cursor) => {
+    const strings = Array.from({ length: count }, () => cursor.readString());
+    if (cursor.offset < cursor.end) throw new CommandError(badDataMessage);
+    return { type, strings };
+  });
 }
 
 /** Parses RESTORE's options. IDLETIME and FREQ have no effect, because keys are never evicted. */

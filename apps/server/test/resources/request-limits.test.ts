@@ -1,0 +1,95 @@
+/** The limits on requests that are small in bytes, but have very many commands or arguments. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { bundleLimits } from '../../src/bundle/inspect-bundle.ts';
+import { textCodec } from '../../src/codec/index.ts';
+import { bundleOf, Database, stateCommandNamed } from '../database.ts';
+import { respError } from '../resp-reader.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
+
+const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);
+const excess = 'a request may have at most 10 commands, including EXEC, and 20 arguments in all';
+
+function lowerLimits(): void {
+  const realLimits = { ...bundleLimits };
+  Object.assign(bundleLimits, { commandsMax: 10, argumentsMax: 20 });
+  onTestFinished(() => void Object.assign(bundleLimits, realLimits));
+}
+
+async function connect() {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  return await server.client();
+}
+
+test.each([
+  ['commands', (extra: number) => bundleOf(...repeat(10 + extra, 'PING'))],
+  ['commands in transactions', (extra: number) => bundleOf(['PING'], repeat(7 + extra, 'PING'))],
+  ['arguments', (extra: number) => bundleOf('GET a', `EXISTS${' '.repeat(19 + extra)}`)],
+  ['watched keys', (extra: number) => bundleOf(`EXISTS${' '.repeat(19 + extra)}`, ['PING'])],
+])('a bundle with too many %s is refused before the log, and as a query', (_, encode) => {
+  lowerLimits();
+  const { machine } = new Database();
+  for (const check of [
+    (bundle: Buffer) => machine.commandVersion(bundle, 0, bundle.length),
+    (bundle: Buffer) => machine.query(bundle),
+  ]) {
+    expect(() => check(encode(0))).not.toThrow();
+    expect(() => check(encode(1))).toThrow(excess);
+  }
+});
+
+test('a bundle with a truncated argument is refused before the log', () => {
+  const bundle = Uint8Array.of(2, 2, stateCommandNamed('get').id, 1);
+  expect(() => new Database().machine.commandVersion(bundle, 0, 4)).toThrow('unexpected end');
+});
+
+test('the codec refuses a transaction that the server would refuse', () => {
+  lowerLimits();
+  expect(() => textCodec.encodeCommand({ multi: repeat(9, ['PING']) })).not.toThrow();
+  expect(() => textCodec.encodeCommand({ multi: repeat(10, ['PING']) })).toThrow(excess);
+});
+
+test('a transaction is discarded once too many commands or arguments are queued', async () => {
+  lowerLimits();
+  const client = await connect();
+  for (const queued of [repeat(10, ['INCR', 'a']), repeat(3, ['DEL', ...repeat(7, 'a')])]) {
+    const replies = await client.pipeline(['MULTI'], ...queued, ['EXEC']);
+    expect(replies.slice(-3)).toEqual([
+      'QUEUED',
+      respError(`ERR ${excess}; send less at a time`),
+      respError('EXECABORT Transaction discarded because of previous errors.'),
+    ]);
+  }
+});
+
+test('a pipeline of transactions is split into bundles that are within the limits', async () => {
+  lowerLimits();
+  const client = await connect();
+  const transaction = [['MULTI'], ...repeat(9, ['INCR', 'a']), ['EXEC'], ['INCR', 'a']];
+  const replies = await client.pipeline(
+    ...repeat(5, transaction).flat(),
+    ...repeat(30, ['INCR', 'a']),
+  );
+  expect(replies.at(-1)).toBe(80);
+});
+
+test('a long pipeline of commands that need no replica lets the event loop turn', async () => {
+  const client = await connect();
+  let [inTurn, inTurnMax] = [0, 0];
+  const ping = vi.spyOn(stateCommandNamed('ping'), 'execute').mockImplementation((_, __, reply) => {
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    inTurnMax = Math.max(inTurnMax, inTurn);
+    reply.integer(1);
+  });
+  onTestFinished(() => ping.mockRestore());
+  client.send('PING\n'.repeat(3_000));
+  expect(await client.replies(3_000)).toEqual(repeat(3_000, 1));
+  expect(inTurnMax).toBeLessThanOrEqual(512);
+});
+
+test('CONFIG GET refuses patterns that would take long to match', async () => {
+  const client = await connect();
+  expect(await client.call('CONFIG', 'GET', `*[${'0'.repeat(20_000)}]`)).toEqual(
+    respError('ERR the patterns may have at most 16384 bytes in all'),
+  );
+});

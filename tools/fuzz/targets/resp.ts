@@ -1,0 +1,92 @@
+/** The Redis protocol: requests that arrive in arbitrary chunks, and the replies to sessions. */
+import { deepStrictEqual } from 'node:assert';
+import { decodeReply, type Reply } from '../../../apps/server/src/codec/reply-reader.ts';
+import { ProtocolError } from '../../../apps/server/src/resp/protocol-error.ts';
+import { RequestParser } from '../../../apps/server/src/resp/request-parser.ts';
+import { parse } from '../../../apps/server/test/properties/reference-parser.ts';
+import { type Decoder, type FuzzTarget, hasCode, type Measure, oneOf } from '../target.ts';
+
+/** Low enough for short inputs to exceed them. */
+const limits = { commandBytesMax: 512, argumentsMax: 80, inlineBytesMax: 256 };
+const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
+
+/** Returns the commands in `chunks`, and whether a protocol error follows them. */
+function parseChunks(chunks: readonly Buffer[], measure: Measure) {
+  const parser = new RequestParser(limits);
+  const parseAll = (onCommand: () => void): boolean => {
+    try {
+      for (const chunk of chunks) for (parser.push(chunk); parser.next(); ) onCommand();
+      return false;
+    } catch (error) {
+      if (error instanceof ProtocolError) return true;
+      throw error;
+    }
+  };
+  const commands: string[][] = [];
+  const hasFailed = measure(() =>
+    parseAll(() => {
+      const { args, nameStart, nameEnd } = parser;
+      commands.push([args.bytes.toString('latin1', nameStart, nameEnd), ...args.texts(0)]);
+    }),
+  );
+  return { commands, hasFailed };
+}
+
+/** The first two bytes of an input are the lengths of the chunks, which alternate. */
+const requests: Decoder = {
+  seeds: () =>
+    [
+      '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$0\r\n\r\n*0\r\n*-1\r\n*1\r\n$4\r\nPING\r\n',
+      `*70\r\n${'$1\r\na\r\n'.repeat(70)}`,
+      " \r\n\nSET \"a\\x41\\n\" 'b\\''\r\nGET a\n",
+    ].flatMap((text) => [latin1(`\0\x06${text}`), latin1(`\xff\xff${text}`)]),
+  run(input, measure) {
+    const bytes = Buffer.from(input.subarray(2));
+    const chunks: Buffer[] = [];
+    for (let start = 0; start < bytes.length; ) {
+      chunks.push(bytes.subarray(start, (start += 1 + (input[chunks.length % 2] ?? 0))));
+    }
+    const actual = parseChunks(chunks, measure);
+    deepStrictEqual(
+      actual,
+      parseChunks([bytes], (step) => step()),
+    );
+    const { commands, end } = parse(bytes.toString('latin1'), limits);
+    if (end === 'unspecified') deepStrictEqual(actual.commands.slice(0, commands.length), commands);
+    else deepStrictEqual(actual, { commands, hasFailed: end === 'error' });
+  },
+};
+
+function encodeReply(reply: Reply): string {
+  if (reply === null) return '$-1\r\n';
+  if (typeof reply === 'string') return `+${Buffer.from(reply).toString('latin1')}\r\n`;
+  if (typeof reply !== 'object') return `:${Object.is(reply, -0) ? '-0' : reply}\r\n`;
+  if (reply instanceof Error) return `-${encodeReply(`${reply.code} ${reply.message}`).slice(1)}`;
+  if (reply instanceof Uint8Array)
+    return `$${reply.length}\r\n${Buffer.from(reply).toString('latin1')}\r\n`;
+  return `*${reply.length}\r\n${reply.map(encodeReply).join('')}`;
+}
+
+const replies: Decoder = {
+  seeds: () =>
+    [
+      '+OK\r\n',
+      '*5\r\n:-1\r\n:9223372036854775807\r\n$-1\r\n*-1\r\n*2\r\n$2\r\nab\r\n-ERR wrong\r\n',
+    ].map(latin1),
+  run(input, measure) {
+    const reply = measure(() => decodeReply(input, 'bytes'));
+    decodeReply(input, 'text');
+    const encoded = encodeReply(reply);
+    deepStrictEqual(encodeReply(decodeReply(latin1(encoded), 'bytes')), encoded);
+  },
+};
+
+export const target: FuzzTarget = {
+  files: ['args.ts', 'resp/request-parser.ts', 'resp/inline.ts', 'codec/reply-reader.ts'].map(
+    (name) => `apps/server/src/${name}`,
+  ),
+  isRefusal: (error) =>
+    hasCode('RSL_FRAME_INVALID', 'RSL_RESULT_GONE')(error) ||
+    (error instanceof Error && error.name === 'ApplicationError'),
+  ...oneOf(requests, replies),
+};
