@@ -83,7 +83,10 @@ const commandLines: Decoder = {
       if (id !== execCommandId)
         (queued ?? bundle).add(id, Args.of(line.slice(1).split(' ').slice(1)));
       else if (queued === undefined) queued = new BundleWriter(bundle.version);
-      else queued = void bundle.addExec([], queued);
+      else {
+        bundle.addExec([], queued);
+        queued = undefined;
+      }
     }
     if (queued !== undefined) bundle.addExec([], queued);
     checkBundle(bundle.bytes, measure);

@@ -1,6 +1,6 @@
 /**
- * Turns names that clients choose into keys for a Map or Set. V8 seeds its hash of most strings, but
- * not of the keys described here. A client could make those collide, so that each lookup would
+ * Turns names that clients choose into keys for a Map or Set. V8 seeds its hash of most strings,
+ * but not of the keys described here. A client could make those collide, so that each lookup would
  * compare the key with thousands of others.
  */
 import { createHash, randomFillSync } from 'node:crypto';
