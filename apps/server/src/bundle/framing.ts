@@ -22,6 +22,16 @@ export function readTransactionHeader(cursor: Cursor): number {
   return cursor.readVarint();
 }
 
+/** Skips the watched keys at the start of a transaction, and returns their number. */
+export function skipWatchedKeys(cursor: Cursor): number {
+  const count = cursor.readVarint();
+  for (let i = 0; i < count; i++) {
+    cursor.skip(cursor.readVarint()); // The key.
+    cursor.readVarint(); // Its version.
+  }
+  return count;
+}
+
 /** Reads the current command's arguments into `args`. Call `narrowToNextCommand` first. */
 export function readArguments(cursor: Cursor, args: Args): void {
   args.resetTo(cursor.bytes);

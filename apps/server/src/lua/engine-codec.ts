@@ -28,8 +28,12 @@ export class ScriptAbort extends Error {
   /** The limit that the script exceeded, or `fault` for any other failure of the engine. */
   readonly reason: 'work' | 'memory' | 'stack' | 'fault';
 
+  /** Captures no stack trace, because doing so takes longer than a short script. */
   constructor(reason: ScriptAbort['reason']) {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(reason);
+    Error.stackTraceLimit = stackTraceLimit;
     this.reason = reason;
   }
 }

@@ -7,7 +7,7 @@ import { parseInteger } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { scriptLimits } from '../state/scripts/script-state.ts';
 import { CommandError, LimitError, findSubcommandError, type StateCommand } from './command.ts';
-import { checkScript, runScript } from './scripts/run-script.ts';
+import { checkScript, checkStepsLeft, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
 const noFixedKeyPositions = [0, 0, 0] as const;
@@ -95,6 +95,7 @@ function createEval(
       'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
     estimate: 'argument-size-only', // A script is charged while it runs.
     execute(keyspace, args, reply) {
+      checkStepsLeft(keyspace);
       const sha = shaOf(args);
       if (sha.length !== sha1HexLength) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
@@ -148,6 +149,7 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 function loadScript(keyspace: Keyspace, args: Args): string {
+  checkStepsLeft(keyspace);
   const [sha, source] = [sha1OfArg(args, 1), args.text(1)];
   checkScript(keyspace, source);
   if (keyspace.scripts.load(sha, source)) return sha;

@@ -8,7 +8,7 @@ import { LuaEngine, type ScriptRun } from '../../lua/lua-engine.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { outOfMemory, overloaded } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { scriptLimits } from '../../state/scripts/script-state.ts';
+import { scriptLimits, type ScriptState } from '../../state/scripts/script-state.ts';
 import { framingBytes } from '../../state/work.ts';
 import { CommandError, LimitError } from '../command.ts';
 import { type FindCommand, ScriptCalls } from './script-calls.ts';
@@ -25,6 +25,14 @@ const abortReasons = {
   stack: 'its calls, patterns or data are nested too deeply; use less nesting',
   fault: 'it caused a fault in the Lua engine; check its arguments to library functions',
 };
+
+/**
+ * Throws LimitError if scripts have no steps left. Call it before any other work on a script, even
+ * hashing, because no budget pays for that work.
+ */
+export function checkStepsLeft({ scripts }: Keyspace): void {
+  if (scripts.allowance.stepsLeft === 0) throw onStepsExhausted(scripts);
+}
 
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
@@ -70,16 +78,21 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
   allowance.chargeScript(stepsLeft - (isFault ? 0 : engine.stepsLeft));
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) {
-    if (result.reason !== 'work') throw createStopError(abortReasons[result.reason]);
-    scripts.unloggedRead?.onExhausted();
-    if (allowance.isThrottled) throw new LimitError(overloaded, 'busy');
-    throw createStopError(
-      `it needs more than ${allowance.stepsMax} steps of work; do less at a time`,
-    );
+    if (result.reason === 'work') throw onStepsExhausted(scripts);
+    throw createStopError(abortReasons[result.reason]);
   }
   if (result[0] === 'tooDeep') throw createStopError(abortReasons.stack);
   if (result[0] !== 'syntaxError') return result;
   throw new CommandError(`ERR Error compiling script (new function): ${result[1]}`);
+}
+
+/** Returns the error for a script that needs more steps than it was given. */
+function onStepsExhausted({ allowance, unloggedRead }: ScriptState): LimitError {
+  unloggedRead?.onExhausted();
+  if (allowance.isThrottled) return new LimitError(overloaded, 'busy');
+  return createStopError(
+    `it needs more than ${allowance.stepsMax} steps of work; do less at a time`,
+  );
 }
 
 function chargeReply({ scripts }: Keyspace, result: readonly string[]): void {
