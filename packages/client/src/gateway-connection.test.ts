@@ -34,17 +34,23 @@ interface Proposed {
   readonly results: ResultListener;
 }
 
-function createFixture(
-  commandsMax = 100,
-  users?: Users,
-  shared = { budget: new BufferBudget(), share: new WorkShare() },
-) {
+/** What the connections of a listener share. Time passes only when a test advances `time`. */
+function createShared(budget = new BufferBudget()) {
+  const deferred: (() => void)[] = [];
+  const time = { nowMs: 0 };
+  const share = new WorkShare({ nowMs: () => time.nowMs, defer: (run) => void deferred.push(run) });
+  return { budget, share, deferred, time };
+}
+
+function createFixture(commandsMax = 100, users?: Users, shared = createShared()) {
   const proposed: Proposed[] = [];
   const calls: string[] = [];
   const sent: ClientMessage[] = [];
   const flow: string[] = [];
-  const deferred: (() => void)[] = [];
+  const { budget, deferred, share, time } = shared;
   const state = {
+    /** The time that a query takes, and that it takes to validate a command. */
+    callMs: 0,
     isWritable: true,
     frameBytesMax: Infinity,
     proposeError: undefined as Error | undefined,
@@ -80,6 +86,7 @@ function createFixture(
       },
       propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
         if (state.proposeError !== undefined) throw state.proposeError;
+        time.nowMs += state.callMs * (commands.offsets.length - 1);
         proposed.push({ range, commands: textsOf(commands), results });
       },
     },
@@ -102,14 +109,15 @@ function createFixture(
     },
     query: (query) => {
       state.queryCount += 1;
+      time.nowMs += state.callMs;
       if (query.length === 0) throw new Error('empty query');
       return bytes(`about ${text(query)}`);
     },
     leaderHint: () => hint,
     commandsMax,
-    ...shared,
+    budget,
+    share,
     access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
-    defer: (run) => void deferred.push(run),
     onClosed: () => void (state.closeCount += 1),
   });
   const receive = (message: ClientMessage): void =>
@@ -423,7 +431,7 @@ test('delays further queries until the client has read earlier responses', async
 });
 
 test('closes a client whose unread results exceed the budget of all connections', async () => {
-  const shared = { budget: new BufferBudget(50_000), share: new WorkShare() };
+  const shared = createShared(new BufferBudget(50_000));
   const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
   for (const { handshake, proposed, receive, state, turn } of clients) {
     handshake();
@@ -440,10 +448,85 @@ test('closes a client whose unread results exceed the budget of all connections'
 });
 
 test('pauses sooner when many connections are busy', () => {
-  const shared = { budget: new BufferBudget(), share: new WorkShare() };
+  const shared = createShared();
   shared.share.busyCount = 399;
   const { flow, handshake, receive } = createFixture(100, undefined, shared);
   handshake();
   receive(commands(1, 'a', 'b'));
   expect(flow).toEqual(['pause']);
+});
+
+const queries = (number: number, count: number): ClientMessage => ({
+  kind: 'request',
+  number,
+  timeoutMs: 50,
+  body: { what: 'queries', consistency: 'local' },
+  bytes: encodeQueries(Array.from({ length: count }, () => bytes('x'))),
+});
+
+/** Lets all promises settle, but runs nothing that was deferred. */
+const settle = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
+
+test('answers only the first queries of a batch that takes long', async () => {
+  const { handshake, receive, sent, state } = createFixture();
+  handshake();
+  state.callMs = 3;
+  receive(queries(1, 1_000));
+  await settle();
+  const response = sent.at(-1) as Extract<ClientMessage, { kind: 'response' }>;
+  expect(readResponse(response.bytes, 1_000).count).toBe(4);
+});
+
+test('expensive commands and queries take turns, and leave the event loop free between', async () => {
+  const shared = createShared();
+  const [writer, reader] = [
+    createFixture(100, undefined, shared),
+    createFixture(100, undefined, shared),
+  ];
+  for (const { handshake, state } of [writer, reader]) {
+    handshake();
+    state.callMs = 10;
+  }
+  const texts = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter) => letter.repeat(5_000));
+  writer.receive(commands(1, ...texts));
+  writer.receive(commands(7, 'last'));
+  reader.receive(queries(1, 1));
+  reader.receive(queries(2, 1));
+  expect(writer.flow).toEqual(['pause']);
+  let commandsBeforeAnswers = 0;
+  while (shared.deferred.length > 0) {
+    const startMs = shared.time.nowMs;
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+    expect(shared.time.nowMs - startMs).toBeLessThanOrEqual(20);
+    if (reader.state.queryCount < 2) commandsBeforeAnswers = writer.proposed.length;
+  }
+  expect(
+    writer.proposed.map(({ commands: part, range }) => [range.firstSequence, ...part]),
+  ).toEqual([...texts, 'last'].map((command, i) => [i + 1, command]));
+  expect(reader.state.queryCount).toBe(2);
+  expect(commandsBeforeAnswers).toBeLessThan(texts.length);
+  expect([writer.flow.at(-1), reader.flow.at(-1)]).toEqual(['resume', 'resume']);
+});
+
+test('a connection that closes while it waits for its turn does not hold up the others', async () => {
+  const shared = createShared();
+  const fixtures = [1, 2, 3].map(() => createFixture(100, undefined, shared));
+  for (const { handshake, receive, state } of fixtures) {
+    handshake();
+    state.callMs = 10;
+    receive(commands(1, 'a'));
+  }
+  fixtures[1]?.gateway.closed();
+  while (shared.deferred.length > 0) {
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+  }
+  expect(fixtures.map(({ proposed }) => proposed.length)).toEqual([1, 0, 1]);
+});
+
+test('refuses a frame with more commands than a session may have in flight', () => {
+  const { handshake, receive } = createFixture();
+  handshake();
+  expect(() => receive(commands(1, ...Array<string>(4_097).fill('')))).toThrow(/4097 commands/);
 });

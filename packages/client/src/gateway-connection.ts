@@ -1,7 +1,14 @@
 /** The replica's end of one client connection: relays its commands and answers its requests. */
 import { setMaxListeners } from 'node:events';
 import { unreachable } from '@rsl/contracts';
-import { isRslError, type ReadLevel, type Replica, type Role, RslError } from '@rsl/core';
+import {
+  isRslError,
+  type ReadLevel,
+  type Replica,
+  type Role,
+  RslError,
+  sessionLimits,
+} from '@rsl/core';
 import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { checkRole, decodeSubBatch, encodeSessionId } from '@rsl/core/internal';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
@@ -22,8 +29,9 @@ import { replicaSideTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
-import type { WorkShare } from './work-share.ts';
+import { type WorkShare, workSliceMs } from './work-share.ts';
 
+type SubBatch = ReturnType<typeof decodeSubBatch>;
 type Query = (query: Uint8Array) => Uint8Array;
 
 interface Answer {
@@ -47,9 +55,8 @@ export interface GatewayContext {
   readonly commandsMax: number;
   /** Divides memory among the connections. */
   readonly budget: BufferBudget;
-  /** Divides the capacity for pending commands among the connections. */
+  /** Divides time, and the capacity for pending commands, among the connections. */
   readonly share: WorkShare;
-  readonly defer: (run: () => void) => void;
   readonly onClosed: () => void;
 }
 
@@ -63,6 +70,8 @@ const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
 /** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
+/** Commands are validated in parts of about this size, between which the work can pause. */
+const validatedPartBytes = 8 * 1024;
 /** A hello has no request number, so the reply to a failed login uses this one. */
 const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
@@ -82,9 +91,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** The logged-in user. Undefined until the login succeeds. */
   #principal: Principal | undefined;
   #loginTicks = 0;
-  /** Incoming messages that wait for this replica to catch up. See `#holdUntil`. */
+  /** Incoming messages that wait behind an earlier one. See `#hold`. */
   #held: ClientMessage[] | undefined;
-  /** The last slot that `#holdUntil` waited for. Sessions opened up to this slot need no wait. */
+  /** The last slot that `#awaitSlot` waited for. Sessions opened up to this slot need no wait. */
   #awaitedSlot = 0;
   #isClosed = false;
   #isReadingPaused = false;
@@ -132,8 +141,16 @@ export class GatewayConnection implements ClientConnectionEvents {
       return void this.#held.push(message);
     }
     if (message.kind === 'commands') return this.#onCommands(message, principal);
-    if (message.kind === 'request') return void this.#onRequest(message, principal);
-    throw frameError(`unexpected ${message.kind} message from a client`);
+    if (message.kind !== 'request')
+      throw frameError(`unexpected ${message.kind} message from a client`);
+    const { share } = this.#context;
+    const start = (): void => {
+      const startMs = share.clock.nowMs();
+      void this.#onRequest(message, principal);
+      share.charge(startMs);
+    };
+    if (share.mustWait) this.#hold(message, principal, share.turn(), start);
+    else start();
   }
 
   received(): void {
@@ -278,29 +295,36 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /**
-   * Holds `message` and all later messages until this replica has executed `slot`, which opened the
-   * session. Until then the session's owner cannot be checked. Refusing the commands instead would
-   * reorder them. If the wait times out, the connection is closed.
+   * Calls `resume` to continue with `message` once `until` has resolved, and holds all later
+   * messages until then. Refusing commands instead would reorder them.
    */
-  async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
-    const held = [message];
-    this.#held = held;
+  #hold(
+    message: ClientMessage,
+    principal: Principal,
+    until: Promise<void>,
+    resume: () => void,
+  ): void {
+    const held: ClientMessage[] = (this.#held = []);
     this.#messageBytes += memoryBytesOf(message);
     this.#pauseOrResumeReading();
-    try {
-      const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#abort.signal };
-      await this.#context.replica.barrier({ atLeast: slot }, options);
+    const release = (): void => {
       if (this.#isClosed) return;
       this.#held = undefined;
-      this.#awaitedSlot = slot;
-      for (const next of held) this.#messageBytes -= memoryBytesOf(next);
+      for (const next of [message, ...held]) this.#messageBytes -= memoryBytesOf(next);
+      resume();
       for (const next of held) this.#onMessage(next, principal);
       this.#pauseOrResumeReading();
-    } catch {
-      // The replica is still behind, or a held message is invalid. Disconnect, so that the client
-      // resends its commands to another replica.
-      this.end();
-    }
+    };
+    // If the wait fails or a held message is invalid, disconnect, so that the client resends its
+    // commands to another replica.
+    until.then(release).catch(() => this.end());
+  }
+
+  /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
+  async #awaitSlot(slot: number): Promise<void> {
+    const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#abort.signal };
+    await this.#context.replica.barrier({ atLeast: slot }, options);
+    this.#awaitedSlot = slot;
   }
 
   #logIfDenied(error: unknown): void {
@@ -312,40 +336,68 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
   #onCommands(message: ClientCommands, principal: Principal): void {
-    const { subBatch, timeoutMs } = message;
-    const commands = decodeSubBatch(subBatch);
+    const commands = decodeSubBatch(message.subBatch);
     const { header, sessionId: id } = commands;
-    const { session } = header;
-    if (!session || !id || header.bytes !== subBatch.length || header.count === 0) {
+    const { count, session } = header;
+    if (!session || !id || header.bytes !== message.subBatch.length || count === 0) {
       throw frameError('expected one non-empty sub-batch of session commands');
     }
+    if (count > sessionLimits.sessionWindowMax)
+      throw frameError(`${count} commands are more than a session may have in flight`);
     if (header.placement === 'last')
       throw frameError("a client cannot send a command that ends the leader's term");
     const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
-    if (
+    const isSessionUnknown =
       isAuthenticatedWriter &&
       session.slot > this.#awaitedSlot &&
-      this.#context.replica.relay.lookUp(id) === 'unknown'
-    )
-      return void this.#holdUntil(session.slot, message, principal);
-    this.#updatePending(header.count);
-    const { firstSequence, acknowledged } = session;
-    const isExclusive = header.placement === 'exclusive';
-    const range = { session: id, firstSequence, acknowledged, isExclusive };
+      this.#context.replica.relay.lookUp(id) === 'unknown';
+    const { share } = this.#context;
+    let from = 0;
+    const proposeRest = (hasTurn = false): void => {
+      for (let mayRun = hasTurn; from < count && !this.#isClosed; mayRun = false) {
+        if (!mayRun && share.mustWait)
+          return this.#hold(message, principal, share.turn(), () => proposeRest(true));
+        const startMs = share.clock.nowMs();
+        from = this.#proposePart(commands, from, message.timeoutMs, principal);
+        share.charge(startMs);
+      }
+    };
+    if (isSessionUnknown)
+      this.#hold(message, principal, this.#awaitSlot(session.slot), proposeRest);
+    else proposeRest();
+  }
+
+  /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
+  #proposePart(commands: SubBatch, from: number, timeoutMs: number, principal: Principal): number {
+    const { bytes, header, offsets, sessionId } = commands;
+    const session = header.session as NonNullable<typeof header.session>;
+    const endMax = (offsets[from] as number) + validatedPartBytes;
+    let to = from + 1;
+    while (to < header.count && (offsets[to + 1] as number) <= endMax) to += 1;
+    this.#updatePending(to - from);
+    const firstSequence = session.firstSequence + from;
+    const range = {
+      session: sessionId as string,
+      firstSequence,
+      acknowledged: session.acknowledged,
+      isExclusive: header.placement === 'exclusive',
+    };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),
-      resultRange: (i: number, bytes: Uint8Array, start: number, end: number) =>
-        this.#onResult(session, firstSequence + i, bytes, start, end),
+      resultRange: (i: number, result: Uint8Array, start: number, end: number) =>
+        this.#onResult(session, firstSequence + i, result, start, end),
       error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
     };
     try {
       this.#checkSession(range.session, principal);
       const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role };
-      this.#context.replica.relay.propose(range, commands, results, options);
+      const part = { bytes, offsets: offsets.subarray(from, to + 1) };
+      this.#context.replica.relay.propose(range, part, results, options);
     } catch (error) {
-      for (let i = 0; i < header.count; i += 1) results.error(i, error);
+      for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }
+    return to;
   }
 
   #onResult(
@@ -429,20 +481,25 @@ export class GatewayConnection implements ClientConnectionEvents {
     options: { readonly timeoutMs: number },
     { role }: Principal,
   ): Promise<void> {
-    const { query, replica } = this.#context;
+    const { query, replica, share } = this.#context;
     if (query === undefined)
       throw new RslError('RSL_QUERY_FAILED', 'this replica does not support queries');
     const barrierOptions = { ...options, signal: this.#abort.signal };
     await replica.barrier(consistency, barrierOptions);
     // Run the queries only once earlier messages have been sent. A small request can have a large
     // response, and unsent responses would pile up in memory.
-    while (this.#unsent.length > 0) {
-      await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
+    for (let hasTurn = false; this.#unsent.length > 0 || (share.mustWait && !hasTurn); ) {
+      hasTurn = this.#unsent.length === 0;
+      if (hasTurn) await share.turn();
+      else await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
       // This throws if the replica has diverged or stopped during the wait.
       await replica.barrier('local', barrierOptions);
     }
     if (this.#isClosed) return;
-    const bytes = executeQueryBatch(queries, this.#withRoleCheck(query, role));
+    const startMs = share.clock.nowMs();
+    const isTimeUp = (): boolean => share.clock.nowMs() - startMs >= workSliceMs;
+    const bytes = executeQueryBatch(queries, this.#withRoleCheck(query, role), isTimeUp);
+    share.charge(startMs);
     // Report the current slot, because more slots may have executed since the barrier resolved.
     const slot = replica.executedThrough;
     this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
@@ -531,7 +588,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    this.#context.defer(this.#runFlush);
+    this.#context.share.clock.defer(this.#runFlush);
   }
 
   /** This is a field so that `#scheduleFlush` does not allocate a closure on every call. */

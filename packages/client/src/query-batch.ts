@@ -31,11 +31,13 @@ export function encodeQueries(queries: readonly Uint8Array[]): Uint8Array {
 
 /**
  * Runs the queries in a sub-batch and returns the encoded response. Results are copied, so
- * `runQuery` may reuse its buffer. Throws RSL_FRAME_INVALID if the sub-batch is malformed or empty.
+ * `runQuery` may reuse its buffer. Leaves the remaining queries unanswered once the response is
+ * full or `isTimeUp`. Throws RSL_FRAME_INVALID if the sub-batch is malformed or empty.
  */
 export function executeQueryBatch(
   queries: Uint8Array,
   runQuery: (bytes: Uint8Array) => Uint8Array,
+  isTimeUp = (): boolean => false,
 ): Uint8Array {
   const { header, offsets } = decodeSubBatch(queries);
   if (header.count === 0) throw frameError('empty query batch');
@@ -47,6 +49,7 @@ export function executeQueryBatch(
     } catch (error) {
       response.addFailure(error instanceof RslError ? error : queryFailedError(error));
     }
+    if (isTimeUp()) break;
   }
   return response.encode();
 }

@@ -139,9 +139,8 @@ class Gateway<C, R> implements ClientServer {
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
-    const defer = (run: () => void): void => clock.defer(run);
-    const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare() };
-    const sharedOptions = { replica, query, queryRole, access, leaderHint, defer, ...bounds };
+    const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare(clock) };
+    const sharedOptions = { replica, query, queryRole, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });

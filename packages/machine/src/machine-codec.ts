@@ -5,30 +5,30 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
-import {
-  ApplicationError,
-  type CommandCodec,
-  InvalidOptionError,
-  isRslError,
-  RslError,
-} from '@rsl/core';
+import { ApplicationError, type CommandCodec, isRslError, RslError } from '@rsl/core';
 import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
+import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
-import { propertyPath } from './values/contents.ts';
-import { firstTokenAt, packTokens, packTokensIntoScratch, unpackTokens } from './values/tokens.ts';
+import {
+  firstTokenAt,
+  packTokens,
+  packTokensIntoScratch,
+  tokenCountAt,
+  unpackFirstToken,
+  unpackTokens,
+} from './values/tokens.ts';
 import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
-import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
-import { discardIfPromise } from './synchronous.ts';
+import { checkArgument, type HandlerTable } from './handler-table.ts';
+import {
+  applySchema,
+  applySchemaInTime,
+  untimedSchemaTokensMax,
+  validateArgument,
+} from './schemas.ts';
 
 export type { Invocation };
-
-/**
- * The maximum nesting depth of an argument. With deeper nesting, a recursive handler might overflow
- * the stack on some replicas but not on others.
- */
-export const argumentDepthMax = 256;
 
 export const resultKinds = {
   value: 0,
@@ -52,13 +52,29 @@ export const isMulticall = (bytes: Uint8Array, start: number, end: number): bool
 };
 
 /**
- * Returns the name of an encoded call. Decodes the call just as execution does: matching the raw
- * bytes would be unreliable, because several byte sequences can decode to the same name.
+ * Returns the name of an encoded call, without decoding its argument. Decodes the name just as
+ * execution does: matching the raw bytes would be unreliable, because several byte sequences can
+ * decode to the same name.
  */
 export function callNameOf(bytes: Uint8Array): string {
-  const [name] = unpackTokens(bytes, 0, bytes.length);
+  const name = unpackFirstToken(bytes);
   if (typeof name !== 'string') throw new Error('the call has no name');
   return name;
+}
+
+/** Unpacks a call or a multicall, unless it has too many tokens. */
+function unpackCall(bytes: Uint8Array, start: number, end: number): unknown[] {
+  if (tokenCountAt(bytes, start) > argumentTokensMax)
+    throw new Error(`the argument${tooManyTokensProblem}`);
+  return unpackTokens(bytes, start, end);
+}
+
+function orUnreadable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T {
+  try {
+    return decode(bytes);
+  } catch (cause) {
+    throw commandUnreadableError(cause);
+  }
 }
 
 /** A call whose argument is already the output of its schema, which must not be applied twice. */
@@ -91,20 +107,18 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /** Validates a remote client's command, and returns the bytes to propose. */
   validateCommand(bytes: Uint8Array): Uint8Array {
-    let command: Invocation;
-    try {
-      command = this.decodeCommand(bytes);
-    } catch (cause) {
-      throw commandUnreadableError(cause);
-    }
-    const handler = this.#commands?.get(command.name);
-    if (handler !== undefined) checkArgument(handler, command.args);
-    const schema = handler?.schema;
-    return schema === undefined ? bytes : this.encodeCommand(command);
+    const name = orUnreadable(callNameOf, bytes);
+    const handler = this.#commands?.get(name);
+    const { args } = orUnreadable((call) => this.decodeCommand(call), bytes);
+    if (handler !== undefined) checkArgument(handler, args);
+    if (handler?.schema === undefined) return bytes;
+    const isLarge = tokenCountAt(bytes, 0) > untimedSchemaTokensMax;
+    const validArgs = isLarge ? applySchemaInTime(handler, args) : applySchema(handler, args);
+    return packTokens(this.tokenizeCall(name, validArgs));
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
-    return this.#readCall(unpackTokens(bytes, 0, bytes.length));
+    return this.#readCall(unpackCall(bytes, 0, bytes.length));
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
@@ -118,9 +132,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     start: number,
     end: number,
   ): Invocation | CoalescedCalls {
-    const tokens = unpackTokens(bytes, start, end);
+    const tokens = unpackCall(bytes, start, end);
     if (tokens[0] !== multicallHeader) return this.#readCall(tokens);
-    const calls = readValueList(tokens, this.#classes, argumentDepthMax);
+    const calls = readValueList(tokens, this.#classes, /* isArgument */ true);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
     return calls as CoalescedCalls;
   }
@@ -128,7 +142,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   #readCall(tokens: readonly unknown[]): Invocation {
     const name = tokens[0];
     if (typeof name !== 'string') throw new Error('the call has no name');
-    return { name, args: readValue(tokens, 1, this.#classes, argumentDepthMax) };
+    return { name, args: readValue(tokens, 1, this.#classes, /* isArgument */ true) };
   }
 
   encodeQuery(query: unknown): Uint8Array {
@@ -138,7 +152,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /** Returns the tokens of a call, which stay the same if `args` is modified later. */
   tokenizeCall(name: string, args: unknown): unknown[] {
-    return tokensOf(name, args, 'args', this.#classes, argumentDepthMax);
+    return tokensOf(name, args, 'args', this.#classes);
   }
 
   /** Returns the tokens of a successful result. Throws RSL_UNSUPPORTED_VALUE. */
@@ -196,21 +210,32 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     try {
       const tokens = unpackTokens(bytes, start, end);
       kind = tokens[0];
-      value = readValue(tokens, 1, this.#classes);
+      value =
+        kind === resultKinds.applicationError
+          ? this.#readError(tokens)
+          : readValue(tokens, 1, this.#classes);
     } catch (cause) {
-      const reason = (cause as Error).message;
-      if (kind !== resultKinds.applicationError || !(cause instanceof UnknownClassError))
-        throw createError(reason, { cause });
-      // The error's `data` contains an unknown class. Decode again to get the code and message.
-      const tokens = unpackTokens(bytes, start, end);
-      value = withoutErrorData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
+      throw createError((cause as Error).message, { cause });
     }
     if (kind === resultKinds.value) return value;
-    if (kind === resultKinds.exception) throw commandExceptionError(value as number);
+    if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
-    if (kind !== resultKinds.applicationError) throw createError(String(value));
-    const { code, message, data } = value as ErrorFields;
-    throw new ApplicationError(code, message, data);
+    if (kind === resultKinds.exception && typeof value === 'number')
+      throw commandExceptionError(value);
+    throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
+  }
+
+  #readError(tokens: readonly unknown[]): ApplicationError {
+    let fields: ErrorFields;
+    try {
+      fields = checkErrorFields(readValue(tokens, 1, this.#classes));
+    } catch (cause) {
+      if (!(cause instanceof UnknownClassError)) throw cause;
+      // The error's `data` contains an unknown class. Decode again to get the code and message.
+      const withPlainData = checkErrorFields(readValue(tokens, 1, new AnyClassTable()));
+      fields = withoutErrorData(withPlainData, cause.message);
+    }
+    return new ApplicationError(fields.code, fields.message, fields.data);
   }
 }
 
@@ -229,6 +254,12 @@ export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknow
   new MachineCodec(new ClassTable(classes));
 
 export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
+
+function checkErrorFields(value: unknown): ErrorFields {
+  const { code, message, data } = (value ?? {}) as Record<string, unknown>;
+  if (typeof code === 'string' && typeof message === 'string') return { code, message, data };
+  throw new Error('the encoded error has no code or no message');
+}
 
 /** Returns an ApplicationError's fields, or undefined for any other value or if a getter throws. */
 export function applicationErrorOf(exception: unknown): ErrorFields | undefined {
@@ -257,40 +288,4 @@ class AnyClassTable extends ClassTable {
   override instantiate(): object {
     return {};
   }
-}
-
-/** Checks `args`, and returns the argument to propose: `args` itself, or its schema's output. */
-export function validateArgument(handler: Handler, args: unknown): unknown {
-  checkArgument(handler, args);
-  return handler.schema === undefined ? args : applySchema(handler, args);
-}
-
-const shownIssuesMax = 5;
-
-/** Returns the schema's output. Throws RSL_INVALID_ARGUMENT. */
-function applySchema({ name, schema }: Handler, args: unknown): unknown {
-  let result;
-  try {
-    result = schema?.['~standard'].validate(args) ?? { value: args };
-  } catch (cause) {
-    throw new RslError('RSL_INVALID_ARGUMENT', `the schema of ${name} threw ${String(cause)}`, {
-      cause,
-    });
-  }
-  if (discardIfPromise(result)) {
-    // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
-    const reason =
-      'is asynchronous, or one of its functions threw; a schema must be synchronous to keep ' +
-      'commands in order, and must report invalid input without throwing';
-    throw new InvalidOptionError(`schemas.${name}`, reason);
-  }
-  if (result.issues === undefined) return result.value;
-  const issues = result.issues.slice(0, shownIssuesMax).map(({ message, path = [] }) => {
-    const keys = path.map((step) => (typeof step === 'object' ? step.key : step));
-    const steps = keys.map((key) =>
-      typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`,
-    );
-    return `args${steps.join('')}: ${message.slice(0, 200)}`;
-  });
-  throw new RslError('RSL_INVALID_ARGUMENT', `invalid argument for ${name}: ${issues.join('; ')}`);
 }

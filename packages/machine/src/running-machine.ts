@@ -61,7 +61,7 @@ export class RunningMachine implements StateMachine {
   declare readonly open?: () => Promise<StoredPosition>;
   /**
    * These two methods return the role that a client needs for a call. They exist only if the
-   * definition has `roles`, because they decode each call an extra time.
+   * definition has `roles`, because they decode each call's name an extra time.
    */
   declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
   declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
@@ -349,8 +349,9 @@ export class RunningMachine implements StateMachine {
   }
 
   query(bytes: Uint8Array): Uint8Array {
+    const handler = this.#queries.get(callNameOf(bytes));
     const call = this.codec.decodeCommand(bytes);
-    checkArgument(this.#queries.get(call.name), call.args);
+    checkArgument(handler, call.args);
     try {
       return this.codec.encodeResult(resultKinds.value, this.#runQuery(call));
     } catch (error) {

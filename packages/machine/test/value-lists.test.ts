@@ -22,8 +22,7 @@ const shapes: fc.Arbitrary<unknown>[] = [
   objectWith('toString', '0'),
   objectWith('__proto__'),
   objectWith('\ud800'),
-  // With the label and the array's prefix, these are just below and above the limit of a mask.
-  fc.array(fc.nat(1), { minLength: 26, maxLength: 27 }),
+  fc.array(fc.nat(1)),
 ];
 const similarValues = fc
   .constantFrom(...shapes)
@@ -36,7 +35,7 @@ test('any list of values is restored exactly, and is no larger than the writer e
       const writer = new ValueListWriter(true, bytesMax);
       for (const [label, value] of groups.flat()) {
         if (writer.tryAddToRun(label, value)) valuesInRuns += 1;
-        else writer.add(tokensOf(label, value, 'args', classes));
+        else writer.add(tokensOf(label, value, 'result', classes));
       }
       const bytes = packTokens(writer.tokens);
       expect(bytes.length).toBeLessThanOrEqual(bytesMax - writer.freeBytes);
@@ -76,13 +75,13 @@ test.each([
 
 test.each([
   ['no entry before it', [true, 1, 0]],
-  ['too few values', [-2, 'x', 0, true, 2, 0]],
-  ['a negative count', [-2, 'x', 0, true, -2]],
-  ['a fractional count', [-2, 'x', 0, true, 1.5, 0, 0]],
-  ['a view of the input', [-2, 'x', 0, true, 1, Uint8Array.of(1)]],
-  ['NaN', [-6, 'x', null, tags.object, 2, 'a', 0, true, 1, NaN]],
-  ['the key __proto__', [-6, 'x', null, tags.object, 2, '__proto__', 0, true, 1, 0]],
-  ['empty objects', [-4, 'x', null, tags.object, 0, true, 2 ** 30]],
+  ['too few values', [2, 'x', 0, true, 2, 0]],
+  ['a negative count', [2, 'x', 0, true, -2]],
+  ['a fractional count', [2, 'x', 0, true, 1.5, 0, 0]],
+  ['a view of the input', [2, 'x', 0, true, 1, Uint8Array.of(1)]],
+  ['NaN', [6, 'x', null, tags.object, 2, 'a', 0, true, 1, NaN]],
+  ['the key __proto__', [6, 'x', null, tags.object, 2, '__proto__', 0, true, 1, 0]],
+  ['empty objects', [4, 'x', null, tags.object, 0, true, 2 ** 30]],
 ])('a run with %s is malformed', (_, tokens) => {
   expect(() => readValueList(['header', ...tokens], classes)).toThrow('malformed');
 });

@@ -15,8 +15,8 @@ import {
   type MachineCodec,
   resultKinds,
   ValidatedCall,
-  validateArgument,
 } from '../machine-codec.ts';
+import { validateArgument } from '../schemas.ts';
 import type { CallFailures } from './multicall-results.ts';
 import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 

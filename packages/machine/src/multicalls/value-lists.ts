@@ -3,12 +3,10 @@
  * has a label: the command name for an argument, or the result kind for a result. Consecutive
  * values tend to have the same label and property names, so these are not repeated.
  *
- * The array consists of a header token and a sequence of entries. There are three kinds of entry:
- * - Full: a negative integer -n, then n tokens, which are the label and the encoded value.
- * - Delta: a bit mask of the tokens that differ from the last full or delta entry, followed by
- *   those tokens.
+ * The array consists of a header token and a sequence of entries. There are two kinds of entry:
+ * - Full: a number n, then n tokens, which are the label and the encoded value.
  * - Run: `true`, a count, then that many values. They have the same label and shape as the last
- *   full or delta entry, and are stored without property names.
+ *   full entry, and are stored without property names.
  *
  * For example, after the full entry for `add({ x: 1, y: 2 })`, the run `true, 2, 3, 4, 5, 6` stands
  * for `add({ x: 3, y: 4 })` and `add({ x: 5, y: 6 })`.
@@ -18,8 +16,6 @@ import { flatObjectKeys, flatObjectValues } from '../values/flat-object.ts';
 import { isSingleToken, packTokens } from '../values/tokens.ts';
 import { readValue } from '../values/value-codec.ts';
 
-/** The most tokens that a delta entry can describe. A 30-bit mask fits in a V8 small integer. */
-const maskedTokensMax = 30;
 const runMarker = true;
 const noEntry = [undefined];
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
@@ -72,24 +68,12 @@ export class ValueListWriter {
   /** Appends a label and the tokens of a value. The caller must not change `entry` afterwards. */
   add(entry: readonly unknown[]): void {
     const { tokens } = this;
-    const previous = this.#entry;
     this.#entry = entry;
     this.#shape = undefined;
     this.#countIndex = 0;
     this.freeBytes -= bytesMaxOfEntry(entry);
-    if (entry.length !== previous.length || entry.length > maskedTokensMax) {
-      tokens.push(-entry.length);
-      for (const token of entry) tokens.push(token);
-      return;
-    }
-    const maskIndex = tokens.push(0) - 1;
-    let mask = 0;
-    for (let i = 0; i < entry.length; i += 1) {
-      if (entry[i] === previous[i]) continue;
-      mask |= 1 << i;
-      tokens.push(entry[i]);
-    }
-    tokens[maskIndex] = mask;
+    tokens.push(entry.length);
+    for (const token of entry) tokens.push(token);
   }
 
   /**
@@ -141,7 +125,7 @@ export interface LabeledValues<Label = unknown> {
 export function readValueList(
   tokens: readonly unknown[],
   classes: ClassTable,
-  depthMax?: number,
+  isArgument = false,
 ): LabeledValues[] {
   const list: LabeledValues[] = [];
   let last: LabeledValues | undefined;
@@ -153,21 +137,10 @@ export function readValueList(
       position = readRun(tokens, position, shapeOf(entry), last.values);
       continue;
     }
-    if (!isInt32(prefix)) throw malformed();
-    if (prefix < 0) {
-      const length = -prefix;
-      entry = tokens.slice(position, position + length);
-      position += length;
-    } else {
-      if (entry.length > maskedTokensMax || prefix >>> entry.length !== 0) throw malformed();
-      for (let i = 0, mask = prefix; mask !== 0; i += 1, mask >>>= 1) {
-        if ((mask & 1) === 0) continue;
-        entry[i] = tokens[position];
-        position += 1;
-      }
-    }
-    if (position > tokens.length) throw malformed();
-    const value = readValue(entry, 1, classes, depthMax);
+    if (!isInt32(prefix) || prefix < 2 || position + prefix > tokens.length) throw malformed();
+    entry = tokens.slice(position, position + prefix);
+    position += prefix;
+    const value = readValue(entry, 1, classes, isArgument);
     if (last !== undefined && last.label === entry[0]) last.values.push(value);
     else list.push((last = { label: entry[0], values: [value] }));
   }

@@ -34,7 +34,13 @@ const viewClasses: (new (buffer: ArrayBuffer) => object)[] = [
   BigInt64Array,
   BigUint64Array,
 ];
-for (const View of viewClasses) binaryTypes.set(View.name, (buffer) => new View(buffer));
+for (const View of viewClasses) {
+  const { BYTES_PER_ELEMENT: elementBytes = 1 } = View as { BYTES_PER_ELEMENT?: number };
+  binaryTypes.set(View.name, (buffer) => {
+    if (buffer.byteLength % elementBytes === 0) return new View(buffer);
+    throw new Error(`the encoded value has a ${View.name} of ${buffer.byteLength} bytes`);
+  });
+}
 for (const { name, prototype } of [ArrayBuffer, Buffer, ...viewClasses])
   builtInTypes.set(prototype, { tag: tags.binary, name });
 for (const [tag, { name, prototype }] of [

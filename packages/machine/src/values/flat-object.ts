@@ -2,8 +2,9 @@
  * Fast paths that encode and decode the most common kind of argument: a *flat* object, which is a
  * plain object with only primitive properties. The encoding is a list of scalar tokens (see
  * tokens.ts). The results match those of `ValueWriter` and `ValueReader`, which handle all other
- * values and report all errors.
+ * values, apply the limits on arguments and report all errors.
  */
+import { argumentTokensMax, isOrdinaryName } from './argument-limits.ts';
 import { isSingleToken, tags } from './tokens.ts';
 import { writePrimitive } from './value-writer.ts';
 
@@ -33,7 +34,7 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
     const key = keys[i] as string;
     const descriptor = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
     const isAccessor = descriptor.writable === undefined;
-    if (isAccessor || descriptor.enumerable !== true) return undefined;
+    if (isAccessor || descriptor.enumerable !== true || !isOrdinaryName(key)) return undefined;
     const value: unknown = descriptor.value;
     if (isSingleToken(key) && isSingleToken(value)) {
       tokens[position] = key;
@@ -43,10 +44,12 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
       // This property needs more than two tokens. Drop the unused space, and append instead.
       tokens.length = position;
       writePrimitive(tokens, key);
-      if (!writePrimitive(tokens, value)) return undefined;
+      const isLargeBigint = typeof value === 'bigint' && !isSingleToken(value);
+      if (isLargeBigint || !writePrimitive(tokens, value)) return undefined;
       position = tokens.length;
     }
   }
+  if (tokens.length > argumentTokensMax) return undefined;
   return Object.getOwnPropertySymbols(object).length === 0 ? tokens : undefined;
 }
 
@@ -90,7 +93,7 @@ function isFlatObject(tokens: readonly unknown[], position: number): boolean {
   for (let i = first; i < tokens.length; i += 2) {
     const key = tokens[i];
     const value = tokens[i + 1];
-    if (typeof key !== 'string' || key === '__proto__') return false;
+    if (typeof key !== 'string' || key === '__proto__' || !isOrdinaryName(key)) return false;
     if (typeof value === 'object' || Number.isNaN(value)) return false;
   }
   return true;

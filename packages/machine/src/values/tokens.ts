@@ -7,9 +7,9 @@
  * written as `null`, a tag, and the value's contents. For example, the two-element array
  * `['a', true]` becomes `null, tags.array, 2, 'a', true`.
  *
- * Objects are numbered in order of appearance, and a repeated object is written as its number. In a
- * snapshot, repeated property and class names are also written as numbers. Replicas compare these
- * bytes, so the encoding of a value must never change.
+ * Objects are numbered in order of appearance, and a repeated object is written as its number,
+ * except in an argument. In a snapshot, repeated property and class names are also written as
+ * numbers. Replicas compare these bytes, so the encoding of a value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
@@ -110,14 +110,26 @@ const smallInput = new Uint8Array(4_096);
  */
 export function unpackTokens(bytes: Uint8Array, start: number, end: number): unknown[] {
   checkScalarArray(bytes, start, end);
+  return unpack(bytes, start, end) as unknown[];
+}
+
+/** Decodes only the first token of the array in `bytes`. Throws if there is none. */
+export function unpackFirstToken(bytes: Uint8Array): unknown {
+  const start = firstTokenAt(bytes, 0);
+  const end = start < bytes.length ? endOfScalar(bytes, start) : Infinity;
+  if (end > bytes.length) throw new Error('the MessagePack array has no complete element');
+  return unpack(bytes, start, end);
+}
+
+function unpack(bytes: Uint8Array, start: number, end: number): unknown {
   const length = end - start;
   if (length > smallInput.length) {
     // Pass a new view, because msgpackr adds a `dataView` property to the array that it is given.
     const view = new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
-    return unpackr.unpack(view) as unknown[];
+    return unpackr.unpack(view);
   }
   copyTo(smallInput, 0, bytes, start, end);
-  return unpackr.unpack(smallInput, length) as unknown[];
+  return unpackr.unpack(smallInput, length);
 }
 
 /** The position of the first token of the array at `start`. Throws if there is no array. */
@@ -129,6 +141,12 @@ export function firstTokenAt(bytes: Uint8Array, start: number): number {
   throw new Error('the bytes do not start with a MessagePack array');
 }
 
+/** The number of tokens that the array at `start` claims to have. Throws if there is no array. */
+export function tokenCountAt(bytes: Uint8Array, start: number): number {
+  const width = firstTokenAt(bytes, start) - start - 1;
+  return width === 0 ? (bytes[start] as number) - 0x90 : uintAt(bytes, start + 1, width);
+}
+
 /**
  * Throws unless the range holds exactly one array of scalars. Deeply nested arrays could overflow
  * one replica's stack but not another's, and msgpackr's extension types let a few bytes expand to a
@@ -136,9 +154,7 @@ export function firstTokenAt(bytes: Uint8Array, start: number): number {
  */
 function checkScalarArray(bytes: Uint8Array, start: number, end: number): void {
   let position = firstTokenAt(bytes, start);
-  const lengthBytes = position - start - 1;
-  let count =
-    lengthBytes === 0 ? (bytes[start] as number) - 0x90 : uintAt(bytes, start + 1, lengthBytes);
+  let count = tokenCountAt(bytes, start);
   for (; count > 0 && position < end; count -= 1) position = endOfScalar(bytes, position);
   if (count > 0 || position !== end)
     throw new Error(`the MessagePack array does not fill its ${end - start} bytes exactly`);

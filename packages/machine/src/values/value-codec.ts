@@ -1,6 +1,7 @@
 /**
  * Converts the arguments and results of calls to and from lists of scalar tokens (see tokens.ts).
  */
+import { RslError } from '@rsl/core';
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
 import { flatObjectTokens, readFlatObject } from './flat-object.ts';
@@ -41,6 +42,32 @@ class LiveSource implements ObjectSource {
   }
 }
 
+/** An argument is a tree, so its objects are not remembered. */
+class TreeSource implements ObjectSource {
+  readonly #classes: ClassTable;
+
+  constructor(classes: ClassTable) {
+    this.#classes = classes;
+  }
+
+  numberOf(): undefined {}
+
+  registerAndRead(object: object): Contents {
+    return readContents(object, this.#classes, /* saveObserver */ undefined);
+  }
+
+  release(): void {}
+}
+
+/** What error messages call a value. The limits of argument-limits.ts apply to `args`. */
+export type ValueName = 'args' | 'result' | 'error' | 'error.data';
+
+/**
+ * An argument of this `ValueWriter.weight` exceeds any size limit. Without a bound, an array that
+ * holds one large buffer many times would exhaust the caller's memory while it is being copied.
+ */
+const argumentWeightMax = 32 * 1024 * 1024;
+
 /**
  * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE if decoding
  * would not give back the same value. The property path in that error starts with `name`.
@@ -48,33 +75,34 @@ class LiveSource implements ObjectSource {
 export function writeValue(
   tokens: unknown[],
   value: unknown,
-  name: string,
+  name: ValueName,
   classes: ClassTable,
-  depthMax?: number,
 ): unknown[] {
-  if (writePrimitive(tokens, value)) return tokens;
-  const source = new LiveSource(classes);
-  const writer = new ValueWriter(tokens, source, name, depthMax);
+  if (typeof value !== 'bigint' && writePrimitive(tokens, value)) return tokens;
+  const isArgument = name === 'args';
+  const source = isArgument ? new TreeSource(classes) : new LiveSource(classes);
+  const writer = new ValueWriter(tokens, source, name, isArgument);
   try {
     writer.write(value);
-    writer.resume(); // Writes the nested values.
+    // Write the nested values.
+    if (writer.resume(isArgument ? argumentWeightMax : Infinity)) return tokens;
+    const message = 'args takes more than 16 MiB, counting an object each time that it occurs';
+    throw new RslError('RSL_COMMAND_TOO_LARGE', `${message}; split the call`);
   } finally {
     writer.close();
     source.release();
   }
-  return tokens;
 }
 
 /** Like `writeValue([header], …)`, but faster for primitives and for objects of primitives. */
 export function tokensOf(
   header: unknown,
   value: unknown,
-  name: string,
+  name: ValueName,
   classes: ClassTable,
-  depthMax?: number,
 ): unknown[] {
   if (isSingleToken(value)) return [header, value];
-  return flatObjectTokens(header, value) ?? writeValue([header], value, name, classes, depthMax);
+  return flatObjectTokens(header, value) ?? writeValue([header], value, name, classes);
 }
 
 /** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */
@@ -82,7 +110,7 @@ export function readValue(
   tokens: readonly unknown[],
   position: number,
   classes: ClassTable,
-  depthMax?: number,
+  isArgument = false,
 ): unknown {
   const first = tokens[position];
   // Fast path: a single scalar token is its own value. A bare NaN token is malformed, because NaN
@@ -91,11 +119,11 @@ export function readValue(
     return first;
   const flatObject = readFlatObject(tokens, position);
   if (flatObject !== undefined) return flatObject;
-  const reader = new ValueReader(classes, depthMax);
+  const reader = new ValueReader(classes, isArgument);
   reader.read(tokens, position);
   return reader.end();
 }
 
 /** Copies `value` by encoding and decoding it. Throws the same errors as `writeValue`. */
-export const copyValue = (value: unknown, name: string, classes: ClassTable): unknown =>
+export const copyValue = (value: unknown, name: ValueName, classes: ClassTable): unknown =>
   readValue(tokensOf('unused header', value, name, classes), /* position */ 1, classes);

@@ -5,6 +5,17 @@
  * - `tag >= tags.map`: a container with keys.
  * - `tag >= tags.object`: a container whose keys are property names.
  */
+import {
+  argumentDepthMax,
+  isOrdinaryName,
+  keyLengthMax,
+  keysProblemOf,
+  longBigintProblem,
+  NameChecker,
+  snapshotMapProblem,
+  startsWithDigit,
+  tooDeepProblem,
+} from './argument-limits.ts';
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
 import { SnapshotMap } from './snapshot-map.ts';
@@ -19,13 +30,19 @@ interface OpenContainer {
   remaining: number;
   /** The key whose value comes next. */
   key: unknown;
+  /** The items of a `Set` or `Map` in an argument. They are inserted once all have been checked. */
+  readonly heldItems: unknown[] | undefined;
+  largestSmallIndex: number;
+  /** The number of property names that start with a digit. Infinity after `makeSparse`. */
+  indexCount: number;
 }
 
 const objectsPerPage = 8_192;
 
 export class ValueReader {
   readonly #classes: ClassTable;
-  readonly #depthMax: number;
+  readonly #isArgument: boolean;
+  #nameChecker: NameChecker | undefined;
   /**
    * All objects read so far, for resolving references. They are stored in pages, because growing
    * one huge array blocks the event loop.
@@ -40,9 +57,10 @@ export class ValueReader {
   #hasValue = false;
   #value: unknown;
 
-  constructor(classes: ClassTable, depthMax = Infinity) {
+  /** If `isArgument` is true, the limits of argument-limits.ts apply. */
+  constructor(classes: ClassTable, isArgument = false) {
     this.#classes = classes;
-    this.#depthMax = depthMax;
+    this.#isArgument = isArgument;
   }
 
   /** Consumes the tokens from `position` on. `tokens` must not end in the middle of an item. */
@@ -55,7 +73,9 @@ export class ValueReader {
       const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
       // Keys and values alternate, so a property name comes next if `remaining` is even.
       if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
-        parent.key = this.#nameOf(this.#readItem());
+        const name = (parent.key = this.#nameOf(this.#readItem()));
+        if (this.#isArgument && !isOrdinaryName(name))
+          refuse((this.#nameChecker ??= new NameChecker()).problemOf(name, parent));
         parent.remaining -= 1;
         continue;
       }
@@ -65,10 +85,8 @@ export class ValueReader {
       else if (this.#hasValue) throw malformed('data after its end');
       else this.#value = item;
       this.#hasValue = true;
-      while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0) {
-        const { target, integrity } = stack.pop() as OpenContainer;
-        applyIntegrity(target, integrity);
-      }
+      while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0)
+        complete(stack.pop() as OpenContainer);
     }
   }
 
@@ -79,7 +97,7 @@ export class ValueReader {
   }
 
   #nameOf(item: unknown): string {
-    if (typeof item === 'string') this.#names.push(item);
+    if (typeof item === 'string' && !this.#isArgument) this.#names.push(item);
     const name = typeof item === 'number' ? this.#names[item] : item;
     if (typeof name !== 'string') throw malformed('a token that should be a name');
     return name;
@@ -110,6 +128,7 @@ export class ValueReader {
         return hole;
       case tags.bigint: {
         const text = this.#nextString();
+        if (this.#isArgument && text.length > keyLengthMax) refuse(longBigintProblem);
         if (!/^-?[\da-f]+$/.test(text)) throw malformed('a bigint that is not hexadecimal');
         return text.startsWith('-') ? -BigInt(`0x${text.slice(1)}`) : BigInt(`0x${text}`);
       }
@@ -119,6 +138,7 @@ export class ValueReader {
         return Buffer.from(bytes).toString('utf16le');
       }
       case tags.reference: {
+        if (this.#isArgument) throw malformed('a reference, which an argument cannot hold');
         const number = this.#nextInteger();
         const object =
           this.#objectPages[Math.floor(number / objectsPerPage)]?.[number % objectsPerPage];
@@ -126,6 +146,7 @@ export class ValueReader {
         return object;
       }
       case tags.integrity: {
+        if (this.#isArgument) throw malformed('a frozen object, which an argument cannot hold');
         const integrity = this.#nextInteger();
         if (this.#next() !== null) throw malformed('an integrity level without an object');
         const objectTag = this.#nextInteger();
@@ -141,16 +162,30 @@ export class ValueReader {
   }
 
   #readObject(tag: number, integrity: number): object {
-    if (this.#stack.length >= this.#depthMax)
-      throw malformed(`more than ${this.#depthMax} levels of nesting`);
+    const isArgument = this.#isArgument;
+    if (isArgument && this.#stack.length >= argumentDepthMax) refuse(tooDeepProblem);
+    if (isArgument && tag === tags.snapshotMap) refuse(snapshotMapProblem);
     const target = this.#create(tag);
-    if (this.#objectCount % objectsPerPage === 0) this.#objectPages.push([target]);
-    else this.#objectPages[this.#objectPages.length - 1]?.push(target);
-    this.#objectCount += 1;
+    if (!isArgument) this.#assignNumber(target);
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
-    this.#stack.push({ target, tag, integrity, remaining, key: undefined });
+    this.#stack.push({
+      target,
+      tag,
+      integrity,
+      remaining,
+      key: undefined,
+      heldItems: isArgument && (tag === tags.set || tag === tags.map) ? [] : undefined,
+      largestSmallIndex: 0,
+      indexCount: 0,
+    });
     return target;
+  }
+
+  #assignNumber(object: object): void {
+    if (this.#objectCount % objectsPerPage === 0) this.#objectPages.push([object]);
+    else this.#objectPages[this.#objectPages.length - 1]?.push(object);
+    this.#objectCount += 1;
   }
 
   #create(tag: number): object {
@@ -212,13 +247,18 @@ export class ValueReader {
 
 const malformed = (what: string): Error => new Error(`the encoded value has ${what}`);
 
+function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw new Error(`a value in the argument${problem}`);
+}
+
 function addItem(container: OpenContainer, item: unknown): void {
-  const { tag, target } = container;
+  const { heldItems, tag, target } = container;
   container.remaining -= 1;
   if (tag === tags.array) {
     if (item === hole) (target as unknown[]).length += 1;
     else (target as unknown[]).push(item);
-  } else if (tag === tags.set) (target as Set<unknown>).add(item);
+  } else if (heldItems !== undefined) heldItems.push(item);
+  else if (tag === tags.set) (target as Set<unknown>).add(item);
   else if (container.remaining % 2 === 1) container.key = item;
   else if (tag >= tags.object) addProperty(container, item);
   else (target as Map<unknown, unknown>).set(container.key, item);
@@ -227,6 +267,10 @@ function addItem(container: OpenContainer, item: unknown): void {
 function addProperty(container: OpenContainer, value: unknown): void {
   const { tag, target } = container;
   const key = container.key as string;
+  if (container.indexCount < Infinity && startsWithDigit(key)) {
+    container.indexCount += 1;
+    if (Number(key) > 2 * container.indexCount + 16) makeSparse(container);
+  }
   // Use `defineProperty` where an assignment could run an inherited setter, such as `__proto__`.
   if (tag === tags.instance ? key in target : key === '__proto__') {
     const descriptor = { value, writable: true, enumerable: true, configurable: true };
@@ -234,8 +278,30 @@ function addProperty(container: OpenContainer, value: unknown): void {
   } else (target as Record<string, unknown>)[key] = value;
 }
 
+/**
+ * Makes V8 keep the object's integer names in a hash table. It would otherwise allocate an array up
+ * to the largest name: 12 KB for `{ 1023: 0 }`. One huge index makes the change permanent.
+ */
+function makeSparse(container: OpenContainer): void {
+  const object = container.target as Record<number, unknown>;
+  object[2 ** 30] = 0;
+  delete object[2 ** 30];
+  container.indexCount = Infinity;
+}
+
+/** Finishes an object whose items have all been read. */
+function complete({ heldItems, integrity, tag, target }: OpenContainer): void {
+  if (integrity !== integrityLevels.none) applyIntegrity(target, integrity);
+  if (heldItems === undefined) return;
+  refuse(keysProblemOf(heldItems, tag === tags.set ? 1 : 2));
+  if (tag === tags.set) for (const item of heldItems) (target as Set<unknown>).add(item);
+  else {
+    for (let i = 0; i < heldItems.length; i += 2)
+      (target as Map<unknown, unknown>).set(heldItems[i], heldItems[i + 1]);
+  }
+}
+
 function applyIntegrity(object: object, integrity: number): void {
-  if (integrity === integrityLevels.none) return;
   if (integrity === integrityLevels.nonExtensible) Object.preventExtensions(object);
   else if (integrity === integrityLevels.sealed) Object.seal(object);
   else Object.freeze(object);

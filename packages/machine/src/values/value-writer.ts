@@ -4,6 +4,18 @@
  * can be written over many calls.
  */
 import { RslError } from '@rsl/core';
+import {
+  argumentDepthMax,
+  argumentTokensMax,
+  isOrdinaryName,
+  keyLengthMax,
+  keysProblemOf,
+  longBigintProblem,
+  NameChecker,
+  snapshotMapProblem,
+  tooDeepProblem,
+  tooManyTokensProblem,
+} from './argument-limits.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
 import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
 import { integrityLevels, isSingleToken, tags } from './tokens.ts';
@@ -26,6 +38,7 @@ interface Frame {
   next: number;
   /** True once `visitUnwritten` has reported the remaining items. */
   isVisited: boolean;
+  largestSmallIndex: number;
 }
 
 /**
@@ -52,17 +65,21 @@ export class ValueWriter {
   names: Map<string, number> | undefined;
   readonly #source: ObjectSource;
   readonly #rootName: string;
-  readonly #depthMax: number;
+  readonly #isArgument: boolean;
   readonly #stack: Frame[] = [];
   #objectCount = 0;
   #overlaps: OverlapDetector | undefined;
+  #nameChecker: NameChecker | undefined;
 
-  /** `rootName` is what error messages call the top-level value. */
-  constructor(tokens: unknown[], source: ObjectSource, rootName: string, depthMax = Infinity) {
+  /**
+   * `rootName` is what error messages call the top-level value. If `isArgument` is true, the limits
+   * of argument-limits.ts apply.
+   */
+  constructor(tokens: unknown[], source: ObjectSource, rootName: string, isArgument = false) {
     this.tokens = tokens;
     this.#source = source;
     this.#rootName = rootName;
-    this.#depthMax = depthMax;
+    this.#isArgument = isArgument;
   }
 
   /** Writes one value. For a container, writes only the header; `resume` writes the items. */
@@ -75,7 +92,9 @@ export class ValueWriter {
       tokens.push(null, tags.hole);
     } else if (typeof value === 'bigint') {
       const digits = tokens[tokens.length - 1];
-      if (typeof digits === 'string') this.weight += digits.length;
+      if (typeof digits !== 'string') return;
+      this.weight += digits.length;
+      if (this.#isArgument && digits.length > keyLengthMax) this.#fail(longBigintProblem);
     }
   }
 
@@ -94,8 +113,10 @@ export class ValueWriter {
         // The items of a plain object or class instance alternate between names and values.
         const isName = hasPropertyNames(contents.tag) && frame.next % 2 === 0;
         frame.next += 1;
-        if (isName) this.#writeName(item as string);
+        if (isName) this.#writePropertyName(item as string, frame);
         else this.write(item);
+        if (this.#isArgument && this.tokens.length > argumentTokensMax)
+          this.#fail(tooManyTokensProblem, /* depth */ 0);
       } else if (!readMoreItems(frame)) stack.pop();
     }
     return true;
@@ -122,6 +143,14 @@ export class ValueWriter {
     this.#overlaps?.release();
   }
 
+  #writePropertyName(name: string, frame: Frame): void {
+    if (this.#isArgument && !isOrdinaryName(name)) {
+      const problem = (this.#nameChecker ??= new NameChecker()).problemOf(name, frame);
+      if (problem !== undefined) this.#fail(problem, this.#stack.length - 1);
+    }
+    this.#writeName(name);
+  }
+
   #writeName(name: string): void {
     const { names } = this;
     const number = names?.get(name);
@@ -133,12 +162,13 @@ export class ValueWriter {
     const { tokens } = this;
     const number = this.#source.numberOf(object);
     if (number !== undefined) return void tokens.push(null, tags.reference, number);
-    if (this.#stack.length >= this.#depthMax)
-      this.#fail(` is nested more than ${this.#depthMax} levels deep`);
+    if (this.#isArgument && this.#stack.length >= argumentDepthMax) this.#fail(tooDeepProblem);
     const contents = this.#source.registerAndRead(object, this.#objectCount);
     this.#objectCount += 1;
     this.weight += objectWeight;
-    const { integrity, items, name, problem, tag, view } = contents;
+    const { integrity, items, name, tag, view } = contents;
+    const problem =
+      contents.problem ?? (this.#isArgument ? argumentProblemOf(contents) : undefined);
     if (problem !== undefined) this.#fail(problem);
     if (integrity !== integrityLevels.none) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
@@ -148,23 +178,33 @@ export class ValueWriter {
     // Write the item count. Each entry of a `SnapshotMap` view is two items: key and value.
     tokens.push(view === undefined ? items.length : 2 * view.size);
     if (items.length > 0 || view !== undefined)
-      this.#stack.push({ contents, next: 0, isVisited: false });
+      this.#stack.push({ contents, next: 0, isVisited: false, largestSmallIndex: 0 });
   }
 
   #writeBinary({ items, memory, name }: Contents): void {
     this.tokens.push(name, items[0]);
     this.weight += (memory as MemoryRange).length;
+    if (this.#isArgument) return; // Nothing in an argument stays shared.
     if (!(this.#overlaps ??= new OverlapDetector()).add(memory as MemoryRange))
       this.#fail(' shares memory with another value; use a copy');
   }
 
-  /** Throws an error whose message is the path to the current value, followed by `problem`. */
-  #fail(problem: string): never {
-    const steps = this.#stack.map(pathStepOf);
+  /**
+   * Throws an error whose message is the path to the current value, or to its container at `depth`,
+   * followed by `problem`.
+   */
+  #fail(problem: string, depth = this.#stack.length): never {
+    const steps = this.#stack.slice(0, depth).map(pathStepOf);
     if (steps.length > 2 * shownStepsPerEnd)
       steps.splice(shownStepsPerEnd, steps.length - 2 * shownStepsPerEnd, '…');
     throw new RslError('RSL_UNSUPPORTED_VALUE', `${this.#rootName}${steps.join('')}${problem}`);
   }
+}
+
+function argumentProblemOf({ items, tag }: Contents): string | undefined {
+  if (tag === tags.snapshotMap) return snapshotMapProblem;
+  if (tag === tags.set) return keysProblemOf(items, 1);
+  return tag === tags.map ? keysProblemOf(items, 2) : undefined;
 }
 
 /** Appends the tokens of a primitive value. Returns false for any other value. */
@@ -203,5 +243,7 @@ function pathStepOf({ contents: { items, tag }, next }: Frame): string {
   if (hasPropertyNames(tag)) return propertyPath(key as string);
   if (typeof key === 'object' && key !== null) return `.values()[${(position - 1) / 2}]`;
   if (typeof key === 'string') return `.get(${JSON.stringify(key.slice(0, 100))})`;
+  // Printing a huge bigint would take seconds.
+  if (typeof key === 'bigint' && BigInt.asIntN(256, key) !== key) return '.get(…)';
   return `.get(${String(key).slice(0, 100)}${typeof key === 'bigint' ? 'n' : ''})`;
 }

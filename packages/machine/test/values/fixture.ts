@@ -4,7 +4,7 @@ import { ClassTable } from '../../src/values/class-table.ts';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { saveState, StateLoader } from '../../src/values/state-codec.ts';
 import { packTokens, unpackTokens } from '../../src/values/tokens.ts';
-import { readValue, tokensOf } from '../../src/values/value-codec.ts';
+import { readValue, tokensOf, type ValueName } from '../../src/values/value-codec.ts';
 
 export class Base {
   get label(): string {
@@ -20,8 +20,8 @@ export class Derived extends Base {}
 
 export const classes = new ClassTable({ Base, Derived });
 
-export const encode = (value: unknown): Uint8Array =>
-  new Uint8Array(packTokens(tokensOf('header', value, 'args', classes).slice(1)));
+export const encode = (value: unknown, name: ValueName = 'result'): Uint8Array =>
+  new Uint8Array(packTokens(tokensOf('header', value, name, classes).slice(1)));
 
 export const decode = (bytes: Uint8Array): unknown =>
   readValue(unpackTokens(bytes.subarray(), 0, bytes.length), 0, classes);

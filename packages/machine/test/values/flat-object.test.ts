@@ -7,8 +7,8 @@ import { readValue, tokensOf, writeValue } from '../../src/values/value-codec.ts
 import { ValueReader } from '../../src/values/value-reader.ts';
 import { classes, decode, describeValue, encode } from './fixture.ts';
 
-const key = fc.constantFrom('a', 'b', '0', '', '__proto__', 'toString', '\ud800');
-const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n ** 70n, true, null);
+const key = fc.constantFrom('a', 'b', '', '__proto__', 'toString', '\ud800');
+const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n, true, null);
 
 test('a flat object gets the same tokens as from the general writer', () => {
   fc.assert(
@@ -36,6 +36,8 @@ test.each([
   ['a hidden property', Object.defineProperty({}, 'a', { value: 1 })],
   ['a symbol as a key', { a: 1, [Symbol('s')]: 1 }],
   ['a function', { a: 1, b: () => 1 }],
+  ['an integer as a name', { 1: 1 }],
+  ['a large bigint', { a: 2n ** 70n }],
   ['a nested object', { a: 1, b: {} }],
   ['no prototype', Object.create(null) as object],
 ])('an object with %s is left to the general writer', (_, object) => {

@@ -94,7 +94,7 @@ describe('an unsupported value is rejected with its path', () => {
   const path = '["a b"][0].get("k").values()[1]';
 
   test.each(unsupported)('%#:%s', (problem, make) => {
-    expect(() => encode(wrap(make()))).toThrow(rejection(`args${path}${problem}`));
+    expect(() => encode(wrap(make()))).toThrow(rejection(`result${path}${problem}`));
     expect(() => save(wrap(make()))).toThrow(rejection(`state${path}${problem}`));
   });
 
@@ -105,7 +105,7 @@ describe('an unsupported value is rejected with its path', () => {
 
   test('a huge sparse array', () => {
     const array = Object.assign([], { length: 2 ** 32 - 1 });
-    expect(() => encode(array)).toThrow(rejection('args is an array with more than'));
+    expect(() => encode(array)).toThrow(rejection('result is an array with more than'));
   });
 });
 
@@ -204,7 +204,7 @@ describe.each([
         write(make());
       } catch (error) {
         expect(error).toMatchObject({ code: 'RSL_UNSUPPORTED_VALUE' });
-        expect((error as Error).message).toMatch(/^(args|state)[ .[]/);
+        expect((error as Error).message).toMatch(/^(result|state)[ .[]/);
         counts.rejected += 1;
         return;
       }
