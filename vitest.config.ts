@@ -24,9 +24,10 @@ const tests = allFiles()
   .filter((file) => /^(packages|apps|tools)\/.*\.test\.ts$/.test(file))
   .filter((file) => file.includes('/integration/') === isIntegration)
   .filter((file) => isLong || !file.endsWith('.long.test.ts'));
-const mocking = tests.filter((file) => /^vi\.mock\(/m.test(readFileSync(pathOf(file), 'utf8')));
+const needsOwnProcess = /^vi\.mock\(|\bmemoryUsage\(/m;
+const isolated = tests.filter((file) => needsOwnProcess.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
-const others = tests.filter((file) => !mocking.includes(file) && !native.includes(file));
+const others = tests.filter((file) => !isolated.includes(file) && !native.includes(file));
 
 /** Built code is included: if Vite loaded it too, a test would see two copies of each class. */
 const packageCode = /\/(packages|apps)\/[^/]+\/(src|dist)\/(?!.*\.test\.ts)/;
@@ -79,7 +80,8 @@ export default defineConfig({
     projects: [
       { extends: true, test: { name: 'default', include: others, ...shared } },
       // vi.mock works only on modules that pass through Vite, and lasts as long as the process.
-      { extends: true, test: { name: 'mocking', include: mocking } },
+      // A measurement of memory would be distorted when an earlier file's garbage is freed.
+      { extends: true, test: { name: 'isolated', include: isolated } },
       {
         extends: true,
         test: {

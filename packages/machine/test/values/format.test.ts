@@ -1,12 +1,10 @@
 /** The bytes of a value never change, and malformed bytes can only be rejected. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { packTokens, tags } from '../../src/values/tokens.ts';
-import { readValue } from '../../src/values/value-codec.ts';
-import { classes, decode, Derived, describeValue, encode, load, save } from './fixture.ts';
+import { decode, Derived, encode, load, save } from './fixture.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const shared = {};
@@ -53,49 +51,12 @@ test('the bytes depend neither on how V8 stores a value nor on earlier calls', (
   expect(hex(earlier)).toBe('91a76561726c696572');
 });
 
-/** Reading either fails with an Error or gives a value that can be saved, the same each time. */
-function checkReading(read: () => unknown): void {
-  const attempt = (): string => {
-    let value: unknown;
-    try {
-      value = read();
-    } catch (error) {
-      assert(error instanceof Error);
-      return error.message;
-    }
-    assert.equal(describeValue(load(save(value))), describeValue(value));
-    return describeValue(value);
-  };
-  assert.equal(attempt(), attempt());
-}
-
-test('arbitrary tokens are rejected or give a supported value', () => {
-  const item = fc.oneof(
-    fc.tuple(fc.constant(null), fc.nat(18), fc.nat(4)),
-    fc.tuple(fc.constant(null), fc.nat(18)),
-    fc.tuple(fc.constantFrom('__proto__', 'Derived', 'label', 'Float64Array', '-f', 2 ** 40, -1)),
-    fc.tuple(fc.oneof(fc.nat(4), fc.double(), fc.uint8Array())),
-  );
-  const property = fc.property(fc.array(item, { maxLength: 5 }), (items) =>
-    checkReading(() => readValue(items.flat(), 0, classes)),
-  );
-  fc.assert(property, { numRuns: 1_000 });
-});
-
-test('damaged bytes are rejected or give a supported value', () => {
+test('every prefix of a value or a state is rejected', () => {
   const values = golden.map(([value]) => value);
-  const formats = [
-    { bytes: encode(values), read: decode },
-    { bytes: save(values), read: load },
-  ];
-  const edits = fc.array(fc.tuple(fc.nat(999), fc.nat(255)), { minLength: 1, maxLength: 2 });
-  const property = fc.property(fc.constantFrom(...formats), edits, ({ bytes, read }, changes) => {
-    const damaged = new Uint8Array(bytes);
-    for (const [position, byte] of changes) damaged[position % damaged.length] = byte;
-    checkReading(() => read(damaged));
-  });
-  fc.assert(property, { numRuns: 500 });
-  for (const { bytes, read } of formats)
+  for (const [bytes, read] of [
+    [encode(values), decode],
+    [save(values), load],
+  ] as const)
     for (let length = 0; length < bytes.length; length += 1)
       assert.throws(() => read(bytes.subarray(0, length)));
 });

@@ -1,0 +1,120 @@
+/** The calls, multicalls, results and snapshots of a machine from `defineMachine`. */
+import { equal } from 'node:assert/strict';
+import { ApplicationError, RslError } from '../../../packages/core/src/index.ts';
+import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
+import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
+import { UnknownClassError } from '../../../packages/machine/src/values/class-table.ts';
+import { SnapshotMap } from '../../../packages/machine/src/values/snapshot-map.ts';
+import {
+  classes,
+  Derived,
+  describeValue,
+  load,
+  save,
+} from '../../../packages/machine/test/values/fixture.ts';
+import { type Decoder, type FuzzTarget, oneOf } from '../target.ts';
+
+const codec = new MachineCodec(classes);
+
+const argumentSeeds = (): unknown[] => [
+  'text',
+  { id: 'a', amount: 1.5 },
+  [null, undefined, -0, Number.NaN, 1n, 2n ** 70n, '\ud800', 'é€😀', 'x'.repeat(70)],
+  [Object.assign([], { length: 2 }), new Date(5), new Date(Number.NaN)],
+  [Buffer.of(7), Float64Array.of(1), new DataView(new ArrayBuffer(2)), new ArrayBuffer(1)],
+  [Object.assign(new Derived(), { a: 1 }), Object.create(null), JSON.parse('{"__proto__":1}')],
+  new Map<unknown, unknown>([['a', new Set([1, {}])]]),
+  new Set(Array.from({ length: 70 }, (_, i) => [i, i, i, i, i, i + 0.5, BigInt(i)][i % 7])),
+  Array.from({ length: 24 }, (_, i) => ({ [100 + i]: i })),
+];
+
+function stateSeeds(): unknown[] {
+  const cycle: unknown[] = [];
+  cycle.push(cycle, cycle);
+  const restricted = [Object.freeze({ a: 1 }), Object.seal([{ a: 2 }])];
+  return [...argumentSeeds(), cycle, restricted, new SnapshotMap([['a', 1]])];
+}
+
+const assertSame = (actual: unknown, expected: unknown, kind: 'message' | 'state'): void =>
+  equal(describeValue(actual, kind), describeValue(expected, kind));
+
+function encodeMulticall(calls: readonly { name: string; args: unknown }[]): Uint8Array {
+  const writer = new ValueListWriter(true, Infinity);
+  for (const { name, args } of calls)
+    if (!writer.tryAddToRun(name, args)) writer.add(codec.tokenizeCall(name, args));
+  return writer.end();
+}
+
+/** A command as the replica that receives it sees it. What it accepts must execute everywhere. */
+const calls: Decoder = {
+  seeds: () => argumentSeeds().map((args) => codec.encodeCommand({ name: 'put', args })),
+  run(input, measure) {
+    const valid = measure(() => codec.validateCommand(input));
+    const call = codec.decodeCommand(valid);
+    assertSame(codec.decodeCommand(codec.encodeCommand(call)).args, call.args, 'message');
+  },
+};
+
+const multicalls: Decoder = {
+  seeds: () =>
+    argumentSeeds().map((args) =>
+      encodeMulticall(['a', 'a', 'a', 'b'].map((name) => ({ name, args }))),
+    ),
+  run(input, measure) {
+    const decoded = measure(() => codec.decodeCommands(input));
+    const argumentsOf = (list: typeof decoded): unknown[] => list.map(({ args }) => args);
+    const again = codec.decodeCommands(encodeMulticall(decoded));
+    assertSame(argumentsOf(again), argumentsOf(decoded), 'message');
+  },
+};
+
+const encodeResult = (kind: number, value: unknown): Uint8Array =>
+  codec.encodeResult(kind, value).slice();
+
+const results: Decoder = {
+  seeds: () => stateSeeds().map((value) => encodeResult(resultKinds.value, value)),
+  run(input, measure) {
+    const value = measure(() => codec.decodeResult(input));
+    assertSame(codec.decodeResult(encodeResult(resultKinds.value, value)), value, 'message');
+  },
+};
+
+const errors: Decoder = {
+  seeds: () => [encodeResult(resultKinds.applicationError, { code: 'a', message: 'b', data: [1] })],
+  run(input, measure) {
+    measure(() => {
+      try {
+        codec.decodeQueryResult(input);
+      } catch (error) {
+        if (!(error instanceof ApplicationError)) throw error;
+      }
+    });
+  },
+};
+
+const states: Decoder = {
+  seeds: () => stateSeeds().map((state) => save(state)),
+  run(input, measure) {
+    const state = measure(() => load(input, /* chunkBytes */ 1_000));
+    assertSame(load(save(state)), state, 'state');
+  },
+};
+
+/** The decoders throw plain errors, which their callers wrap. A TypeError would be a bug. */
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const types = [RslError, ApplicationError, UnknownClassError];
+  const isKnown = error.constructor === Error || types.some((type) => error instanceof type);
+  return isKnown && (error.cause === undefined || isRefusal(error.cause));
+}
+
+export const target: FuzzTarget = {
+  files: ['argument-limits', 'flat-object', 'state-codec', 'tokens', 'value-codec', 'value-reader']
+    .map((name) => `packages/machine/src/values/${name}.ts`)
+    .concat(
+      'packages/machine/src/multicalls/value-lists.ts',
+      'packages/machine/src/machine-codec.ts',
+    ),
+  isRefusal,
+  ...oneOf(calls, multicalls, results, errors, states),
+};
