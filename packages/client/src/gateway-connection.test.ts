@@ -477,7 +477,7 @@ test('answers only the first queries of a batch that takes long', async () => {
   expect(readResponse(response.bytes, 1_000).count).toBe(4);
 });
 
-test('expensive commands and queries take turns, and leave the event loop free between', async () => {
+test('expensive commands and queries take turns, with pauses between them', async () => {
   const shared = createShared();
   const [writer, reader] = [
     createFixture(100, undefined, shared),
@@ -509,7 +509,7 @@ test('expensive commands and queries take turns, and leave the event loop free b
   expect([writer.flow.at(-1), reader.flow.at(-1)]).toEqual(['resume', 'resume']);
 });
 
-test('a connection that closes while it waits for its turn does not hold up the others', async () => {
+test('a connection that closes before its turn does not hold up the others', async () => {
   const shared = createShared();
   const fixtures = [1, 2, 3].map(() => createFixture(100, undefined, shared));
   for (const { handshake, receive, state } of fixtures) {

@@ -1,4 +1,4 @@
-/** Tests that an argument cannot be expensive, and that ordinary arguments are within the limits. */
+/** Tests that expensive arguments are refused, and that ordinary ones are within the limits. */
 import { defineMachine, SnapshotMap } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';

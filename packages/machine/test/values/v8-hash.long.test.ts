@@ -1,4 +1,4 @@
-/** Fails if V8 changes its hash function, so that the limit on colliding keys no longer protects. */
+/** Fails if V8 changes its hash function, which the limit on colliding keys relies on. */
 import { expect, test } from 'vitest';
 import { collidingKeys } from './worst-arguments.ts';
 
