@@ -18,8 +18,8 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
 
 /**
  * The `connectClient` codec for `rsl-server --session-listen`. It supports PING, ECHO and commands
- * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. Send TTL, PTTL,
- * TIME and scripts that call them with `propose`, because queries do not have the current time.
+ * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. Send TTL and
+ * PTTL with `propose`, also inside scripts, because queries do not have the current time.
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command, a wrong number of arguments, or more than 16,383

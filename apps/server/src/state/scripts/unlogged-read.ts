@@ -11,7 +11,7 @@ import { type ScriptAllowance, scriptWorkLimits } from './script-meter.ts';
  */
 export const unloggedScriptStepsMax = 1_000_000;
 
-/** What the caller of a read provides. A read that needs more has no effect, and can be repeated. */
+/** What the caller provides. A read that needs more has no effect, and can be repeated. */
 export interface ReadConditions {
   /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
   readonly hasCurrentTime: boolean;
