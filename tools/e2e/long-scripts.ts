@@ -60,6 +60,7 @@ const workloads: readonly [name: string, isStopped: boolean, run: (client: Redis
   ['endless loop', true, loop(1e12, 'type(i)')],
   ['endless HSET', true, loop(1e12, hset)],
   ['endless ZADD', true, loop(1e12, "redis.call('zadd', 'zset', i, i)")],
+  ['endless EVAL_RO', true, (client) => client.eval_ro('while true do type(1) end', 0)],
   ['endless pattern', true, loop(1, "string.find(('a'):rep(99), ('a*'):rep(20) .. 'b')")],
 ];
 

@@ -111,7 +111,7 @@ export class KeyValueMachine implements StateMachine {
     keyspace.groupVersion = batch.version;
     keyspace.advanceTime(batch.timeMs);
     keyspace.random.beginSlot(batch.slot, batch.timeMs);
-    this.#executor.beginSlot(batch.count);
+    this.#executor.beginSlot(batch);
     this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {
       if (!this.#isFormatConfirmed) this.#confirmFormat(batch, i);

@@ -41,6 +41,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   /** The session in which commands appear to be sent. */
   session: SessionId | undefined;
   readonly summaries: number[] = [];
+  slowExecutionWarnings = 0;
   /** The signal of each call of `propose`. */
   readonly signals: (AbortSignal | undefined)[] = [];
   /** The arguments of every `recordError` call. */
@@ -313,6 +314,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         version: this.version,
         live: true,
         requestSnapshot: () => {},
+        warnOfSlowExecution: () => void this.slowExecutionWarnings++,
         count: commands.length,
         bytes: Buffer.concat(commands),
         start: (i) => ends[i - 1] ?? 0,

@@ -163,6 +163,8 @@ export interface Engine {
    * fault, the engine stops once the record is durable.
    */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
+  /** Handles `Batch.warnOfSlowExecution`. Absent if the engine has a thread of its own. */
+  onSlowExecution?(): void;
   status(): EngineStatus;
   /** Says which members are connected and why the others are not, for an error message. */
   describeConnections(): string;

@@ -4,7 +4,7 @@
  * in *steps*. *Cheap* commands, of at most `cheapStepsMax` steps, have an extra budget.
  * A script or transaction that exceeds a limit after it has started is undone.
  */
-import { type BatchResults, isRslError } from '@rsl/core';
+import { type Batch, type BatchResults, isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -36,6 +36,9 @@ const work = new Work();
 /** Whether each command, by ID, is one that only servers propose. They cannot be undone. */
 const isInternalById = stateCommandById.map((command) => command?.name.startsWith('rsl.'));
 
+/** A bundle of more steps than this may delay a heartbeat. So may any script. */
+const slowBundleSteps = 100_000;
+
 export class BundleExecutor {
   keyspace = new Keyspace();
   /** The number of commands executed so far in the current slot. A transaction counts as one. */
@@ -47,6 +50,7 @@ export class BundleExecutor {
   #results: BatchResults | undefined;
   #index = 0; // The bundle's index in `#results`.
   #bundleCount = 0;
+  #warnOfSlowExecution: Batch['warnOfSlowExecution'];
   #cheapStepsPerBundle = 0;
   /**
    * True once the bundle has exceeded `comparedStepsMax`. To detect divergence, replicas then
@@ -70,7 +74,8 @@ export class BundleExecutor {
    * Starts a slot. Divides the budget for cheap commands equally among the slot's bundles, so that
    * no bundle can starve another.
    */
-  beginSlot(bundleCount: number): void {
+  beginSlot({ count: bundleCount, warnOfSlowExecution }: Batch): void {
+    this.#warnOfSlowExecution = warnOfSlowExecution;
     this.commandsInSlot = 0;
     this.#bundleCount = bundleCount;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
@@ -232,6 +237,7 @@ export class BundleExecutor {
     const { scripts } = this.keyspace;
     const { replyBytesAvailable } = this.#budget;
     scripts.replyBytesLeft = replyBytesAvailable;
+    if (this.#results !== undefined) this.#warnOfSlowExecution?.();
     command.execute(this.keyspace, args, this.#reply);
     this.#budget.replyBytes += replyBytesAvailable - scripts.replyBytesLeft;
   }
@@ -273,6 +279,7 @@ export class BundleExecutor {
     const budget = this.#budget;
     budget.charge(work);
     const results = this.#results;
+    if (results !== undefined && budget.steps > slowBundleSteps) this.#warnOfSlowExecution?.();
     if (budget.steps <= workLimits.comparedStepsMax || this.#isSummarized) return;
     if (results === undefined) return;
     this.#isSummarized = true;

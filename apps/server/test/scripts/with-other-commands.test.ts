@@ -1,6 +1,7 @@
 /** Checks that a script and the commands around it stay within their shared limits. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { execCommandId } from '../../src/bundle/framing.ts';
+import { LuaEngine } from '../../src/lua/lua-engine.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { bundleOf, Database } from '../database.ts';
 
@@ -51,4 +52,27 @@ test('a transaction cannot contain the commands that only servers propose', () =
   const { machine, replica } = new Database();
   expect(String(replica.executeNow(Buffer.concat([header, limit])))).toContain('not allowed');
   expect(machine.keyspace.memoryLimits.bytesMax).toBe(Infinity);
+});
+
+test('the replica is warned of logged scripts and costly commands, and of nothing else', () => {
+  const database = new Database();
+  const isWarnedOf = (...words: (string | number)[]): boolean => {
+    database.replica.slowExecutionWarnings = 0;
+    database.run(...words);
+    return database.replica.slowExecutionWarnings > 0;
+  };
+  expect(isWarnedOf('SADD', 's', 1)).toBe(false);
+  expect(isWarnedOf('SRANDMEMBER', 's', -200_000)).toBe(true);
+  expect(isWarnedOf('EVAL', 'return 1', 0)).toBe(true);
+  database.replica.slowExecutionWarnings = 0;
+  database.machine.query(bundleOf('EVAL_RO return(1) 0'));
+  expect(database.replica.slowExecutionWarnings).toBe(0);
+});
+
+test('a script that has no steps left is refused before it reaches the engine', () => {
+  const run = vi.spyOn(LuaEngine.prototype, 'run');
+  onTestFinished(() => run.mockRestore());
+  const replies = new Database().runBundle(...Array<string>(5_000).fill('EVAL return(1) 0'));
+  expect(replies.at(-1)).toEqual({ text: expect.stringContaining('RSL_OVERLOADED') });
+  expect(run).toHaveBeenCalledTimes(replies.filter((reply) => reply === 1).length);
 });

@@ -65,7 +65,7 @@ export interface LocalApplicationOptions {
 
 type ApplicationEngine = Pick<
   Engine,
-  'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'wake'
+  'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'onSlowExecution' | 'wake'
 >;
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
@@ -117,6 +117,7 @@ export class LocalApplication implements Application, ProposalSink {
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
+    this.#runner.onSlowExecution(() => this.engine?.onSlowExecution?.());
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
     if (options.recordedDivergence !== undefined)
       this.setDivergence(recordedDivergenceError(options.recordedDivergence));

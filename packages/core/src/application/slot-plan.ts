@@ -74,6 +74,7 @@ export class SlotPlan implements Batch {
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
+  warnOfSlowExecution: (() => void) | undefined;
   /** The last slot in which the state machine called `requestSnapshot`. */
   snapshotRequestedAt: Slot | undefined;
   readonly requestSnapshot = (): void => {

@@ -119,6 +119,11 @@ export class StateMachineRunner {
     this.#dispatcher.onException = (exception, code) => listener(exception, code, this.#plan);
   }
 
+  /** Sets the listener for `Batch.warnOfSlowExecution`. */
+  onSlowExecution(listener: () => void): void {
+    this.#plan.warnOfSlowExecution = listener;
+  }
+
   /**
    * Suspends execution until a snapshot is installed, because the log no longer holds the next
    * slot. When execution resumes, the slots up to `replayThrough` are treated as log replay.

@@ -29,6 +29,7 @@ import type { LocalEngineOptions } from './engine-options.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
+import { SlowExecution } from './leadership/slow-execution.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
@@ -44,6 +45,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #components: EngineComponents;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
+  readonly #slowExecution: SlowExecution;
   readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
   /** Layer responses that arrived before the protocol was created. */
@@ -64,6 +66,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { memberMonitor, transferCalls } = this.#components;
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
+    this.#slowExecution = new SlowExecution(clock);
     this.#makeProtocol = options.createProtocolFactory({
       capabilitiesOf: (id) =>
         id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
@@ -134,6 +137,12 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#lifecycle.runOrFail(() =>
       this.#components.memberMonitor.onLayerDivergence(channel, finding),
     );
+  }
+
+  onSlowExecution(): void {
+    const { outbound, peers } = this.#components;
+    if (this.protocol !== undefined && this.#lifecycle.isActive)
+      this.#slowExecution.onWarning(this.protocol, outbound, peers.endpoint);
   }
 
   call<Name extends keyof EngineCalls>(
@@ -391,6 +400,9 @@ export class LocalEngine implements Engine, TransportEvents {
     }
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
     this.#flushAdmission();
+    // Report a pause before any queued tick, which would find that the peers have timed out.
+    const report = this.#slowExecution.takeReport();
+    if (report !== undefined) this.#step(report);
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
     const advice = 'add the config-change layer to this replica';

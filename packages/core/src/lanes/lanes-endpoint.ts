@@ -78,6 +78,11 @@ export class LanesEndpoint implements Endpoint {
     return false;
   }
 
+  flush(): void {
+    this.#endpoints.votes.flush?.();
+    this.#endpoints.bulk.flush?.();
+  }
+
   queuedBytes(to: ReplicaId): number {
     return this.#endpoints.votes.queuedBytes(to) + this.#endpoints.bulk.queuedBytes(to);
   }

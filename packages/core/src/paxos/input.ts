@@ -52,6 +52,8 @@ export type Input =
   | { readonly kind: 'cancel-read'; readonly read: ReadId }
   /** The state machine has executed every slot up to `through`. */
   | { readonly kind: 'executed'; readonly through: Slot }
+  /** The state machine has just blocked this replica for `tookMs`, after warning of it. */
+  | { readonly kind: 'slow-execution'; readonly tookMs: number }
   /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
   /** Whether the log is slow to complete an append. Repeated on every tick during the stall. */

@@ -127,6 +127,7 @@ export class MultiPaxos implements Protocol {
         ? proposer.nextHeartbeatMs
         : this.#electionHold.firstCheckAtMs,
       followers: proposer.followers,
+      createDecisionNotice: proposer.createDecisionNotice,
     };
   }
 
@@ -159,6 +160,8 @@ export class MultiPaxos implements Protocol {
       case 'executed':
         this.#executionGrace.onExecuted(this.#settings.timings.electionTimeoutMsMin, nowMs);
         return this.executor.onExecuted(input.through);
+      case 'slow-execution':
+        return this.#onSlowExecution(input.tookMs, nowMs);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
       case 'log-stall':
@@ -283,6 +286,14 @@ export class MultiPaxos implements Protocol {
     const isProgressing = this.proposer.resend1a(this.#out);
     if (!isProgressing) return this.#startPreVote(nowMs);
     this.#extendCampaign(nowMs);
+  }
+
+  /** The other replicas are executing the same slots, and may take longer, so wait for them. */
+  #onSlowExecution(tookMs: number, nowMs: number): void {
+    const { electionTimeoutMsMin, heartbeatMs } = this.#settings.timings;
+    if (tookMs < heartbeatMs) return;
+    const graceMs = this.#executionGrace.onSlowExecution(tookMs, electionTimeoutMsMin, nowMs);
+    this.election.hold(graceMs, nowMs);
   }
 
   #extendCampaign(nowMs: number): void {

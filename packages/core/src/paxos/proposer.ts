@@ -16,7 +16,7 @@ import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
-import type { Heartbeat, HeartbeatReply, LeaseGrant, Phase1b, Phase2b } from './messages.ts';
+import type { Heartbeat, HeartbeatReply, LeaseGrant, Message, Phase1b, Phase2b } from './messages.ts';
 import { LeaderReads } from './reads/leader-reads.ts';
 import type { Outbox } from './outbox.ts';
 import type { FollowerProgress } from './follower-progress.ts';
@@ -449,6 +449,13 @@ export class Proposer implements LeaderState {
       out.send(progress.id, { kind: 'decided', ballot, base, decidedThrough });
     }
   }
+
+  /** Returns the `decided` message that this leader could send now. Changes no state. */
+  readonly createDecisionNotice = (): Message | undefined => {
+    if (!this.isLeading) return undefined;
+    const decidedThrough = this.#options.learner.dispatchedThrough;
+    return { kind: 'decided', ballot: this.ballot, base: this.base, decidedThrough };
+  };
 
   announceDecisionsNow(nowMs: number, out: Outbox): void {
     this.#notices.flush(this.#options.learner.dispatchedThrough);

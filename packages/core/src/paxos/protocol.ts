@@ -5,6 +5,7 @@ import type { FollowerView } from './follower-progress.ts';
 import type { Input } from './input.ts';
 import type { SlotRange } from './learning/slot-ranges.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
+import type { Message } from './messages.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
@@ -51,6 +52,8 @@ export interface ReplicaView {
   readonly idleDeadlineMs?: number;
   /** The other members, while this replica leads. */
   readonly followers?: ReadonlyMap<ReplicaId, FollowerView>;
+  /** Returns the message that announces all dispatched slots, if this replica leads. */
+  readonly createDecisionNotice?: () => Message | undefined;
 }
 
 /**

@@ -48,6 +48,13 @@ export interface Batch extends SlotContext {
   end(i: number): number;
   /** Returns the session that command `i` was sent in, if any. */
   session(i: number): SessionId | undefined;
+  /**
+   * Call this before work that may block the thread for longer than a heartbeat interval, so that
+   * the pause causes no election. Every replica must call it for the same slots. On the leader, it
+   * costs one message to each follower. It has no effect with `isolation: 'thread'`, which does
+   * not need it, and is absent in offline tools.
+   */
+  readonly warnOfSlowExecution?: (() => void) | undefined;
 }
 
 /**

@@ -95,6 +95,11 @@ export interface Endpoint {
    * false for a frame above `limits.frameBytesMax`, which can never be sent.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
+  /**
+   * Starts to write the queued frames now, because the caller is about to block the thread. May
+   * emit `drain`. A transport that does not delay its writes may omit this method.
+   */
+  flush?(): void;
   /** Returns the total bytes queued for a peer: at most `limits.sendQueueBytesMax` per lane. */
   queuedBytes(to: ReplicaId): number;
   /**

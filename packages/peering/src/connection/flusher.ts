@@ -25,11 +25,11 @@ export class Flusher {
     if (this.#pending.length > 1) return;
     const deferEarly = this.#earlyFlushes < earlyFlushesMax ? this.#deferEarly : undefined;
     this.#earlyFlushes = deferEarly === undefined ? 0 : this.#earlyFlushes + 1;
-    if (deferEarly === undefined) this.#clock.defer(this.#flush);
-    else deferEarly(this.#flush);
+    if (deferEarly === undefined) this.#clock.defer(this.flush);
+    else deferEarly(this.flush);
   }
 
-  readonly #flush = (): void => {
+  readonly flush = (): void => {
     const connections = this.#pending;
     this.#pending = [];
     for (const connection of connections) connection.flush();

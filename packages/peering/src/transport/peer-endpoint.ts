@@ -92,6 +92,10 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     return false;
   }
 
+  flush(): void {
+    this.context.flusher.flush();
+  }
+
   queuedBytes(to: ReplicaId): number {
     return this.#peers.get(to)?.queuedBytes ?? 0;
   }

@@ -10,7 +10,7 @@ import { workLimits } from '../work.ts';
 export const scriptWorkLimits = {
   /**
    * The limit for one script, or for one transaction with all its scripts and other commands. This
-   * work and its undo block the event loop, so they must take less than the election timeout.
+   * work and its undo block the event loop, for about one election timeout at most.
    */
   stepsMax: 2_500_000,
   /** The most steps that a script can take and still count as cheap. */

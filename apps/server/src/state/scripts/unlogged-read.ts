@@ -6,8 +6,8 @@ import { WorkMeter } from '../work.ts';
 import { type ScriptAllowance, scriptWorkLimits } from './script-meter.ts';
 
 /**
- * The limit for a script or transaction that bypasses the log. Only this server is blocked while it
- * runs, so the other members would take a long run on the leader for a failure.
+ * The limit for a script or transaction that bypasses the log. It is lower than in the log,
+ * because only this server pauses, and the followers would take a leader's long pause for a failure.
  */
 export const unloggedScriptStepsMax = 1_000_000;
 

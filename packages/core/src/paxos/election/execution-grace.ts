@@ -7,6 +7,8 @@
 
 /** Followers may take this many times as long as the leader. */
 const slowdownMax = 3;
+/** The longest grace period, in election timeouts. It delays the replacement of a failed leader. */
+const timeoutsMax = 10;
 
 export class ExecutionGrace {
   /** When the oldest slot whose execution has not been reported was dispatched. */
@@ -24,6 +26,16 @@ export class ExecutionGrace {
     // After this long, every follower's election timer has expired, so waiting would be useless.
     if (tookMs > 2 * electionTimeoutMs) return;
     this.#endMs = Math.max(this.#endMs, nowMs + slowdownMax * Math.min(tookMs, electionTimeoutMs));
+  }
+
+  /**
+   * Handles a pause that the state machine has warned of. All replicas then pause together, so
+   * waiting is useful even after a long pause. Returns the rest of the grace period.
+   */
+  onSlowExecution(tookMs: number, electionTimeoutMs: number, nowMs: number): number {
+    const graceMs = Math.min(slowdownMax * tookMs, timeoutsMax * electionTimeoutMs);
+    this.#endMs = Math.max(this.#endMs, nowMs + graceMs);
+    return this.#endMs - nowMs;
   }
 
   isActive(nowMs: number): boolean {

@@ -1,0 +1,42 @@
+/**
+ * Keeps a slow slot from causing an election, if the state machine warns of it in time.
+ *
+ * Normally the leader executes a slot before its followers learn that the slot is decided. They
+ * would take its silence for a failure. After a warning, the leader therefore announces the
+ * decision at once, so that all replicas are busy at the same time. Each replica then reports its
+ * own pause to the protocol, which gives the others time in proportion to it.
+ */
+import type { Input } from '../../paxos/input.ts';
+import type { Protocol } from '../../paxos/protocol.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Endpoint } from '../../ports/transport.ts';
+import type { Outbound } from '../outbound.ts';
+
+export class SlowExecution {
+  readonly #clock: Clock;
+  /** When the first warning since the last `takeReport` arrived. */
+  #warnedAtMs: number | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Called while the effects of a step are performed, so it must not step the protocol. */
+  onWarning(protocol: Protocol, outbound: Outbound, endpoint: Endpoint | undefined): void {
+    if (this.#warnedAtMs !== undefined) return;
+    this.#warnedAtMs = this.#clock.nowMs();
+    const { createDecisionNotice, followers } = protocol.view;
+    const notice = createDecisionNotice?.();
+    if (notice !== undefined)
+      for (const id of followers?.keys() ?? []) outbound.sendPaxosMessage(id, notice);
+    endpoint?.flush?.();
+  }
+
+  /** Returns the input that reports the pause since a warning, if there was a warning. */
+  takeReport(): Input | undefined {
+    if (this.#warnedAtMs === undefined) return undefined;
+    const tookMs = this.#clock.nowMs() - this.#warnedAtMs;
+    this.#warnedAtMs = undefined;
+    return { kind: 'slow-execution', tookMs };
+  }
+}
