@@ -1,8 +1,10 @@
 /** The record that ties a log on persistent memory to its group, replica and physical file. */
 import type { Slot, StoreId } from '@rsl/core';
 import type { OpenContext, VoteBounds } from '@rsl/core/protocol';
-import type { FileId } from '@rsl/storage';
-import type { Successor } from '@rsl/storage/inspect';
+import { byteViewOf, fieldsOf, type FileId, isNatural, isStoreId } from '@rsl/storage';
+import { parseJson, parseVoteBounds } from '@rsl/storage';
+import { parseSuccessor, type Successor } from '@rsl/storage/inspect';
+import { readMetadataRecords } from './record.ts';
 
 /**
  * Notes where the log ends. If records before that point go missing, the marker reveals the loss
@@ -84,10 +86,57 @@ export function encodeIdentity(identity: NvmIdentity): Uint8Array {
   return Buffer.from(JSON.stringify(json));
 }
 
-/** Decodes without validating: the native addon has checked the checksum and format version. */
-export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
-  const json = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
-  const { lifeFrom: positionAtIdChange, formerThrough: decidedAtIdChange, origin, ...rest } = json;
-  const [device, inode, birthNs] = [BigInt(origin[0]), BigInt(origin[1]), BigInt(origin[2])];
-  return { ...rest, positionAtIdChange, decidedAtIdChange, origin: { device, inode, birthNs } };
+/** Returns undefined if `bytes` are malformed. */
+export function decodeIdentity(bytes: Uint8Array): NvmIdentity | undefined {
+  const json = fieldsOf(parseJson(bytes));
+  const { group, replica, store } = json;
+  const { lifeFrom: positionAtIdChange, formerThrough: decidedAtIdChange } = json;
+  const origin = parseFileId(json['origin']);
+  if (typeof group !== 'string' || !isNatural(replica) || !isStoreId(store)) return undefined;
+  if (!isNatural(positionAtIdChange) || !isNatural(decidedAtIdChange)) return undefined;
+  if (origin === undefined) return undefined;
+  const identity = { group, replica, store, positionAtIdChange, decidedAtIdChange, origin };
+  for (const [name, parse] of Object.entries(optionalFieldParsers)) {
+    if (json[name] === undefined) continue;
+    const value = parse(json[name]);
+    if (value === undefined) return undefined;
+    Object.assign(identity, { [name]: value });
+  }
+  return identity;
 }
+
+const optionalFieldParsers = {
+  end: parseEndMarker,
+  gaps: parseGaps,
+  lostTail: parseVoteBounds,
+  successor: parseSuccessor,
+} satisfies { [Name in keyof NvmIdentity]?: (value: unknown) => NvmIdentity[Name] };
+
+function parseFileId(value: unknown): FileId | undefined {
+  const isDecimal = (text: unknown) => typeof text === 'string' && /^-?[0-9]{1,30}$/.test(text);
+  if (!Array.isArray(value) || value.length !== 3 || !value.every(isDecimal)) return undefined;
+  return { device: BigInt(value[0]), inode: BigInt(value[1]), birthNs: BigInt(value[2]) };
+}
+
+function parseEndMarker(value: unknown): EndMarker | undefined {
+  const { position, records, votes: storedVotes } = fieldsOf(value);
+  const votes = parseVoteBounds(storedVotes);
+  if (!isNatural(position) || !isEncodedRecords(records)) return undefined;
+  return votes && { position, votes, records };
+}
+
+function parseGaps(value: unknown): Gap[] | undefined {
+  if (!Array.isArray(value)) return undefined;
+  const gaps: Gap[] = [];
+  for (const { from, to, records } of value.map(fieldsOf)) {
+    if (!isNatural(from) || !isNatural(to) || !isEncodedRecords(records)) return undefined;
+    // Gaps out of order would make a scan read the same range again.
+    if (from < (gaps.at(-1)?.to ?? 0) || to < from) return undefined;
+    gaps.push({ from, to, records });
+  }
+  return gaps;
+}
+
+const isEncodedRecords = (value: unknown): value is string =>
+  typeof value === 'string' &&
+  readMetadataRecords(byteViewOf(Buffer.from(value, 'base64'))) !== undefined;

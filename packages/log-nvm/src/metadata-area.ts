@@ -12,9 +12,9 @@ import type { CommittedState, NativeLog } from './native-log.ts';
 import {
   identityKind,
   packRecords,
-  readRecord,
+  readHeaderWithin,
+  readMetadataRecords,
   recordBytesOf,
-  readRecordHeader,
   storedValueOf,
   writePackedRecords,
   writeKindAndValue,
@@ -68,19 +68,11 @@ export function readMetadataArea(log: NativeLog, path: string): MetadataArea {
  * Decodes the area, or returns undefined if it is malformed. The addon has already verified the
  * checksum.
  */
-function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
+export function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
   const memory = byteViewOf(bytes);
-  if (bytes.length === 0) return undefined;
-  const identityHeader = readRecordHeader(memory, 0);
-  if (identityHeader.kind !== identityKind) return undefined;
+  const identityHeader = readHeaderWithin(memory, 0);
+  if (identityHeader?.kind !== identityKind) return undefined;
   const identity = decodeIdentity(storedValueOf(memory, identityHeader));
-  const records: LogRecord[] = [];
-  for (let offset = recordBytesOf(identityHeader.length); offset < bytes.length; ) {
-    const header = readRecordHeader(memory, offset);
-    const record = readRecord(memory, header);
-    if (record === undefined) return undefined;
-    records.push(record);
-    offset += recordBytesOf(header.length);
-  }
-  return { identity, records };
+  const records = readMetadataRecords(memory, recordBytesOf(identityHeader.length));
+  return identity && records && { identity, records };
 }

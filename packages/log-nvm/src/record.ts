@@ -106,19 +106,46 @@ export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
   };
 }
 
-export const isSlotRecord = ({ kind }: RecordHeader): boolean =>
-  kind === voteKind || kind === decidedKind;
+/** True for a vote or a decided value, unless its slot was too large to read. */
+export const isSlotRecord = ({ kind, slot }: RecordHeader): boolean =>
+  (kind === voteKind || kind === decidedKind) && slot >= 0;
 
 /** Returns the ballot of a vote record, or undefined for any other kind of record. */
 export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>
   kind === voteKind ? codec.readBallot(view, at) : undefined;
 
 /**
- * Decodes a record, or returns undefined for an unknown kind or an unparsable value. The result may
- * alias `memory`.
+ * Decodes a record, or returns undefined for an unknown kind, an invalid slot or an unparsable
+ * value. The result may alias `memory`.
  */
 export const readRecord = (memory: ByteView, header: RecordHeader): LogRecord | undefined =>
-  codec.decode(memory.view, header, kinds[header.kind - 1], storedValueOf(memory, header));
+  header.slot < 0
+    ? undefined
+    : codec.decode(memory.view, header, kinds[header.kind - 1], storedValueOf(memory, header));
+
+/** Like `readRecordHeader`, but returns undefined unless the whole record lies within `memory`. */
+export function readHeaderWithin(memory: ByteView, at: number): RecordHeader | undefined {
+  if (at + lineBytes > memory.bytes.length) return undefined;
+  const header = readRecordHeader(memory, at);
+  return at + recordBytesOf(header.length) <= memory.bytes.length ? header : undefined;
+}
+
+/**
+ * Decodes metadata records that are stored outside the ring buffer, from offset `at` to the end of
+ * `memory`. Returns undefined if one of them is malformed, or is a vote or a decided value.
+ */
+export function readMetadataRecords(memory: ByteView, at = 0): LogRecord[] | undefined {
+  const records: LogRecord[] = [];
+  for (let offset = at; offset < memory.bytes.length; ) {
+    const header = readHeaderWithin(memory, offset);
+    if (header === undefined || isSlotRecord(header)) return undefined;
+    const record = readRecord(memory, header);
+    if (record === undefined) return undefined;
+    records.push(record);
+    offset += recordBytesOf(header.length);
+  }
+  return records;
+}
 
 export const storedValueOf = ({ bytes }: ByteView, { at, length }: RecordHeader): Uint8Array =>
   bytes.subarray(at + lineBytes, at + lineBytes + length);

@@ -20,7 +20,7 @@ export interface RingChunk {
  * `log.scan` returns its size as a negative number, and the buffer is enlarged.
  */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
-  let memory = byteViewOf(new Uint8Array(chunkBytes));
+  let memory = byteViewOf(new Uint8Array(Math.max(0, Math.min(chunkBytes, to - from))));
   for (let position = from; position < to; ) {
     const bytes = log.scan(position, to, memory.bytes);
     if (bytes < 0) {
@@ -46,7 +46,7 @@ export function* splitAtGaps(
 ): Generator<{ readonly from: number; readonly to: number; readonly gap?: Gap }> {
   let from = head;
   for (const gap of gaps) {
-    if (gap.to <= from) continue;
+    if (gap.to <= from || gap.from > tail) continue;
     if (from < gap.from) yield { from, to: gap.from };
     yield { from: Math.max(from, gap.from), to: gap.to, gap };
     from = gap.to;

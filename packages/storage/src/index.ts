@@ -17,6 +17,7 @@ export {
   unknownFileId,
   warnMovedOptionIgnored,
 } from './file-id.ts';
+export { fieldsOf, isNatural, isStoreId, parseJson, parseVoteBounds } from './json-fields.ts';
 export { RecordCodec, valueBytesOf } from './record-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { generateStoreId } from './store-id.ts';

@@ -27,6 +27,7 @@ export interface RecordLayout {
 }
 
 const twoPow32 = 2 ** 32;
+const nonceEnd = 2 ** 48;
 const noBytes = new Uint8Array(0);
 
 /** Returns the bytes stored after a record's header, or none if the record fits in its header. */
@@ -74,7 +75,7 @@ export class RecordCodec {
         return this.writeFields(view, at, zeroBallot, record.slot);
       case 'start': {
         const { nonce, count } = record;
-        requires(() => nonce >= 0 && nonce < 2 ** 48, 'stored-1: a nonce fits 48 bits');
+        requires(() => nonce >= 0 && nonce < nonceEnd, 'stored-1: a nonce fits 48 bits');
         const [configuration, round] = [nonce % twoPow32, Math.floor(nonce / twoPow32)];
         return this.writeFields(view, at, { configuration, round, proposer: 0 }, count);
       }
@@ -137,7 +138,8 @@ export class RecordCodec {
       }
       case 'start': {
         const { configuration, round } = this.readBallot(view, at);
-        return { kind, count: slot, nonce: configuration + round * twoPow32 };
+        const nonce = configuration + round * twoPow32;
+        return nonce < nonceEnd ? { kind, count: slot, nonce } : undefined;
       }
       case 'store-versions': {
         const storeVersions = decodeStoreVersions(bytes);

@@ -5,18 +5,14 @@
  * counter (`position`).
  */
 import type { StoreVersion } from '@rsl/core/protocol';
+import { isNatural, isStoreId, parseJson } from './json-fields.ts';
 
 export const encodeStoreVersions = (versions: readonly StoreVersion[]): Uint8Array =>
   Buffer.from(JSON.stringify(versions.map((v) => [v.store, v.count, v.nonce, v.position])));
 
 /** Returns undefined if the bytes are malformed. */
 export function decodeStoreVersions(bytes: Uint8Array): StoreVersion[] | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(bytes);
   if (!Array.isArray(parsed)) return undefined;
   const versions = parsed.map(parseStoreVersion);
   return versions.every((version) => version !== undefined) ? versions : undefined;
@@ -25,10 +21,7 @@ export function decodeStoreVersions(bytes: Uint8Array): StoreVersion[] | undefin
 function parseStoreVersion(value: unknown): StoreVersion | undefined {
   if (!Array.isArray(value) || value.length !== 4) return undefined;
   const [store, count, nonce, position] = value as readonly unknown[];
-  if (typeof store !== 'string' || !/^[0-9a-f]{16}$/.test(store)) return undefined;
-  if (!isUnsigned(count) || !isUnsigned(nonce) || !isUnsigned(position)) return undefined;
+  if (!isStoreId(store)) return undefined;
+  if (!isNatural(count) || !isNatural(nonce) || !isNatural(position)) return undefined;
   return { store, count, nonce, position };
 }
-
-const isUnsigned = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;

@@ -23,7 +23,7 @@ export class MemoryLimits {
 
   constructor(limits: Iterable<readonly [member: number, bytes: number]> = []) {
     this.byMember = new Map([...new Map(limits)].sort(([a], [b]) => a - b));
-    this.bytesMax = Math.min(...this.byMember.values());
+    this.bytesMax = [...this.byMember.values()].reduce((a, b) => Math.min(a, b), Infinity);
     this.hardLimitBytes = hardLimitBytesOf(this.bytesMax);
     this.undoLogBytes = Math.max(undoLogBytesMin, this.bytesMax / 2);
   }

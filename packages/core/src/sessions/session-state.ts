@@ -4,6 +4,7 @@
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { frameError } from '../errors/errors.ts';
+import { entriesPerPage, ResultRing } from './result-ring.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
 import { sessionLimits } from './session-limits.ts';
 
@@ -32,7 +33,7 @@ export interface PackedResults {
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-const initialCapacity = 16;
+const initialCapacity = entriesPerPage;
 /** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
 const keptCapacity = 256;
 /**
@@ -59,12 +60,9 @@ export class SessionState implements SessionKey {
   /** The size of the retained results, including overhead. */
   bytes = 0;
   #highestSequence = 0;
-  /** The state of each sequence number. This array and the next three form the ring buffer. */
+  /** The state of each sequence number. This array and `#results` form the ring buffer. */
   #states = new Uint8Array(initialCapacity);
-  /** The buffer that holds each result. Results of the same slot may share one. */
-  #results: (Uint8Array | undefined)[] = new Array<undefined>(initialCapacity).fill(undefined);
-  #starts = new Uint32Array(initialCapacity);
-  #ends = new Uint32Array(initialCapacity);
+  #results = new ResultRing(initialCapacity);
 
   constructor({ slot, offset }: SessionKey, ttlMs: number, lastUsedMs: number) {
     this.slot = slot;
@@ -133,31 +131,27 @@ export class SessionState implements SessionKey {
     const index = this.#indexOf(sequence);
     requires(() => this.#states[index] === stateExecuting, 'session-2: finish follows begin (P9)');
     this.#states[index] = result === undefined ? stateGone : stateExecuted;
-    this.#results[index] = result;
-    this.#starts[index] = start;
-    this.#ends[index] = end;
-    const bytes = result === undefined ? 0 : end - start + resultOverheadBytes;
+    if (result === undefined) return 0;
+    this.#results.set(index, result, start, end);
+    const bytes = end - start + resultOverheadBytes;
     this.bytes += bytes;
     return bytes;
   }
 
   /** Like `finish`, for consecutive sequence numbers from `first`. All must be unacknowledged. */
   finishAll(first: number, packed: PackedResults): void {
-    const { bytes, ends: packedEnds } = packed;
+    const { bytes, ends } = packed;
     const states = this.#states;
     const results = this.#results;
-    const starts = this.#starts;
-    const ends = this.#ends;
     const from = this.#indexOf(first);
     const mask = states.length - 1;
-    for (let i = 0, start = 0; i < packedEnds.length; i += 1) {
+    for (let i = 0, start = 0; i < ends.length; i += 1) {
       const index = (from + i) & mask;
       requires(() => states[index] === stateExecuting, 'session-6: finishAll follows begin (P9)');
       states[index] = stateExecuted;
-      results[index] = bytes;
-      starts[index] = start;
-      start = packedEnds[i] as number;
-      ends[index] = start;
+      const end = ends[i] as number;
+      results.set(index, bytes, start, end);
+      start = end;
     }
     this.bytes += retainedBytesOf(packed);
   }
@@ -165,8 +159,7 @@ export class SessionState implements SessionKey {
   /** The retained result of an executed sequence number, if any. */
   resultOf(sequence: number): Uint8Array | undefined {
     if (sequence <= this.acknowledged || sequence > this.#highestSequence) return undefined;
-    const index = this.#indexOf(sequence);
-    return this.#results[index]?.subarray(this.#starts[index], this.#ends[index]);
+    return this.#results.get(this.#indexOf(sequence));
   }
 
   /** True if the results of all executed, unacknowledged commands are retained. */
@@ -228,11 +221,8 @@ export class SessionState implements SessionKey {
 
   #dropResult(sequence: number, state: number): void {
     const index = this.#indexOf(sequence);
-    if (this.#results[index] !== undefined) {
-      this.bytes -=
-        (this.#ends[index] as number) - (this.#starts[index] as number) + resultOverheadBytes;
-    }
-    this.#results[index] = undefined;
+    const length = this.#results.delete(index);
+    if (length >= 0) this.bytes -= length + resultOverheadBytes;
     this.#states[index] = state;
   }
 
@@ -242,9 +232,7 @@ export class SessionState implements SessionKey {
 
   #shrink(): void {
     this.#states = new Uint8Array(initialCapacity);
-    this.#results = new Array<undefined>(initialCapacity).fill(undefined);
-    this.#starts = new Uint32Array(initialCapacity);
-    this.#ends = new Uint32Array(initialCapacity);
+    this.#results = new ResultRing(initialCapacity);
   }
 
   /** Grows the ring to a power of two that holds at least `count` unacknowledged entries. */
@@ -254,20 +242,14 @@ export class SessionState implements SessionKey {
     let capacity = length;
     while (capacity < count) capacity *= 2;
     const states = new Uint8Array(capacity);
-    const results = new Array<Uint8Array | undefined>(capacity).fill(undefined);
-    const starts = new Uint32Array(capacity);
-    const ends = new Uint32Array(capacity);
+    const results = new ResultRing(capacity);
     for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       const from = this.#indexOf(s);
       const to = s & (capacity - 1);
       states[to] = this.#states[from] as number;
-      results[to] = this.#results[from];
-      starts[to] = this.#starts[from] as number;
-      ends[to] = this.#ends[from] as number;
+      this.#results.copyTo(results, from, to);
     }
     this.#states = states;
     this.#results = results;
-    this.#starts = starts;
-    this.#ends = ends;
   }
 }

@@ -14,6 +14,7 @@ import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, type ReplicaId, RslError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
+import { isStoreId } from '@rsl/storage';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
 import { abandonedStoreError, type StoreIdentity, parseSuccessor } from '@rsl/storage/inspect';
@@ -181,18 +182,16 @@ export function parseIdentity(text: string): StoreIdentity | undefined {
   }
   if (typeof parsed !== 'object' || parsed === null) return undefined;
   const { format, group, replica, store, checksum } = parsed as Record<string, unknown>;
-  const { formerly = [] } = parsed as Record<string, unknown>;
+  const { formerly = [], successor: storedSuccessor } = parsed as Record<string, unknown>;
   if (!Number.isSafeInteger(format)) return undefined;
   if (format !== formatVersion)
     return { format: format as number, group: '', replica: 0, store: '', formerly: [] };
   if (typeof group !== 'string' || typeof store !== 'string') return undefined;
   if (!Number.isSafeInteger(replica) || !isStoreId(store)) return undefined;
   if (!Array.isArray(formerly) || !formerly.every(isStoreId)) return undefined;
-  const successor = parseSuccessor(parsed);
+  const successor = parseSuccessor(storedSuccessor);
+  if (successor === undefined && storedSuccessor !== undefined) return undefined;
   const fields = { format, group, replica: replica as ReplicaId, store, formerly };
   const identity = successor === undefined ? fields : { ...fields, successor };
   return checksumOf(identity) === checksum ? identity : undefined;
 }
-
-const isStoreId = (value: unknown): value is StoreId =>
-  typeof value === 'string' && /^[0-9a-f]{16}$/.test(value);

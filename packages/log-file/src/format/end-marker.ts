@@ -129,14 +129,16 @@ function decodeEndMarker(memory: ByteView, actualFileId: FileId): StoredEndMarke
   const isValid = forEachRecord(memory, headerBytes, header, (stored) => {
     const record = isValueIntact(bytes, stored) ? decodeMarkerRecord(memory, stored) : undefined;
     if (record === undefined) return false;
-    records.set(stored.ownerId, [...(records.get(stored.ownerId) ?? []), record]);
+    if (!records.has(stored.ownerId)) records.set(stored.ownerId, []);
+    records.get(stored.ownerId)?.push(record);
     return true;
   });
-  if (!isValid) return undefined;
+  const position = getUint53(view, 24); // Negative if the integer is too large.
+  if (!isValid || position < 0) return undefined;
   const fileId = readFileId(memory);
   return {
     store: Buffer.from(bytes.subarray(8, 16)).toString('hex'),
-    position: getUint53(view, 24),
+    position,
     firstSlot: header.firstSlot,
     oldestNeededSegment: header.oldestNeededSegment,
     records,

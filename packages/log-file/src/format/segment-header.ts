@@ -28,6 +28,8 @@ import { blockBytes } from './record.ts';
 
 export const formatVersion = 1;
 const segmentMagic = 0x73_4c_53_52;
+/** Offsets in a segment have 32 bits. This also bounds the repair of a file that was cut short. */
+const segmentBytesMax = 2 ** 32;
 
 export interface SegmentHeader {
   readonly sequence: number; // The segment's number.
@@ -86,7 +88,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
   }
   const version = view.getUint32(8, true);
   if (version !== formatVersion) return `expected format version ${formatVersion}, got ${version}`;
-  return {
+  const header: SegmentHeader = {
     sequence: view.getUint32(12, true),
     store: Buffer.from(bytes.subarray(16, 24)).toString('hex'),
     salt: view.getUint32(24, true),
@@ -98,7 +100,16 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     followsLostTail: view.getUint32(80, true) === 1,
     discardedThrough: getUint53(view, 88) || undefined,
   };
+  return hasValidFields(header) ? header : 'the segment header has a field that is out of range';
 }
+
+/** A u64 that is too large has been read as a negative number. */
+const hasValidFields = (header: SegmentHeader): boolean =>
+  header.size >= blockBytes &&
+  header.size <= segmentBytesMax &&
+  header.firstWriteGroupNumber > 0 &&
+  header.previousEnd >= 0 &&
+  (header.discardedThrough ?? 0) >= 0;
 
 /** Returns the seed for the checksum in each write group's header. */
 export function checksumSeedOf({ store, salt, sequence }: SegmentHeader): number {

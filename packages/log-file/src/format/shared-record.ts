@@ -1,4 +1,5 @@
 /** The bookkeeping records that occur only in a log shared by the replicas of several groups. */
+import { fieldsOf, isNatural, isStoreId, parseJson } from '@rsl/storage';
 import type { OwnerEntry, SharedRecord } from '@rsl/storage/inspect';
 
 /** A shared log's identity file holds these placeholders instead of a group name and replica ID. */
@@ -16,20 +17,9 @@ export const encodeOwner = (entry: OwnerEntry): Uint8Array =>
   Buffer.from(JSON.stringify(entry), 'utf8');
 
 export function decodeOwner(bytes: Uint8Array): OwnerEntry | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-  } catch {
-    return undefined;
-  }
-  if (typeof parsed !== 'object' || parsed === null) return undefined;
-  const { group, replica, store, firstSlot, position, copied } = parsed as Record<string, unknown>;
+  const { group, replica, store, firstSlot, position, copied } = fieldsOf(parseJson(bytes));
   if (typeof group !== 'string' || !isNatural(replica)) return undefined;
-  if (typeof copied !== 'boolean') return undefined;
-  if (typeof store !== 'string' || !/^[0-9a-f]{16}$/.test(store)) return undefined;
+  if (typeof copied !== 'boolean' || !isStoreId(store)) return undefined;
   if (!isNatural(firstSlot) || firstSlot < 1 || !isNatural(position)) return undefined;
   return { group, replica, store, firstSlot, position, copied };
 }
-
-const isNatural = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;

@@ -147,7 +147,7 @@ class SegmentWalker {
 
   /** Moves to the next valid write group after the damage. Returns false if there is none. */
   async #skipDamage(reader: SegmentReader, scan: WriteGroupScan): Promise<boolean> {
-    const header = await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1);
+    const header = await reader.findNextHeader(scan.resumeAt, scan.nextGroupNumber + 1);
     if (header === undefined) return false;
     this.offset = header.offset;
     this.#groupNumber = header.number;

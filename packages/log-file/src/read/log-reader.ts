@@ -137,7 +137,8 @@ async function loadSlotTable(segment: Segment): Promise<void> {
 
 export async function readValues(located: readonly LocatedValue[]): Promise<StoredValue[]> {
   const values: StoredValue[] = [];
-  for (const chunk of coalesceReads(located)) values.push(...(await readChunk(chunk)));
+  for (const chunk of coalesceReads(located))
+    for (const value of await readChunk(chunk)) values.push(value);
   return values;
 }
 

@@ -215,6 +215,10 @@ async function readSegment(
       if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
         throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
+      if (writeGroup.syncedOffset > writeGroup.offset) {
+        const problem = 'the write group claims to have been synced before it was written';
+        throw new CorruptionError(file, writeGroup.offset, problem);
+      }
       if (!catalog.applyWriteGroup(segment, memory, at, writeGroup, lost)) {
         throw new CorruptionError(file, writeGroup.offset, 'malformed record');
       }

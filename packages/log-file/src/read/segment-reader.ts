@@ -41,12 +41,17 @@ export interface WriteGroupScan {
   readonly problem: string;
   /** The offset of the problem, at or after `end`. */
   readonly offset: number;
+  /**
+   * Where to search for a later write group. This is past the invalid one if its header is intact,
+   * so that no bytes are checksummed once for each header that claims them.
+   */
+  readonly resumeAt: number;
 }
 
 export class SegmentReader {
   readonly #handle: FileHandle;
   readonly #segment: Segment;
-  #memory: ByteView = byteViewOf(new Uint8Array(chunkBytes));
+  #memory: ByteView = byteViewOf(new Uint8Array(0));
   /** The range of the file that is in `#memory`. */
   #from = 0;
   #to = 0;
@@ -82,7 +87,13 @@ export class SegmentReader {
     const { size, checksumSeed } = this.#segment;
     let end = start;
     let nextGroupNumber = firstNumber;
-    const stop = (problem: string, offset = end) => ({ end, nextGroupNumber, problem, offset });
+    const stop = (problem: string, offset = end, resumeAt = end): WriteGroupScan => ({
+      end,
+      nextGroupNumber,
+      problem,
+      offset,
+      resumeAt,
+    });
     for (;;) {
       if (end + writeGroupHeaderBytes > size) return stop('the segment is full');
       if (!this.#isLoaded(end, writeGroupHeaderBytes)) await this.#load(end, writeGroupHeaderBytes);
@@ -98,7 +109,8 @@ export class SegmentReader {
         const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
         const isMetadataCorrupt = damage.corruptRecords === undefined;
         const mayBeTorn = syncedEnd <= end;
-        if (isMetadataCorrupt || mayBeTorn) return stop(damage.problem, end + damage.offset);
+        if (isMetadataCorrupt || mayBeTorn)
+          return stop(damage.problem, end + damage.offset, end + header.length);
         // Load the write group again if `findSyncedExtent` has reused the buffer.
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }

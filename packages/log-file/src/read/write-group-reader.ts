@@ -44,9 +44,10 @@ export class WriteGroupReader {
   /** Reads the write group at `offset`. Throws on any damage other than corrupt slot values. */
   loadWriteGroup(offset: number): LoadedWriteGroup {
     this.#load(offset, writeGroupHeaderBytes);
-    const { checksumSeed, file } = this.segment;
+    const { checksumSeed, file, size } = this.segment;
     const header = readWriteGroupHeader(this.#memory, offset - this.#from, offset, checksumSeed);
-    if (header === undefined) throw new CorruptionError(file, offset, 'no valid write group');
+    if (header === undefined || offset + header.length > size)
+      throw new CorruptionError(file, offset, 'no valid write group');
     this.#load(offset, header.length);
     const at = offset - this.#from;
     const damage = findDamage(this.#memory, at, header);

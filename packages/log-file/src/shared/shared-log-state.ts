@@ -55,7 +55,7 @@ export class SharedLogState extends SegmentCatalog {
   }
 
   get nextOwnerId(): number {
-    return Math.max(0, ...this.owners.keys()) + 1;
+    return [...this.owners.keys()].reduce((highest, id) => Math.max(highest, id), 0) + 1;
   }
 
   /**

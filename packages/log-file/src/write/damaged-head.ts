@@ -141,7 +141,7 @@ async function findLastRun(
       if (hasRoomForCarryOver && isIntactToEnd) return run;
       // Try again after the damaged write group, or after the space for the carry-over.
       first = hasRoomForCarryOver
-        ? await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1)
+        ? await reader.findNextHeader(scan.resumeAt, scan.nextGroupNumber + 1)
         : await reader.findNextHeader(carryOverEnd, first.number);
     }
     return undefined;

@@ -36,6 +36,7 @@ import {
   type SnapshotDescriptor,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
+import { fieldsOf, parseJson } from '@rsl/storage';
 
 /** How chunks are stored. `deflate` needs format version 2, which older software rejects. */
 export type Compression = 'none' | 'deflate';
@@ -104,7 +105,7 @@ export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
 
 /** Returns true if the header is intact but was written by newer software. */
 export const isNewerFormatVersion = (header: Uint8Array): boolean =>
-  Number(parseHeaderJson(header)?.['version']) > 2;
+  isInRange(parseHeaderJson(header)?.['version'], 3, Infinity);
 
 function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefined {
   if (decodeHeaderLength(header) !== header.length) return undefined;
@@ -113,11 +114,7 @@ function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefine
   const text = bytes.subarray(headerPrefixBytes, jsonEnd);
   if (crc32(text) !== bytes.readUInt32LE(12)) return undefined;
   if (bytes.subarray(jsonEnd).some((byte) => byte !== 0)) return undefined;
-  try {
-    return JSON.parse(text.toString('utf8')) as Record<string, unknown>;
-  } catch {
-    return undefined;
-  }
+  return fieldsOf(parseJson(text));
 }
 
 function validateHeader(parsed: Record<string, unknown>): SnapshotHeader | undefined {

@@ -63,5 +63,6 @@ export async function readHeader(
 /** Reads the raw header. Returns an empty array if the header's length prefix is invalid. */
 async function readHeaderBytes(file: OpenFile): Promise<Uint8Array> {
   const length = decodeHeaderLength(await readBytesAt(file, 0, headerPrefixBytes));
-  return length === undefined ? new Uint8Array(0) : readBytesAt(file, 0, length);
+  if (length === undefined || length > (await file.length())) return new Uint8Array(0);
+  return readBytesAt(file, 0, length);
 }

@@ -51,7 +51,8 @@ export class StoreSummary {
     if (isCorrupt) return this.acceptor.applyLostValue(slot, ballot, raisesPromise);
     this.acceptor.applyValue(slot, ballot, raisesPromise);
     if (!this.#lostInFirstScan.has(slot)) return;
-    this.#intactBallots.set(slot, [...(this.#intactBallots.get(slot) ?? []), ballot]);
+    if (!this.#intactBallots.has(slot)) this.#intactBallots.set(slot, []);
+    this.#intactBallots.get(slot)?.push(ballot);
   }
 
   /** Applies an `owner` record, which describes this replica in a log that several groups share. */

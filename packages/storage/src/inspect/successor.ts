@@ -4,6 +4,7 @@
  * the successor there.
  */
 import { RslError, type Slot } from '@rsl/core';
+import { fieldsOf, isNatural } from '../json-fields.ts';
 
 /** Describes the new group that disaster recovery created from an abandoned log. */
 export interface Successor {
@@ -15,10 +16,10 @@ export interface Successor {
   readonly where: string;
 }
 
-/** Extracts the successor from a parsed identity file. The caller verifies the file's checksum. */
-export function parseSuccessor({ successor }: { successor?: unknown }): Successor | undefined {
-  if (typeof successor !== 'object' || successor === null) return undefined;
-  const { slot, digest, where } = successor as Successor;
+/** Checks a successor that was parsed from JSON. Returns undefined if it is malformed. */
+export function parseSuccessor(parsed: unknown): Successor | undefined {
+  const { slot, digest, where } = fieldsOf(parsed);
+  if (!isNatural(slot) || typeof digest !== 'string' || typeof where !== 'string') return undefined;
   return { slot, digest, where };
 }
 

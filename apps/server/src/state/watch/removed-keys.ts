@@ -2,7 +2,7 @@
  * Remembers recently removed keys. WATCH could not otherwise notice that a missing key was created
  * and then removed again.
  */
-import type { Cursor } from '../../encoding.ts';
+import { type Cursor, MalformedError } from '../../encoding.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
 export const rememberedKeysMin = 16_384;
@@ -55,6 +55,8 @@ export class RemovedKeys {
     this.#forgottenVersionMax = cursor.readVarint();
     for (const versions of [this.#older, this.#newer]) {
       for (let count = cursor.readVarint(); count > 0; count--) {
+        if (versions.size === rememberedKeysMin)
+          throw new MalformedError('too many removed keys in snapshot');
         versions.set(cursor.readVarint(), cursor.readVarint());
       }
     }
