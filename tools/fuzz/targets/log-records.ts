@@ -1,0 +1,114 @@
+/**
+ * The records of every log store, and what the NVM log decodes in JavaScript: its identity, its
+ * metadata area and its ring. The native addon verifies all checksums, so these inputs have none.
+ */
+import { deepStrictEqual } from 'node:assert';
+import { decodeIdentity, encodeIdentity } from '../../../packages/log-nvm/src/identity.ts';
+import type { NvmIdentity } from '../../../packages/log-nvm/src/identity.ts';
+import { inspectRing } from '../../../packages/log-nvm/src/inspect-ring.ts';
+import * as areas from '../../../packages/log-nvm/src/metadata-area.ts';
+import type { NativeLog } from '../../../packages/log-nvm/src/native-log.ts';
+import * as nvm from '../../../packages/log-nvm/src/record.ts';
+import { readRing } from '../../../packages/log-nvm/src/ring-state.ts';
+import type { LogRecord } from '../../../packages/core/src/protocol.ts';
+import { byteViewOf, unknownFileId } from '../../../packages/storage/src/index.ts';
+import { ballot, decided, joinParts, metadataRecords, resized } from '../stored-records.ts';
+import { splitParts, store, successor, vote } from '../stored-records.ts';
+import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
+
+const lineBytes = nvm.recordBytesOf(0);
+
+function encodeRecords(records: readonly LogRecord[]): Buffer {
+  const packed = nvm.packRecords(records);
+  const bytes = Buffer.alloc(packed.bytes);
+  nvm.writePackedRecords(byteViewOf(bytes), 0, packed);
+  return bytes;
+}
+
+const restored = encodeRecords(metadataRecords.slice(0, 1)).toString('base64');
+const votes = { through: 3, ballot };
+const plainIdentity: NvmIdentity = {
+  ...{ group: 'test', replica: 1, store, origin: unknownFileId },
+  ...{ positionAtIdChange: 0, decidedAtIdChange: 0 },
+};
+const fullIdentity: NvmIdentity = {
+  ...plainIdentity,
+  ...{ positionAtIdChange: 256, decidedAtIdChange: 1, lostTail: votes, successor },
+  end: { position: 512, votes, records: restored },
+  gaps: [{ from: 128, to: 256, records: restored }],
+};
+
+/** One record. Its value is the rest of the input, so that the fuzzer can change its length. */
+const record: Decoder = {
+  seeds: () =>
+    [...metadataRecords, vote(1), decided(2)].map((sample) => {
+      const bytes = encodeRecords([sample]);
+      return bytes.subarray(0, lineBytes + nvm.readRecordHeader(byteViewOf(bytes), 0).length);
+    }),
+  run(input, measure) {
+    const decode = (bytes: Uint8Array, changes = {}) => {
+      const memory = byteViewOf(bytes);
+      return nvm.readRecord(memory, { ...nvm.readRecordHeader(memory, 0), ...changes });
+    };
+    const bytes = resized(input, Math.max(input.length, lineBytes));
+    const decoded = measure(() => decode(bytes, { length: bytes.length - lineBytes }));
+    if (decoded !== undefined) assertRoundTrip(decoded, (one) => encodeRecords([one]), decode);
+  },
+};
+
+const identity: Decoder = {
+  seeds: () => [plainIdentity, fullIdentity].map(encodeIdentity),
+  run(input, measure) {
+    const decoded = measure(() => decodeIdentity(input));
+    if (decoded !== undefined) assertRoundTrip(decoded, encodeIdentity, decodeIdentity);
+  },
+};
+
+/** Stands in for the addon, which copies whole records and returns 0 at a corrupt header. */
+function nativeLogOf(area: Uint8Array, ring: Uint8Array): NativeLog {
+  const memory = byteViewOf(ring);
+  const native: Pick<NativeLog, 'readRetainedArea' | 'readState' | 'scan'> = {
+    readRetainedArea: () => area,
+    readState: () => ({ head: 0, tail: ring.length, firstSlot: 1, ringBytes: 2 ** 20 }),
+    scan(from, to, into) {
+      const header = nvm.readHeaderWithin(memory, from);
+      const bytes = header === undefined ? Infinity : nvm.recordBytesOf(header.length);
+      if (from + bytes > to) return 0;
+      into.set(ring.subarray(from, from + bytes));
+      return bytes;
+    },
+  };
+  return native as NativeLog;
+}
+
+/** The metadata area and the ring. Inspection must agree with recovery. */
+const log: Decoder = {
+  seeds: () =>
+    [plainIdentity, fullIdentity].map((sample) =>
+      joinParts([
+        areas.encodeMetadataArea(sample, metadataRecords.slice(0, 2)),
+        encodeRecords([vote(1), vote(2), decided(2), ...metadataRecords.slice(3, 7), vote(3)]),
+      ]),
+    ),
+  async run(input, measure) {
+    const [area = Buffer.of(), ring = Buffer.of()] = splitParts(input);
+    const native = nativeLogOf(area, ring);
+    const path = import.meta.filename; // Inspection compares the identity with some file's inode.
+    const { stores } = await measure(() => inspectRing(path, native, {}));
+    const state = measure(() => readRing(path, native, areas.readMetadataArea(native, path)));
+    deepStrictEqual(stores[0]?.promise, state.acceptor.metadata.promise);
+  },
+};
+
+const nvmFiles = 'identity inspect-ring metadata-area record ring-state scan';
+const storageFiles = 'record divergence migration skipped-slots store-versions';
+
+export const target: FuzzTarget = {
+  files: [
+    ...nvmFiles.split(' ').map((name) => `packages/log-nvm/src/${name}.ts`),
+    ...storageFiles.split(' ').map((name) => `packages/storage/src/${name}-codec.ts`),
+    'packages/storage/src/json-fields.ts',
+  ],
+  isRefusal: hasCode('RSL_LOG_CORRUPT'),
+  ...oneOf(record, identity, log),
+};
