@@ -90,7 +90,10 @@ test('reads more adjacent values than a call can take as arguments', async () =>
   const count = 150_000;
   const log = await openFileLog(createTempDirectory());
   const record = decidedRecord(1, /* length */ 1);
-  await append(log, range(1, count).map((slot) => ({ ...record, slot })));
+  await append(
+    log,
+    range(1, count).map((slot) => ({ ...record, slot })),
+  );
   expect(await log.read(1, count, count)).toHaveLength(count);
   await log.close();
 });

@@ -135,6 +135,7 @@ class Loader {
     else if (value instanceof SortedSet) {
       const score = Number(this.#cursor.readString());
       if (Number.isNaN(score)) throw new MalformedError('invalid score in snapshot');
+      if (value.has(text)) throw new MalformedError('duplicate member in snapshot');
       entry.setScore(text, score);
     } else entry.addMember(text);
     if (--this.#remainingItems === 0) this.#keyspace.updateUsedBytes(entry);
