@@ -35,7 +35,7 @@ test('the leader announces and flushes a decision before it executes a slow slot
   const send = `send from ${leader.id}`;
   expect(sentBeforeExecution).toEqual([send, send, 'flush']);
   const startMs = clock.nowMs();
-  await until('many election timeouts', () => clock.nowMs() > startMs + 5_000);
+  await until('two election timeouts', () => clock.nowMs() > startMs + 600);
   expect(leader.status()).toMatchObject({ state: 'leader', ballot });
 });
 

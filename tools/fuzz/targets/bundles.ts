@@ -55,8 +55,19 @@ function checkBundle(bundle: Uint8Array, measure: Measure): void {
   deepStrictEqual(outcomeOf(silent), outcomeOf(answering));
 }
 
+/** Scripts control what the server decodes from the Lua engine: commands, replies and errors. */
+const scripts = [
+  "return{1,'a',{ok='b'},{err='c'},{double=1},{map={a=true}},{set={1}},{big_number='1'}}",
+  "redis.setresp(3)return{redis.pcall('hgetall',KEYS[1]),redis.pcall('zscore','zset','a')}",
+  "error({err=cjson.encode{cmsgpack.unpack('\\146\\1\\2'),struct.unpack('c1',KEYS[1])}})",
+];
+
 const encodedBundles: Decoder = {
-  seeds: () => [bundleOf('SET a 1', ['INCR a', 'LPOP list'], 'GET a'), bundleOf(['KEYS *'])],
+  seeds: () => [
+    bundleOf('SET a 1', ['INCR a', 'LPOP list'], 'GET a'),
+    bundleOf(['KEYS *']),
+    ...scripts.map((source) => bundleOf(`EVAL_RO ${source} 1 hash`)),
+  ],
   run: checkBundle,
 };
 

@@ -62,7 +62,7 @@ test('the replica is warned of logged scripts and costly commands, and of nothin
     return database.replica.slowExecutionWarnings > 0;
   };
   expect(isWarnedOf('SADD', 's', 1)).toBe(false);
-  expect(isWarnedOf('SRANDMEMBER', 's', -200_000)).toBe(true);
+  expect(isWarnedOf('SRANDMEMBER', 's', -60_000)).toBe(true);
   expect(isWarnedOf('EVAL', 'return 1', 0)).toBe(true);
   database.replica.slowExecutionWarnings = 0;
   database.machine.query(bundleOf('EVAL_RO return(1) 0'));
@@ -72,7 +72,10 @@ test('the replica is warned of logged scripts and costly commands, and of nothin
 test('a script that has no steps left is refused before it reaches the engine', () => {
   const run = vi.spyOn(LuaEngine.prototype, 'run');
   onTestFinished(() => run.mockRestore());
-  const replies = new Database().runBundle(...Array<string>(5_000).fill('EVAL return(1) 0'));
-  expect(replies.at(-1)).toEqual({ text: expect.stringContaining('RSL_OVERLOADED') });
-  expect(run).toHaveBeenCalledTimes(replies.filter((reply) => reply === 1).length);
+  const database = new Database();
+  database.run('PING');
+  Object.assign(database.machine.keyspace.scripts.meter.levels, { burst: 1e7, reserve: 1e7 });
+  const overloaded = { text: expect.stringContaining('RSL_OVERLOADED') };
+  expect(database.runBundle('EVAL return 0', 'SCRIPT LOAD return')).toEqual([overloaded, overloaded]);
+  expect(run).not.toHaveBeenCalled();
 });
