@@ -76,6 +76,9 @@ test('a script that has no steps left is refused before it reaches the engine', 
   database.run('PING');
   Object.assign(database.machine.keyspace.scripts.meter.levels, { burst: 1e7, reserve: 1e7 });
   const overloaded = { text: expect.stringContaining('RSL_OVERLOADED') };
-  expect(database.runBundle('EVAL return 0', 'SCRIPT LOAD return')).toEqual([overloaded, overloaded]);
+  expect(database.runBundle('EVAL return 0', 'SCRIPT LOAD return')).toEqual([
+    overloaded,
+    overloaded,
+  ]);
   expect(run).not.toHaveBeenCalled();
 });

@@ -16,7 +16,14 @@ import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
-import type { Heartbeat, HeartbeatReply, LeaseGrant, Message, Phase1b, Phase2b } from './messages.ts';
+import type {
+  Heartbeat,
+  HeartbeatReply,
+  LeaseGrant,
+  Message,
+  Phase1b,
+  Phase2b,
+} from './messages.ts';
 import { LeaderReads } from './reads/leader-reads.ts';
 import type { Outbox } from './outbox.ts';
 import type { FollowerProgress } from './follower-progress.ts';

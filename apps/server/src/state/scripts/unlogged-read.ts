@@ -6,8 +6,8 @@ import { WorkMeter } from '../work.ts';
 import { type ScriptAllowance, scriptWorkLimits } from './script-meter.ts';
 
 /**
- * The limit for a script or transaction that bypasses the log. It is lower than in the log,
- * because only this server pauses, and the followers would take a leader's long pause for a failure.
+ * The limit for all scripts of one read or query. It is lower than in the log, because only this
+ * server pauses, and the followers would take a long pause of the leader for a failure.
  */
 export const unloggedScriptStepsMax = 1_000_000;
 
@@ -33,8 +33,9 @@ export class UnloggedRead implements ScriptAllowance {
   #stepsLeft = 0;
 
   get stepsLeft(): number {
-    const cheapStepsLeft = scriptWorkLimits.cheapStepsMax - this.scriptSteps;
-    const allowedSteps = this.#conditions.allowsCostlyScripts ? Infinity : cheapStepsLeft;
+    const { allowsCostlyScripts } = this.#conditions;
+    const readStepsMax = allowsCostlyScripts ? this.stepsMax : scriptWorkLimits.cheapStepsMax;
+    const allowedSteps = readStepsMax - this.scriptSteps;
     return Math.max(0, Math.min(this.#stepsLeft, allowedSteps, this.workMeter.stepsAvailable));
   }
 
