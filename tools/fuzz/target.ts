@@ -62,3 +62,18 @@ export function assertRoundTrip<T, E>(
 ): void {
   deepStrictEqual(decode(encode(decoded)), decoded);
 }
+
+/** The decoder for a format that needs no repairs. Its seeds are the encodings of `samples`. */
+export const roundTrip = <T>(
+  samples: readonly T[],
+  encode: (value: T) => Uint8Array,
+  decode: (bytes: Uint8Array) => T,
+): Decoder => ({
+  seeds: () => samples.map((sample) => encode(sample)),
+  run: (input, measure) =>
+    assertRoundTrip(
+      measure(() => decode(input)),
+      encode,
+      decode,
+    ),
+});

@@ -9,6 +9,7 @@ import {
   type WireError,
   type RequestBody,
   readClientMessage,
+  readMessageFromClient,
 } from './client-messages.ts';
 
 const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
@@ -75,21 +76,6 @@ test('round-trips every client protocol message', () => {
   expect(seen.size).toBe(Object.keys(clientMessageKinds).length);
 });
 
-test('throws only RSL_FRAME_INVALID for a corrupt frame', () => {
-  fc.assert(
-    fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (original, index, mask) => {
-      const frame = Uint8Array.from(frameOf(original));
-      const position = index % frame.length;
-      frame[position] = (frame[position] as number) ^ mask;
-      try {
-        readClientMessage(frame);
-      } catch (error) {
-        expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
-      }
-    }),
-  );
-});
-
 test.each([1, 2 ** 23, 2 ** 25])('a frame has room for a command of %i bytes', (commandBytes) => {
   expect(connectionLimitsOf(commandBytes).frameBytesMax).toBeGreaterThan(commandBytes + 1_024);
 });
@@ -100,6 +86,7 @@ test('rejects an unknown or malformed request body', () => {
     { what: 'open' },
     { what: 'use', session: 'x' },
     { what: 'dance' },
+    { what: 'status', padding: 'x'.repeat(1_024) },
     null,
     ...levels.map((consistency) => ({ what: 'queries', consistency })),
   ]) {
@@ -118,4 +105,9 @@ test('rejects an error without a code, a message and a known outcome', () => {
     const frame = frameOf({ kind: 'denied', number: 1, error: invalid as WireError });
     expect(() => readClientMessage(frame)).toThrow(invalidFrame);
   }
+});
+
+test("a replica refuses a replica's message without parsing its JSON", () => {
+  const frame = frameOf({ kind: 'denied', number: 1, error: {} as WireError });
+  expect(() => readMessageFromClient(frame)).toThrow('unexpected denied message from a client');
 });

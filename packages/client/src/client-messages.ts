@@ -250,8 +250,21 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
 }
 
 /** Throws RSL_FRAME_INVALID unless the frame is a valid client protocol message. */
-export function readClientMessage(bytes: Uint8Array): ClientMessage {
+export const readClientMessage = (bytes: Uint8Array): ClientMessage =>
+  readClientFrame(readFrame(bytes));
+
+/**
+ * Like `readClientMessage`, but refuses a replica's messages without decoding them. Some of them
+ * hold JSON of any length, which can take 30 times its size in memory.
+ */
+export function readMessageFromClient(bytes: Uint8Array): ClientMessage {
   const frame = readFrame(bytes);
+  const kind = kindOfCode.get(frame.kind);
+  if (kind === 'hello' || kind === 'commands' || kind === 'request') return readClientFrame(frame);
+  throw frameError(`unexpected ${kind ?? 'unknown'} message from a client`);
+}
+
+export function readClientFrame(frame: Frame): ClientMessage {
   const kind = kindOfCode.get(frame.kind);
   if (frame.channel !== clientChannel || kind === undefined) {
     throw frameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
@@ -315,10 +328,13 @@ const writeText = (value: string, out: FrameWriter): void => out.bytes(Buffer.fr
 const writeJson = (value: unknown, out: FrameWriter): void => writeText(JSON.stringify(value), out);
 const textOf = (value: Uint8Array): string => Buffer.from(value).toString();
 
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
 export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unknown>> {
   try {
     const parsed: unknown = JSON.parse(textOf(value));
-    if (typeof parsed === 'object' && parsed !== null) return { ...parsed };
+    if (isObject(parsed)) return parsed;
   } catch {
     // Reported below.
   }
@@ -338,14 +354,34 @@ export function checkWireError(parsed: Readonly<Record<string, unknown>>): WireE
     throw frameError('malformed error frame: unknown outcome');
   }
   const error = { code, outcome: outcome as Outcome, message };
-  return typeof fields === 'object' ? { ...error, fields: { ...fields } } : error;
+  if (!isObject(fields)) return error;
+  return { ...error, fields: Object.fromEntries(Object.entries(fields).filter(isErrorField)) };
 }
 
+/** True for a field that an error's class adds, such as `limit`, if JSON can represent it. */
+export function isErrorField([key, value]: readonly [string, unknown]): boolean {
+  // With a key such as "1000", an object has room for 1,000 items.
+  if (/^\d/.test(key) || key === 'name' || key === 'code' || key === 'outcome') return false;
+  const items: readonly unknown[] = Array.isArray(value) ? value : [value];
+  return items.every((item) => typeof item === 'string' || isNumber(item));
+}
+
+/** `JSON.stringify` turns these numbers into other values. */
+const unwritableNumbers = [Infinity, -Infinity, Number.NaN, -0];
+
+const isNumber = (value: unknown): value is number =>
+  typeof value === 'number' && !unwritableNumbers.some((number) => Object.is(number, value));
+
+const requestBodyBytesMax = 1_024;
+
 function parseRequestBody(value: Uint8Array): RequestBody {
+  if (value.length > requestBodyBytesMax) {
+    throw frameError(`a request has ${value.length} bytes; the limit is ${requestBodyBytesMax}`);
+  }
   const { acknowledged, consistency, on, session, ttlMs, what } = parseJsonObject(value);
   const hasSession = typeof session === 'string';
-  if (what === 'open' && typeof ttlMs === 'number') return { what, ttlMs };
-  if (what === 'use' && hasSession && typeof acknowledged === 'number') {
+  if (what === 'open' && isNumber(ttlMs)) return { what, ttlMs };
+  if (what === 'use' && hasSession && isNumber(acknowledged)) {
     return { what, session, acknowledged };
   }
   if (what === 'close' && hasSession) return { what, session };
@@ -358,7 +394,7 @@ function parseRequestBody(value: Uint8Array): RequestBody {
 function parseConsistency(consistency: unknown): ReadLevel {
   if (consistency === 'linearizable' || consistency === 'local') return consistency;
   const { atLeast } = (consistency ?? {}) as { readonly atLeast?: unknown };
-  if (typeof atLeast === 'number') return { atLeast };
+  if (isNumber(atLeast)) return { atLeast };
   throw frameError('malformed consistency level');
 }
 

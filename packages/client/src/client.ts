@@ -26,6 +26,7 @@ import {
 } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
+import { parseJsonObject } from './client-messages.ts';
 
 const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
 
@@ -219,4 +220,4 @@ class RunningClient<C, R> implements Client<C, R> {
 }
 
 const parseStatus = (bytes: Uint8Array): ReplicaStatus =>
-  JSON.parse(Buffer.from(bytes).toString()) as ReplicaStatus;
+  parseJsonObject(bytes) as unknown as ReplicaStatus;

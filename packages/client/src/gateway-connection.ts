@@ -15,7 +15,7 @@ import {
   type Hello,
   type LeaderHint,
   type RequestBody,
-  readClientMessage,
+  readMessageFromClient,
   type SessionKey,
 } from './client-messages.ts';
 import { replicaSideTimeoutMs } from './client-options.ts';
@@ -117,7 +117,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   frame(bytes: Uint8Array): void {
-    const message = readClientMessage(bytes);
+    const message = readMessageFromClient(bytes);
     if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
     const principal = this.#principal;
     if (principal === undefined)

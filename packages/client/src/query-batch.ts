@@ -95,8 +95,10 @@ export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse
     if (list.header.bytes < list.bytes.length) throw frameError('trailing bytes in a response');
     for (let i = 0; i < list.header.count; i += 1) {
       const failure = parseJsonObject(list.bytes.subarray(list.offsets[i], list.offsets[i + 1]));
-      if (typeof failure.at !== 'number') throw frameError('a query failure has no index');
-      failures.set(failure.at, fromWireError(checkWireError(failure)));
+      const at = Number.isInteger(failure.at) ? (failure.at as number) : -1;
+      if (at < 0 || at >= header.count || failures.has(at))
+        throw frameError('a query failure has no valid index');
+      failures.set(at, fromWireError(checkWireError(failure)));
     }
   }
   return { count: header.count, offsets, failures };

@@ -16,7 +16,7 @@ import {
   StreamBehindError,
   TransferError,
 } from '@rsl/core';
-import type { WireError } from './client-messages.ts';
+import { isErrorField, type WireError } from './client-messages.ts';
 
 /**
  * The error classes by name. They are listed one by one, because a namespace import would put all
@@ -51,7 +51,7 @@ export function toWireError(error: unknown): WireError {
   }
   const { code, outcome, message } = error;
   const fields = Object.entries(error)
-    .filter(isSubclassField)
+    .filter(isErrorField)
     .map(([key, value]: [string, unknown]) => [toWireKey(code, key), value] as const);
   if (fields.length === 0) return { code, outcome, message };
   return { code, outcome, message, fields: Object.fromEntries(fields) };
@@ -69,11 +69,4 @@ export function fromWireError({ code, outcome, message, fields }: WireError): Rs
     .map(([key, value]) => [fromWireKey(code, key), value] as const)
     .filter(([key]) => !(key in error));
   return Object.assign(error, Object.fromEntries(classFields), { name });
-}
-
-/** True for a field that a subclass adds, such as `limit`, if JSON can represent it. */
-function isSubclassField([key, value]: readonly [string, unknown]): boolean {
-  if (key === 'name' || key === 'code' || key === 'outcome') return false;
-  const items: readonly unknown[] = Array.isArray(value) ? value : [value];
-  return items.every((item) => typeof item === 'string' || typeof item === 'number');
 }

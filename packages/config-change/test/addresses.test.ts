@@ -37,6 +37,21 @@ test.each([
   expect(group.replica(1).status()).toMatchObject({ configuration: 1, members: ids.map(memberAt) });
 });
 
+test.each<[string, object]>([
+  ['a long address', { move: [{ id: 2, addresses: { memory: 'x'.repeat(1_025) } }] }],
+  ['a missing address', { move: [{ id: 2, addresses: { memory: 'memory:2', tcp: undefined } }] }],
+  ['a numeric transport', { move: [{ id: 2, addresses: { memory: 'memory:2', 1: 'x' } }] }],
+  ['an ID out of range', { add: [{ id: 65_536, addresses: { memory: 'memory:4' } }] }],
+  ['an unknown role', { add: [{ id: 4, addresses: { memory: 'memory:4' }, role: 'learner' }] }],
+])('a change with %s is refused, since no member could decode it', async (_, edit) => {
+  const group = await createGroup();
+  for (const id of ids) {
+    await expect(group.layer(id).change(edit)).rejects.toMatchObject({ rule: 'valid-members' });
+  }
+  await group.proposeCommands(1, 3);
+  await group.waitForConvergence(ids);
+});
+
 test('outdated `peers` do not keep members from their stored addresses', async () => {
   const group = await createGroup();
   const move = ids.map((id) => ({ id, addresses: { memory: `new:${id}` } }));

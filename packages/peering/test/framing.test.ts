@@ -153,18 +153,6 @@ test('round-trips frames regardless of how they are split into parts and chunks'
   );
 });
 
-test('throws only WireViolation on arbitrary bytes', () => {
-  fc.assert(
-    fc.property(fc.array(fc.uint8Array({ maxLength: 64 }), { maxLength: 20 }), (chunks) => {
-      const { splitter } = createSplitter(1_000);
-      violationOf(() => {
-        for (const chunk of chunks) splitter.push(chunk);
-      });
-    }),
-    { numRuns: 500 },
-  );
-});
-
 test('validates the length, type and channel of every envelope', () => {
   const { frame, ping, join, opened } = envelopeTypes;
   const cases: [string | undefined, 'one' | 'many', Uint8Array][] = [

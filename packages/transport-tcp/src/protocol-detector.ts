@@ -49,7 +49,7 @@ export const clientHelloBytes = 16;
 const discardedBytesMax = 4_096;
 
 /** Identifies the protocol from a stream's first bytes. Returns undefined if more are needed. */
-function detectProtocol(bytes: Buffer): Protocol | undefined {
+export function detectProtocol(bytes: Buffer): Protocol | undefined {
   const magic = bytes.toString('latin1', 0, magicBytes);
   if (magic === 'RSLT') return 'peer';
   // Wait for the whole first message. Otherwise a client could stall in the middle of it while

@@ -79,8 +79,8 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
       return writeLagging(message.lagging, out);
     case 'refused':
       fields.u64(message.requestId);
-      out.bytes(Buffer.from(message.rule));
-      return out.bytes(Buffer.from(message.reason).subarray(0, textBytesMax));
+      writeText(message.rule, out);
+      return writeText(message.reason, out);
   }
 }
 
@@ -128,16 +128,22 @@ function writeLagging(lagging: readonly LaggingMember[], { fields }: FrameWriter
 }
 
 function readLagging({ fields }: Frame): LaggingMember[] {
-  const count = fields.u16();
-  return Array.from({ length: count }, () => {
+  return fields.list(fields.u16(), () => {
     const id = fields.u16();
     const behindSlots = fields.u64();
     return { id, behindSlots: behindSlots === unknownLag ? undefined : behindSlots };
   });
 }
 
+/** Cuts a long text after the last whole character that fits. */
+function writeText(text: string, out: FrameWriter): void {
+  const bytes = Buffer.alloc(textBytesMax);
+  out.bytes(bytes.subarray(0, bytes.write(text)));
+}
+
 function readText({ fields, values }: Frame): string {
-  const bytes = values.nextBytes(fields);
-  if (bytes.length > textBytesMax) throw frameError(`string too long (${bytes.length} bytes)`);
-  return Buffer.from(bytes).toString();
+  const text = Buffer.from(values.nextView(fields)).toString();
+  const bytes = Buffer.byteLength(text);
+  if (bytes > textBytesMax) throw frameError(`string too long (${bytes} bytes)`);
+  return text;
 }

@@ -1,7 +1,13 @@
 /** Applies an edit to a membership, and checks the rules that make a change legal. */
 import { membershipCookieBytesMax } from '@rsl/core/internal';
 import type { Addresses, Member, Membership, ReplicaId, StoreId } from '@rsl/core';
-import { memberOf, noGroup, votersOf } from '@rsl/core/protocol';
+import {
+  decodeMembership,
+  encodeMembership,
+  memberOf,
+  noGroup,
+  votersOf,
+} from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
 /** A placeholder for a new member's store ID (the random ID of its log). The leader fills it in. */
@@ -18,6 +24,7 @@ export const changeRules = {
   'known-member': 'only members can be removed, promoted, demoted, moved or renewed',
   'new-id': 'an added ID must not be a member already',
   'has-address': 'an added or moved member must have an address',
+  'valid-members': 'each member must have a valid ID, role and addresses',
   'has-voter': 'a configuration must have at least one voter',
   'members-max': 'a configuration has at most membersMax members',
   'cookie-size': 'a cookie has at most 8 KiB of UTF-8',
@@ -83,8 +90,17 @@ export function validateMembership(target: Membership, membersMax: number): Refu
   if (addressless !== undefined)
     return refuse('has-address', `member ${addressless.id} has no address`);
   const cookieBytes = Buffer.byteLength(cookie);
-  if (cookieBytes <= membershipCookieBytesMax) return undefined;
-  return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
+  if (cookieBytes > membershipCookieBytesMax)
+    return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
+  // Every replica must be able to decode the members, once the group has decided on them.
+  for (const member of members) {
+    try {
+      decodeMembership(encodeMembership({ ...target, members: [member] }));
+    } catch (error) {
+      return refuse('valid-members', `member ${member.id} is invalid: ${(error as Error).message}`);
+    }
+  }
+  return undefined;
 }
 
 /**

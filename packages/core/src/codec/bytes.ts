@@ -154,6 +154,14 @@ export class ByteReader {
     return { configuration, round, proposer: this.u16() };
   }
 
+  /** Reads `count` items. The list grows as they are read, so a false count costs no memory. */
+  list<T>(count: number, readItem: () => T): T[] {
+    if (count > this.remaining) throw frameError(`${count} items exceed the remaining bytes`);
+    const items: T[] = [];
+    while (items.length < count) items.push(readItem());
+    return items;
+  }
+
   copy(count: number): Uint8Array {
     const offset = this.skip(count);
     return copyBytes(this.#bytes, offset, offset + count);

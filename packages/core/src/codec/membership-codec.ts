@@ -3,15 +3,14 @@
  * object is encoded as a *row*, a MessagePack array of its fields.
  */
 import { Packr } from 'msgpackr/pack';
-import { Unpackr } from 'msgpackr/unpack';
 import { crc32 } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import type { InitialState, Member, Membership, ReplicaId } from '../paxos/membership.ts';
 import { stopKindByte, type Value } from '../paxos/value.ts';
 import { digest64, sealValue } from './checksum.ts';
+import { RowReader } from './row-reader.ts';
 
 const packr = new Packr({ useRecords: false });
-const unpackr = new Unpackr({ useRecords: false });
 
 /** Encodes a membership canonically: equal memberships yield equal bytes. */
 export function encodeMembership(membership: Membership): Uint8Array {
@@ -36,28 +35,30 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
  */
 const replicaIdMax = 65_535;
 const addressesPerMemberMax = 16;
+const addressLengthMax = 1_024;
 
 /** Decodes a membership. Throws RSL_FRAME_INVALID if it is malformed. */
 export function decodeMembership(bytes: Uint8Array): Membership {
-  const row = unpack(bytes);
-  if (!Array.isArray(row) || row.length < 5 || row.length > 7) {
-    throw frameError('malformed membership');
-  }
-  const [group, number, firstSlot, members, previous, state = [], cookie] = row as unknown[];
-  const hasState = toList(state, /* max */ 3).length > 0;
-  return {
-    group: toId(group),
-    number: toInteger(number, 1, 2 ** 32 - 1),
-    firstSlot: toInteger(firstSlot, 1, Number.MAX_SAFE_INTEGER),
-    members: toUniqueMembers(members),
-    previous: toList(previous, replicaIdMax).map(toMember),
-    ...(cookie === undefined ? {} : { cookie: toCookie(cookie) }),
-    ...(hasState ? { initialState: toInitialState(state) } : {}),
+  const reader = new RowReader(bytes);
+  const length = reader.row(5, 7);
+  const membership = {
+    group: readId(reader),
+    number: reader.integer(1, 2 ** 32 - 1),
+    firstSlot: reader.integer(1, Number.MAX_SAFE_INTEGER),
+    members: readUniqueMembers(reader),
+    previous: readMembers(reader),
   };
+  const initialState = length > 5 ? readInitialState(reader) : undefined;
+  const cookie = length > 6 ? { cookie: readCookie(reader) } : {};
+  reader.end();
+  return { ...membership, ...cookie, ...(initialState && { initialState }) };
 }
 
-function toUniqueMembers(rows: unknown): readonly Member[] {
-  const members = toList(rows, replicaIdMax).map(toMember);
+const readMembers = (reader: RowReader): Member[] =>
+  reader.list(replicaIdMax, () => readMember(reader));
+
+function readUniqueMembers(reader: RowReader): readonly Member[] {
+  const members = readMembers(reader);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
     throw frameError('member list is empty or has duplicate IDs');
@@ -84,37 +85,28 @@ export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
 /** Decodes a stop. Throws RSL_FRAME_INVALID if the value is not a valid stop. */
 export function decodeStopValue({ bytes }: Pick<Value, 'bytes'>): Stop {
   if (bytes[0] !== stopKindByte) throw frameError('value is not a stop');
-  const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
-  return {
-    members: toUniqueMembers(members),
-    nextLeader: toInteger(nextLeader, 0, replicaIdMax),
-    cookie: cookie === undefined ? undefined : toCookie(cookie),
+  const reader = new RowReader(bytes.subarray(1));
+  const hasCookie = reader.row(2, 3) === 3;
+  const stop = {
+    members: readUniqueMembers(reader),
+    nextLeader: reader.integer(0, replicaIdMax),
+    cookie: hasCookie ? readCookie(reader) : undefined,
   };
+  reader.end();
+  return stop;
 }
 
 /** The maximum size of a membership's cookie (opaque application data), in bytes of UTF-8. */
 export const membershipCookieBytesMax = 8_192;
 
-/**
- * Returns the cookie itself, or its UTF-16 code units if MessagePack text could change it. The
- * decoder takes a leading U+FEFF for a byte order mark, and UTF-8 has no lone surrogates.
- */
+/** Returns the cookie, or its UTF-16 code units if it has a lone surrogate, which UTF-8 lacks. */
 const packedCookieOf = (cookie: string): string | Uint8Array =>
-  /^\uFEFF|\p{Surrogate}/u.test(cookie) ? Buffer.from(cookie, 'utf16le') : cookie;
+  /\p{Surrogate}/u.test(cookie) ? Buffer.from(cookie, 'utf16le') : cookie;
 
-function toCookie(packed: unknown): string {
-  const value = packed instanceof Uint8Array ? Buffer.from(packed).toString('utf16le') : packed;
-  if (typeof value === 'string' && Buffer.byteLength(value) <= membershipCookieBytesMax)
-    return value;
+function readCookie(reader: RowReader): string {
+  const cookie = reader.textOrCodeUnits();
+  if (Buffer.byteLength(cookie) <= membershipCookieBytesMax) return cookie;
   throw frameError(`expected a cookie of at most ${membershipCookieBytesMax} bytes`);
-}
-
-function unpack(bytes: Uint8Array): unknown {
-  try {
-    return unpackr.unpack(bytes);
-  } catch (error) {
-    throw frameError(`malformed membership: ${String(error)}`, { cause: error });
-  }
 }
 
 /** A checksum for telling apart configurations with the same number. It ignores addresses. */
@@ -140,46 +132,51 @@ export const isInitialMembership = (name: string, membership: Membership): boole
   groupIdOf(name, membership.members, membership.initialState) === membership.group &&
   membership.firstSlot === (membership.initialState?.slot ?? 0) + 1;
 
-function toInitialState(row: unknown): InitialState {
-  const [slot, digest, from] = toList(row, 3);
+function readInitialState(reader: RowReader): InitialState | undefined {
+  const length = reader.row(0, 3);
+  if (length === 0) return undefined;
+  const slot = reader.integer(1, Number.MAX_SAFE_INTEGER - 1);
+  const digest = length > 1 ? reader.text() : undefined;
   if (!isDigest(digest)) throw frameError('expected a SHA-256 digest');
-  const source = from === undefined ? {} : { from: toId(from) };
-  return { slot: toInteger(slot, 1, Number.MAX_SAFE_INTEGER - 1), digest, ...source };
+  return length === 3 ? { slot, digest, from: readId(reader) } : { slot, digest };
 }
 
 /** Returns true if `value` is a SHA-256 digest in lowercase hexadecimal. */
 export const isDigest = (value: unknown): value is string =>
   typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
 
-function toMember(row: unknown): Member {
-  if (!Array.isArray(row) || row.length !== 4) throw frameError('malformed member');
-  const [id, store, role, pairs] = row as unknown[];
-  if (role !== 'voter' && role !== 'observer') throw frameError('unknown member role');
-  const entries = toList(pairs, addressesPerMemberMax).map((pair): [string, string] => {
-    const [name, address] = Array.isArray(pair) ? (pair as unknown[]) : [];
-    return [toText(name), toText(address)];
+function readMember(reader: RowReader): Member {
+  reader.row(4);
+  const id = reader.integer(1, replicaIdMax);
+  const store = readId(reader);
+  const role = reader.text();
+  if (role !== 'voter' && role !== 'observer') throw frameError('expected "voter" or "observer"');
+  const entries = reader.list(addressesPerMemberMax, () => {
+    reader.row(2);
+    return [reader.text(), reader.text()] as const;
   });
-  const addresses = Object.fromEntries(entries);
-  return { id: toInteger(id, 1, replicaIdMax), store: toId(store), role, addresses };
+  const problem = findAddressProblem(entries);
+  if (problem !== undefined) throw frameError(`the member ${problem}`);
+  return { id, store, role, addresses: Object.fromEntries(entries) };
 }
 
-function toList(value: unknown, max: number): unknown[] {
-  if (Array.isArray(value) && value.length <= max) return value;
-  throw frameError(`expected a list of at most ${max} items`);
+/** Takes a member's `[transport, address]` pairs. Returns a phrase if they cannot be decoded. */
+export function findAddressProblem(
+  entries: readonly (readonly [string, unknown])[],
+): string | undefined {
+  if (entries.length > addressesPerMemberMax)
+    return `has ${entries.length} addresses; the limit is ${addressesPerMemberMax}`;
+  const isText = (text: unknown): boolean =>
+    typeof text === 'string' && text.length <= addressLengthMax && !/\p{Surrogate}/u.test(text);
+  if (!entries.every(([transport, address]) => isText(transport) && isText(address)))
+    return `has an address or transport that is not text of at most ${addressLengthMax} characters`;
+  // With a key such as "1000", an object has room for 1,000 items.
+  const numeric = entries.find(([transport]) => /^\d+$/.test(transport));
+  return numeric && `has the number ${numeric[0]} in place of a transport's name, such as "tcp"`;
 }
 
-function toInteger(value: unknown, min: number, max: number): number {
-  const isValid = typeof value === 'number' && Number.isSafeInteger(value);
-  if (isValid && value >= min && value <= max) return value;
-  throw frameError(`expected an integer from ${min} to ${max}`);
-}
-
-function toId(value: unknown): string {
-  if (typeof value === 'string' && /^[0-9a-f]{16}$/.test(value)) return value;
+function readId(reader: RowReader): string {
+  const id = reader.text();
+  if (/^[0-9a-f]{16}$/.test(id)) return id;
   throw frameError('expected an ID of 16 hexadecimal digits');
-}
-
-function toText(value: unknown): string {
-  if (typeof value === 'string' && value.length <= 1_024) return value;
-  throw frameError('expected a string of at most 1,024 characters');
 }

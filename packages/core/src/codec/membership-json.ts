@@ -70,11 +70,9 @@ function parseMember(value: unknown): Member | undefined {
 
 function parseAddresses(value: unknown): Addresses | undefined {
   if (!isObject(value)) return undefined;
-  const entries = Object.entries(value);
-  if (!entries.every((entry): entry is [string, string] => typeof entry[1] === 'string')) {
-    return undefined;
-  }
-  return Object.fromEntries(entries);
+  // Do not copy the object. With a key such as "1000", a copy would have room for 1,000 items.
+  const isValid = Object.values(value).every((address) => typeof address === 'string');
+  return isValid ? (value as Addresses) : undefined;
 }
 
 const isName = (value: unknown): value is string =>
@@ -84,4 +82,4 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isNonNegativeInteger = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;
+  Number.isSafeInteger(value) && (value as number) >= 0 && !Object.is(value, -0);

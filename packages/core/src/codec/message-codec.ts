@@ -49,9 +49,6 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
 
 const kindByCode = indexByWireCode(messageKinds);
 
-const valueHeaderBytes = 4 + 4; // Length and checksum.
-const slotReportBytesMin = 1 + 8 + valueHeaderBytes; // State, slot and an empty value.
-
 /**
  * The states of a slot in a 1b, indexed by wire code. 'lost' means that the acceptor voted, but the
  * stored value is corrupt. 'logged' stands for a range of decided slots whose values are in the
@@ -188,8 +185,7 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       const fromSlot = fields.slot();
       const firstSlot = fields.slot(); // The oldest slot that the sender can serve.
       const decidedThrough = fields.slot();
-      const count = readCount(fields, valueHeaderBytes);
-      const list = new Array(count).fill(undefined).map(() => values.next(fields));
+      const list = fields.list(fields.u32(), () => values.next(fields));
       return { kind, fromSlot, firstSlot, decidedThrough, values: list };
     }
     case 'read-request':
@@ -307,9 +303,7 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   const nextSlot = next === 0 ? undefined : next;
   const firstSlot = fields.slot();
   const decidedThrough = fields.slot();
-  const reports = new Array(readCount(fields, slotReportBytesMin))
-    .fill(undefined)
-    .map((): SlotReport => readSlotReport(fields, values));
+  const reports = fields.list(fields.u32(), () => readSlotReport(fields, values));
   checkSlotOrder(fromSlot, reports, nextSlot);
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
@@ -352,16 +346,6 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
   if (state === 'logged') return { slot, state, through: fields.slot() };
   if (state === undefined) throw frameError('1b reports an unknown slot state');
   return { slot, state, ballot: fields.ballot(), value: values.next(fields) };
-}
-
-/**
- * Reads an item count. Throws if that many items cannot fit in the rest of the frame, so that a bad
- * count cannot exhaust memory.
- */
-function readCount(fields: ByteReader, itemBytesMin: number): number {
-  const count = fields.u32();
-  if (count * itemBytesMin > fields.remaining) throw frameError('item count exceeds the frame');
-  return count;
 }
 
 /**

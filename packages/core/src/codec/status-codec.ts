@@ -119,7 +119,7 @@ const readElection = (reader: ByteReader): ElectionStatus => ({
   priority: reader.i16(),
   canLead: reader.u8() === 1,
   electionTimeoutMsMin: reader.u32(),
-  withholdsVotesFrom: Array.from({ length: reader.u16() }, () => reader.u16()),
+  withholdsVotesFrom: reader.list(reader.u16(), () => reader.u16()),
   leaderCookie: readCookie(reader),
 });
 
@@ -136,7 +136,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     firstSlot: reader.u64(),
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
-    layers: Array.from({ length: reader.u8() }, readName),
+    layers: reader.list(reader.u8(), readName),
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,

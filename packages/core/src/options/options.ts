@@ -1,4 +1,5 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
+import { findAddressProblem } from '../codec/membership-codec.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
@@ -285,6 +286,8 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
     ) {
       throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
+    const problem = findAddressProblem(Object.entries(addresses));
+    if (problem !== undefined) throw new InvalidOptionError(option, `ID ${id} ${problem}`);
   }
 }
 

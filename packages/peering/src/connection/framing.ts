@@ -127,7 +127,7 @@ export interface SplitterEvents {
 
 /** The size of the largest message that a guest can send or receive, with its header. */
 export const smallMessageBytesMax = envelopeBytes + guestFrameBytesMax;
-const assemblyBytesMin = 64 * 1024;
+const assemblyBytesMin = 32 * 1024;
 /**
  * The largest buffer that `FrameSplitter` keeps for reuse. It can hold a snapshot chunk or a batch.
  */

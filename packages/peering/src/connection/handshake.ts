@@ -83,7 +83,7 @@ export function refusalReasonOf(code: number): RefusalReason | undefined {
   );
 }
 
-const magic = 0x544c_5352; // 'RSLT', little-endian
+const magic = Buffer.from('RSLT');
 const prefixBytes = 12;
 const fixedBytes = 40;
 const crcBytes = 4;
@@ -108,7 +108,7 @@ export function encodeHandshake(handshake: Handshake): Buffer {
   );
   const length = fixedBytes + crcBytes;
   const bytes = Buffer.alloc(length);
-  bytes.writeUInt32LE(magic, 0);
+  magic.copy(bytes);
   bytes[4] = kinds.indexOf(handshake.kind) + 1;
   bytes[5] = handshake.versionMin;
   bytes[6] = handshake.versionMax;
@@ -151,26 +151,24 @@ export function decodeHandshake(bytes: Buffer): Handshake {
 
 /** Buffers one handshake, holding at most `handshakeBytesMax` bytes. */
 export class HandshakeReader {
-  #bytes = Buffer.alloc(0);
+  readonly #bytes = Buffer.alloc(handshakeBytesMax);
+  #length = 0;
 
   /**
    * Once the handshake is complete, returns it and any bytes after it. Throws RSL_FRAME_INVALID.
    */
   push(chunk: Uint8Array): { handshake: Handshake; rest: Uint8Array } | undefined {
-    const previousLength = this.#bytes.length;
-    this.#bytes = Buffer.concat([
-      this.#bytes,
-      chunk.subarray(0, handshakeBytesMax - previousLength),
-    ]);
+    const previousLength = this.#length;
+    this.#bytes.set(chunk.subarray(0, handshakeBytesMax - previousLength), previousLength);
+    this.#length = Math.min(handshakeBytesMax, previousLength + chunk.length);
     // Compare the magic as it arrives, to reject another protocol at the first byte that differs.
-    const magicLength = Math.min(4, this.#bytes.length);
-    const magicBytes = Buffer.from([0x52, 0x53, 0x4c, 0x54]); // 'RSLT'
-    if (this.#bytes.compare(magicBytes, 0, magicLength, 0, magicLength) !== 0) {
-      throw new ForeignProtocolError(this.#bytes);
+    const magicLength = Math.min(magic.length, this.#length);
+    if (this.#bytes.compare(magic, 0, magicLength, 0, magicLength) !== 0) {
+      throw new ForeignProtocolError(this.#bytes.subarray(0, this.#length));
     }
-    if (this.#bytes.length < prefixBytes) return undefined;
+    if (this.#length < prefixBytes) return undefined;
     const length = checkPrefix(this.#bytes);
-    if (this.#bytes.length < length) return undefined;
+    if (this.#length < length) return undefined;
     return {
       handshake: decodeHandshake(this.#bytes.subarray(0, length)),
       rest: chunk.subarray(length - previousLength),
@@ -181,7 +179,7 @@ export class HandshakeReader {
 /** Validates the fixed prefix and returns the declared length. */
 function checkPrefix(bytes: Buffer): number {
   checkField(bytes.length >= prefixBytes, 'length');
-  checkField(bytes.readUInt32LE(0) === magic, 'magic');
+  checkField(bytes.readUInt32LE(0) === magic.readUInt32LE(0), 'magic');
   const length = bytes.readUInt32LE(8);
   checkField(length >= fixedBytes + crcBytes && length <= handshakeBytesMax, 'length');
   return length;

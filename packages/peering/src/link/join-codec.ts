@@ -22,7 +22,7 @@ export interface JoinRequest extends JoinIdentity {
 }
 
 const storeIdPattern = /^[0-9a-f]{16}$/;
-const utf8 = new TextDecoder('utf-8', { fatal: true });
+const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Checks the format of a store ID, the random ID that identifies a replica's durable storage. */
 export function isStoreId(text: string): boolean {

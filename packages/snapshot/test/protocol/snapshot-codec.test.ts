@@ -99,20 +99,6 @@ test('flipping any bit causes a frame error', () => {
   fc.assert(property, propertyRuns(20264, 500));
 });
 
-test('arbitrary fields in an intact frame decode to a message or cause a frame error', () => {
-  const fields = fc.uint8Array({ maxLength: 200 });
-  const property = fc.property(fc.integer({ min: 1, max: 7 }), fields, (kind, bytes) => {
-    const frame = buildFrame(kind, (out) => out.fields.raw(bytes));
-    try {
-      const message = read(frame) as PeerMessage;
-      expect(messageCodes[message.kind]).toBe(kind);
-    } catch (error) {
-      expect(error).toHaveProperty('code', 'RSL_FRAME_INVALID');
-    }
-  });
-  fc.assert(property, propertyRuns(20265, 2_000));
-});
-
 test('an unknown message kind decodes to undefined', () => {
   expect(read(buildFrame(8, () => {}))).toBeUndefined();
 });

@@ -70,7 +70,7 @@ const alternativeName = /([^:,"]+):("(?:[^"\\]|\\.)*"|[^,"]*)(?:, |$)/gy;
 
 export function parseUriIdentities(subjectAltName: string): TlsIdentity[] {
   return [...subjectAltName.matchAll(alternativeName)].flatMap(([, type, text = '']) => {
-    if (type !== 'URI') return [];
+    if (type !== 'URI' || !/^"?rsl:(member|client)\//.test(text)) return [];
     try {
       return parseUri(text.startsWith('"') ? (JSON.parse(text) as string) : text) ?? [];
     } catch {
@@ -91,6 +91,9 @@ function parseUri(uri: string): TlsIdentity | undefined {
   return undefined;
 }
 
+/** Matches `TYPE=value` and trims unescaped spaces. A space can match in only one way. */
+const subjectPart = /^ *([\w.]+) *= *(?! )((?: *(?:\\.|[^\\ ]))*) *$/;
+
 /**
  * Parses a subject whose parts are separated by `separator` or `+`. Returns undefined unless every
  * part is `TYPE=value`. A backslash escapes the next character.
@@ -99,12 +102,14 @@ export function parseSubject(text: string, separator: '\n' | ','): SubjectAttrib
   const attributes = new Map<string, string[]>();
   const parts = text.match(new RegExp(String.raw`(?:\\.|[^\\+${separator}])+`, 'g')) ?? [];
   for (const part of parts) {
-    const [, type, value] = /^ *([\w.]+) *= *((?:\\.|[^\\])*?) *$/.exec(part) ?? [];
+    const [, type, value] = subjectPart.exec(part) ?? [];
     if (type === undefined || value === undefined) return undefined;
     const key = type.toUpperCase();
     // Unescape punctuation, and leave all other escape sequences as they are.
     const unescaped = value.replaceAll(/\\([ "#+,;<=>])|(\\.)/g, '$1$2');
-    attributes.set(key, [...(attributes.get(key) ?? []), unescaped]);
+    const values = attributes.get(key) ?? [];
+    values.push(unescaped);
+    attributes.set(key, values);
   }
   return attributes.size === 0 ? undefined : attributes;
 }
