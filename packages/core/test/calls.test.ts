@@ -163,6 +163,7 @@ test.each([
   ['self', { self: 0 }],
   ['self', { self: 65_536 }],
   ['peers', { peers: [{ id: 2, addresses: {} }] }],
+  ['peers', { peers: [{ id: 2, addresses: { memory: 'x'.repeat(1_025) } }] }],
   ['limits.slotsInFlightMax', { limits: { slotsInFlightMax: 0 } }],
   ['limits.frameBytesMax', { limits: { frameBytesMax: 1_024 } }],
   ['limits.noSuchThing', { limits: { noSuchThing: 1 } }],
