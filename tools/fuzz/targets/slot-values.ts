@@ -85,7 +85,9 @@ const batches: Decoder = {
     const again = openBatch(
       sealBatch(timestampMs, ballot, parts, leaderTimeMs, isTimeDisputed).bytes,
     );
-    deepStrictEqual({ ...again, bytes: commandsOf(again) }, { ...batch, bytes: commandsOf(batch) });
+    deepStrictEqual(commandsOf(again), commandsOf(batch));
+    // Compare the other fields. The bytes may differ in reserved fields.
+    deepStrictEqual(Object.assign(again, { bytes: input }), batch);
   },
 };
 
