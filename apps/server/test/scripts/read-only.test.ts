@@ -182,7 +182,7 @@ test('a replica that serves read-only scripts does not diverge from one that doe
     expect(serving.run(...words)).toEqual(plain.run(...words));
     expect(stateOf(serving)).toEqual(stateOf(plain));
   };
-  both('SADD', 's', ...'0123456789');
+  both('SADD', 's', 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
   for (const attack of attacks) {
     both('SET', 'e', 1, 'PX', 1);
     for (const database of [serving, plain]) database.advanceTime(1);

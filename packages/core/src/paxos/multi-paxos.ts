@@ -185,9 +185,7 @@ export class MultiPaxos implements Protocol {
       case 'closing':
         return void (this.willingness.isClosing = true);
       case 'connection':
-        if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
-        else this.proposer.progressOf(input.peer)?.onReconnected();
-        return this.#transfer.onConnection(input.peer, input.up, nowMs);
+        return this.#onConnection(input, nowMs);
       case 'loading':
         // While it loads a snapshot, the replica neither executes nor leads.
         this.executor.isPaused = input.isLoading;
@@ -206,6 +204,12 @@ export class MultiPaxos implements Protocol {
       default:
         return unreachable(input);
     }
+  }
+
+  #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
+    if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
+    else this.proposer.progressOf(input.peer)?.onReconnected();
+    this.#transfer.onConnection(input.peer, input.up, nowMs);
   }
 
   #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
