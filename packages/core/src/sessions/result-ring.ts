@@ -5,13 +5,14 @@
  */
 
 const pageBits = 4;
-export const entriesPerPage = 2 ** pageBits;
+export const entriesPerPage = 1 << pageBits;
+const pageMask = entriesPerPage - 1;
 const fieldsPerEntry = 3;
 
 /** For each entry: the buffer that holds the result, if any, and the result's start and end. */
 type Page = (Uint8Array | number | undefined)[];
 
-const offsetInPage = (index: number): number => fieldsPerEntry * (index & (entriesPerPage - 1));
+const offsetInPage = (index: number): number => fieldsPerEntry * (index & pageMask);
 
 export class ResultRing {
   readonly #pages: (Page | undefined)[];
