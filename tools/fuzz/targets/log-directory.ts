@@ -185,9 +185,16 @@ const samples: Sample[] = [
 ];
 
 const sources = [
-  ...['format/record', 'format/segment-header', 'format/end-marker', 'format/shared-record'],
-  ...['write/damaged-head', 'write/damaged-write-group', 'write/lost-tail'],
-  ...['shared/shared-log-state', 'shared/record-owner', 'shared/replay-owner'],
+  'format/record',
+  'format/segment-header',
+  'format/end-marker',
+  'format/shared-record',
+  'write/damaged-head',
+  'write/damaged-write-group',
+  'write/lost-tail',
+  'shared/shared-log-state',
+  'shared/record-owner',
+  'shared/replay-owner',
 ];
 
 export const target: FuzzTarget = {

@@ -28,12 +28,19 @@ function encodeRecords(records: readonly LogRecord[]): Buffer {
 const restored = encodeRecords(metadataRecords.slice(0, 1)).toString('base64');
 const votes = { through: 3, ballot };
 const plainIdentity: NvmIdentity = {
-  ...{ group: 'test', replica: 1, store, origin: unknownFileId },
-  ...{ positionAtIdChange: 0, decidedAtIdChange: 0 },
+  group: 'test',
+  replica: 1,
+  store,
+  origin: unknownFileId,
+  positionAtIdChange: 0,
+  decidedAtIdChange: 0,
 };
 const fullIdentity: NvmIdentity = {
   ...plainIdentity,
-  ...{ positionAtIdChange: 256, decidedAtIdChange: 1, lostTail: votes, successor },
+  positionAtIdChange: 256,
+  decidedAtIdChange: 1,
+  lostTail: votes,
+  successor,
   end: { position: 512, votes, records: restored },
   gaps: [{ from: 128, to: 256, records: restored }],
 };
