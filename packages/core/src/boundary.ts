@@ -8,6 +8,7 @@ import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } fro
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
+import type { HeapReport } from './codec/status-codec.ts';
 import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
 import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
@@ -70,6 +71,9 @@ export interface LeadershipListener {
   end(): void;
 }
 
+/** What the engine has learned about another member's heap. */
+export type HeapNews = HeapReport | 'disconnected' | 'not-a-voter';
+
 /** The application, as seen by the engine. */
 export interface Application {
   readonly progress: ExecutionProgress;
@@ -93,6 +97,7 @@ export interface Application {
    * peers' states. Pass undefined to accept them again.
    */
   setDivergence(error: RslError | undefined): void;
+  onHeapNews(member: ReplicaId, news: HeapNews): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
   /** Called after each turn (pass of the engine's event loop), so that a proxy can flush events. */
@@ -134,6 +139,8 @@ export interface EngineCalls {
   /** Sets the user-defined values that future 1a, heartbeat and 2b messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
+  /** Sets the report that future status requests carry. If `isUrgent`, sends requests now. */
+  setHeapReport(report: HeapReport, isUrgent: boolean): Promise<void>;
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**

@@ -123,6 +123,7 @@ const optionNames: OptionNames<AnyDefinition> = {
   version: false,
   introducedIn: false,
   roles: false,
+  freesMemory: false,
   migrate: false,
   beginSlot: true,
   endSlot: true,
@@ -161,6 +162,7 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkVersions(definition);
   checkRoles(definition);
+  checkFreesMemory(definition);
   checkStorage(definition);
 }
 
@@ -239,6 +241,13 @@ function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void
     if (role === 'read-only' && Object.hasOwn(commands, name))
       throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');
   }
+}
+
+function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
+  if (!Array.isArray(freesMemory))
+    throw new InvalidOptionError('freesMemory', "expected names of commands, as in ['remove']");
+  for (const name of freesMemory.map(String))
+    checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
 }
 
 function checkStorage({ load, open, save }: AnyDefinition): void {

@@ -164,6 +164,11 @@ export interface MachineDefinition<S, C, Q, V> {
     readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: Role;
   };
   /**
+   * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
+   * heap, a `startNode` group refuses all other commands with RSL_HEAP_FULL.
+   */
+  readonly freesMemory?: readonly NoInfer<keyof C & string>[];
+  /**
    * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
    * slot on every replica, when the group moves to version n. A new group runs every migration.
    */

@@ -17,6 +17,7 @@ export interface Handler {
   /** The application version that introduced the handler. */
   readonly version: number;
   readonly schema: Schema | undefined;
+  readonly freesMemory: boolean;
   /** True if the handler is known not to read its argument. */
   readonly ignoresArgument: boolean;
   /** True if the handler is known not to read its context. */
@@ -67,6 +68,7 @@ export class HandlerTable {
         run: run.bind(handlers), // So that one handler can call another through `this`.
         version: versions.get(name) ?? 1,
         schema: schemas.get(name),
+        freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,
         checkCost: 0,

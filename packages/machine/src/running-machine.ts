@@ -50,6 +50,8 @@ import { checkSynchronous } from './synchronous.ts';
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const callFailed = Symbol('call failed');
+/** While a snapshot of up to this size is loaded, the old state stays in memory. */
+const smallSnapshotBytesMax = 256 * 1024;
 const emptyBytes = new Uint8Array(0);
 
 export class RunningMachine implements StateMachine {
@@ -165,6 +167,11 @@ export class RunningMachine implements StateMachine {
     // A multicall needs no version check, because each call was checked before it was coalesced.
     if (isMulticall(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
+  }
+
+  freesMemory(command: Uint8Array): boolean {
+    if (isMulticall(command, 0, command.length)) return false;
+    return this.#commands.findEncoded(command, 0, command.length)?.freesMemory === true;
   }
 
   execute(batch: Batch, results: BatchResults): void {
@@ -422,9 +429,14 @@ export class RunningMachine implements StateMachine {
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const loader = new StateLoader(this.#classes);
-    for await (const chunk of chunks) loader.add(chunk);
-    const { slot, state, version } = loader.end();
     const { load } = this.#definition;
+    let loadedBytes = 0;
+    for await (const chunk of chunks) {
+      loadedBytes += chunk.length;
+      if (load === undefined && loadedBytes > smallSnapshotBytesMax) this.#releaseState();
+      loader.add(chunk);
+    }
+    const { slot, state, version } = loader.end();
     const usedCustomSave = slot !== undefined;
     if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
     if (load === undefined || slot === undefined) this.#state = state as object;
@@ -432,12 +444,19 @@ export class RunningMachine implements StateMachine {
       const { saved } = state as { saved: never };
       this.#isMutatingState = true;
       checkSynchronous('load', load(this.#state, saved, { slot, version }));
-      this.#isMutatingState = false;
       this.#slot = slot;
     }
+    this.#isMutatingState = false;
     this.#lastBatchSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
+  }
+
+  /** Drops the state that a snapshot is about to replace, since the heap may not hold both. */
+  #releaseState(): void {
+    if (this.#isMutatingState) return;
+    this.#isMutatingState = true;
+    this.#state = this.#definition.state() as object;
   }
 }
 

@@ -53,7 +53,7 @@ export type CommandResultOf<M> = M extends Machine
 /** The options that `startNode` passes to `startReplica` as they are. */
 export type SharedReplicaOptions = Omit<
   ReplicaOptions<unknown, unknown>,
-  'group' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
+  'group' | 'heap' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
 >;
 
 /** The options of `snapshots()` from @rsl/snapshot, except that `store` is optional. */

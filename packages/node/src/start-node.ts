@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Logger, RslError, startReplica } from '@rsl/core';
+import { type Logger, processHeap, RslError, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
@@ -62,6 +62,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     group,
     self: id,
     stateMachine,
+    // A real heap would make a run with a simulated clock irreproducible.
+    heap: options.clock === undefined ? processHeap() : undefined,
     log,
     transport: network.transport,
     layers: [snapshots, membershipLayer],

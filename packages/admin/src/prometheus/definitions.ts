@@ -32,6 +32,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'not-admitted': 0,
   'unknown-members': 0,
   'log-full': 0,
+  'heap-full': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,
   'timer-stuck': 0,

@@ -10,6 +10,7 @@ import type { GroupId, Membership, ReplicaId, StoreId } from '../paxos/membershi
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { Heap } from '../ports/heap.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Layer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -83,6 +84,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
+  /** Pass `processHeap()` to refuse commands with RSL_HEAP_FULL before a voter's heap runs out. */
+  readonly heap?: Heap | undefined;
   /** Defaults to `stderrLogger`, which prints warnings and errors. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
@@ -230,6 +233,7 @@ export interface Alarm {
    * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
    *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
+   * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
    * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
@@ -244,6 +248,7 @@ export interface Alarm {
     | 'not-admitted'
     | 'unknown-members'
     | 'log-full'
+    | 'heap-full'
     | 'snapshot-large'
     | 'snapshot-space'
     | 'timer-stuck';

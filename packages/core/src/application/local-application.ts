@@ -23,6 +23,7 @@ import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { Heap } from '../ports/heap.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
@@ -30,7 +31,10 @@ import { ReadBarriers } from './read-barriers.ts';
 import type { ApplicationLayers, ApplicationLayersOptions } from './application-layers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
-import type { Application, Engine } from '../boundary.ts';
+import type { Application, Engine, HeapNews } from '../boundary.ts';
+import { HeapGuard } from './heap/heap-guard.ts';
+import { commandAt, commandCountOf } from '../proposals/command-list.ts';
+import { sessionIdOf } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
@@ -85,6 +89,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
+  #heapGuard: HeapGuard | undefined;
   #layers: ApplicationLayers | undefined;
   /** The unresolved divergences, keyed by the channel that reported them. */
   readonly #divergences = new Map<number, RslError>();
@@ -168,6 +173,8 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
     if (tag?.session !== controlMarker) this.throwIfDiverged();
+    const refusal = this.#heapGuard?.refusal;
+    if (refusal !== undefined && !this.#fitInFullHeap(commands, tag)) throw refusal;
     if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
@@ -178,6 +185,64 @@ export class LocalApplication implements Application, ProposalSink {
       if (error instanceof OverloadedError) this.#logOverload(error);
       throw error;
     }
+  }
+
+  /** Starts to refuse commands while `heap`, or the heap of another voter, is full. */
+  guardHeap(heap: Heap, engine: Engine): void {
+    if (this.#closed !== undefined) return;
+    this.#heapGuard = new HeapGuard({
+      ...this.#options,
+      heap,
+      progress: this.#runner,
+      // Ignore errors: the call fails only if the replica has stopped.
+      sendReport: (...args) => void engine.call('setHeapReport', ...args).catch(() => {}),
+      setWindow: (bytes) => {
+        this.#proposals.windowBytes = bytes;
+        if (this.#proposals.pending.queuedCount > 0) engine.wake();
+      },
+      onAlarmsChanged: () => {
+        this.#reportAlarms();
+        this.#refuseQueuedCommands();
+      },
+    });
+    this.#heapGuard.start();
+  }
+
+  onHeapNews(member: ReplicaId, news: HeapNews): void {
+    this.#heapGuard?.onNews(member, news);
+  }
+
+  #fitInFullHeap(commands: CommandList, tag: ProposalTag | undefined): boolean {
+    for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
+      const sequence = (tag?.firstSessionSequence ?? 0) + i;
+      if (!this.#fitsInFullHeap(commandAt(commands, i), tag?.session, sequence)) return false;
+    }
+    return true;
+  }
+
+  /** True for the library's own commands, retries that only fetch a result, and freeing commands. */
+  #fitsInFullHeap(command: Uint8Array, session: ProposalTag['session'], sequence: number): boolean {
+    if (session === controlMarker) return true;
+    const status = session && this.#runner.sessions.find(sessionIdOf(session))?.statusOf(sequence);
+    if (status === 'executed' || status === 'gone') return true;
+    try {
+      return this.#options.stateMachine.freesMemory?.(command) === true;
+    } catch {
+      return false;
+    }
+  }
+
+  #refuseQueuedCommands(): void {
+    const refusal = this.#heapGuard?.refusal;
+    if (refusal === undefined) return;
+    const { pending } = this.#proposals;
+    pending.rejectEach((mayExecute, sequence) => {
+      const { session, sessionSequenceDelta } = pending.ring.callOf(sequence);
+      const command = pending.ring.commandAt(sequence);
+      const isKept =
+        mayExecute || this.#fitsInFullHeap(command, session, sequence + sessionSequenceDelta);
+      return isKept ? undefined : refusal;
+    });
   }
 
   /** Logs a refused call. Otherwise only the caller, which may be remote, would see the error. */
@@ -267,6 +332,7 @@ export class LocalApplication implements Application, ProposalSink {
     );
     const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
     if (this.#timerAlarm !== undefined) otherAlarms.push(this.#timerAlarm);
+    otherAlarms.push(...(this.#heapGuard?.alarms ?? []));
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
@@ -303,8 +369,10 @@ export class LocalApplication implements Application, ProposalSink {
 
   /** Executes a decided slot. `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
+    this.#heapGuard?.beforeSlot(value.bytes.length);
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
+    this.#heapGuard?.afterSlot(value.bytes.length);
     this.#updateTimerAlarm();
     if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
@@ -383,6 +451,7 @@ export class LocalApplication implements Application, ProposalSink {
   close(failure: RslError | undefined): void {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
+    this.#heapGuard?.stop();
     this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
     if (this.#layers !== undefined) this.#layers.failure = failure;

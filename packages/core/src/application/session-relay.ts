@@ -190,10 +190,11 @@ export class LocalSessionRelay implements SessionRelay {
   }
 }
 
-/** The errors that are caused by an individual command, not by the state of the replica. */
+/** The errors that may apply to only some of the commands in a call. */
 const commandErrorCodes: ReadonlySet<string> = new Set([
   'RSL_COMMAND_TOO_LARGE',
   'RSL_COMMAND_UNREADABLE',
+  'RSL_HEAP_FULL',
 ]);
 
 /**

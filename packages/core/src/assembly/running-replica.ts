@@ -56,6 +56,7 @@ import type { PeerAddress } from '../ports/transport.ts';
 import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
 const defaultTtlMs = 30_000;
+const multicallBytesMin = 1_024;
 
 const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
 const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
@@ -136,7 +137,9 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   }
 
   get multicallBytesMax(): number {
-    return alwaysFitsBytes;
+    // A multicall cannot be split, so keep it within the bytes that the heaps allow in flight.
+    const { windowBytes } = this.#context.application.commands;
+    return Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, windowBytes));
   }
 
   remainingCapacity(): { readonly commands: number; readonly bytes: number } {

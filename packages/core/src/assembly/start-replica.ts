@@ -139,7 +139,7 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
-  { layers = [], stateMachine }: ReplicaOptions<C, R>,
+  { heap, layers = [], stateMachine }: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
@@ -176,7 +176,9 @@ async function assemble<C, R>(
     const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
     await openStateMachine(log, stateMachine, application.progress, applicationLayers);
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
-    return { application, engine: await engine.start(applicationLayers), store, close };
+    const runningEngine = await engine.start(applicationLayers);
+    if (heap !== undefined) application.guardHeap(heap, runningEngine);
+    return { application, engine: runningEngine, store, close };
   } catch (error) {
     await close();
     throw error;

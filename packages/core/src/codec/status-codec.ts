@@ -22,11 +22,25 @@ export interface StatusRequestId {
   readonly sentAtWallMs: number;
 }
 
+/** The state of a replica's JavaScript heap after it executed `slot`. */
+export interface HeapReport {
+  readonly slot: Slot;
+  /** How far the heap may grow before commands must wait. */
+  readonly roomBytes: number;
+  /** True if the live objects exceed the limit, so that commands must be refused. */
+  readonly isFull: boolean;
+}
+
 export interface StatusRequest {
   readonly kind: 'status-request';
   readonly id: StatusRequestId;
   /** The requester already has the recipient's checksums up to this slot. 0 if it has none. */
   readonly checksumsThrough: Slot;
+  /**
+   * The requester's heap, if it watches it. This is part of the request, not of the reply, so that
+   * a replica can announce a change at once.
+   */
+  readonly heap?: HeapReport | undefined;
 }
 
 /** What a replica supports. It is fixed until the replica restarts. */
@@ -65,12 +79,20 @@ export interface StatusReply extends Capabilities {
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
   writeRequestId(request.id, out);
   out.u64(request.checksumsThrough);
+  if (request.heap === undefined) return;
+  out.u64(request.heap.slot);
+  out.u64(request.heap.roomBytes);
+  out.u8(request.heap.isFull ? 1 : 0);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
   const [id, checksumsThrough] = [readRequestId(reader), reader.u64()];
+  const heap =
+    reader.remaining > 0
+      ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
+      : undefined;
   reader.skip(reader.remaining);
-  return { kind: 'status-request', id, checksumsThrough };
+  return { kind: 'status-request', id, checksumsThrough, heap };
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {

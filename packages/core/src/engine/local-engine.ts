@@ -34,8 +34,8 @@ import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
 import type { CheckOutcome } from './rollback-detector.ts';
 
-/** The calls that must not wake an idle group, because @rsl/admin makes them periodically. */
-const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
+/** The calls that must not wake an idle group, because they are made periodically. */
+const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setHeapReport', 'setMetadata']);
 
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
@@ -79,6 +79,7 @@ export class LocalEngine implements Engine, TransportEvents {
       awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
       setUserData: async (values) => void Object.assign(userData, values),
       setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
+      setHeapReport: async (report, isUrgent) => memberMonitor.setHeapReport(report, isUrgent),
       peerReports: async () => memberMonitor.peerReports(),
     };
     inbox.onTurn = () => this.#turn();

@@ -49,6 +49,13 @@ const descriptions = {
     meaning: 'A bounded queue is full.',
     action: 'Retry with backoff. The message names the limit that was reached.',
   },
+  RSL_HEAP_FULL: {
+    outcome: 'not-executed',
+    meaning: 'A member is running out of heap memory, so only commands that free memory are accepted.',
+    action:
+      'Send commands that the machine lists in `freesMemory`, or restart the member that the ' +
+      'message names with a larger heap. Other commands are then accepted again.',
+  },
   RSL_OUTCOME_UNKNOWN: {
     outcome: 'unknown',
     meaning: 'The call timed out, or the replica closed, after the command was proposed.',

@@ -97,6 +97,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   canLead: true,
   acceptLeader: true,
   isolation: true,
+  heap: true,
   logger: true,
   clock: true,
   random: true,

@@ -130,6 +130,12 @@ export interface StateMachine {
    * query fails.
    */
   queryRole?(query: Uint8Array): Role | undefined;
+  /**
+   * Returns true for a command that is accepted while a heap is full, because it frees memory.
+   * Other commands then fail with RSL_HEAP_FULL, as does a command for which this method throws.
+   * Called before the command enters the log, and only while a heap is full.
+   */
+  freesMemory?(command: Uint8Array): boolean;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**

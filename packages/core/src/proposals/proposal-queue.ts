@@ -16,6 +16,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
+import { InFlightBytes } from './in-flight-bytes.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { controlMarker, type ProposalTag } from './proposal-ring.ts';
 import { SentBallots } from './sent-ballots.ts';
@@ -33,6 +34,9 @@ export interface ProposalQueueOptions extends PendingCommandsOptions {
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
+  /** No further command is sent while at least this many bytes of commands are in flight. */
+  windowBytes = Infinity;
+  readonly #inFlight = new InFlightBytes();
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
   readonly #onSize: ProposalQueueOptions['onSize'];
@@ -89,10 +93,15 @@ export class ProposalQueue {
     const { pending } = this;
     const { sendableBytesMax } = this.#sizeLimit;
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
+    const freeBytes = this.windowBytes - this.#inFlight.count(pending);
+    if (freeBytes <= 0) return undefined;
     const { firstQueued, queuedCount } = pending;
-    const subBatch = this.#packer.pack(commandsMax, Math.min(bytesMax, sendableBytesMax), scratch);
+    const packedBytesMax = Math.min(bytesMax, sendableBytesMax, freeBytes);
+    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch);
+    const end = firstQueued + queuedCount - pending.queuedCount;
     this.#sent.forgetThrough(pending.doneThrough);
-    this.#sent.add(ballot, firstQueued, firstQueued + queuedCount - pending.queuedCount);
+    this.#sent.add(ballot, firstQueued, end);
+    this.#inFlight.add(end - 1, subBatch.length);
     return subBatch;
   }
 

@@ -138,6 +138,13 @@ export class ProposalRing {
     }
   }
 
+  /** Returns the bytes of a pending command, without copying them. */
+  commandAt(sequence: number): Uint8Array {
+    const i = this.indexOf(sequence);
+    const bytes = this.callOf(sequence).packed ?? (this.#buffers[i] as Uint8Array);
+    return bytes.subarray(this.#starts[i], this.#ends[i]);
+  }
+
   byteLengthAt(index: number): number {
     return (this.#ends[index] as number) - (this.#starts[index] as number);
   }

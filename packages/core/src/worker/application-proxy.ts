@@ -8,9 +8,10 @@ import { ChecksumHistory } from '../codec/checksum-history.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EmitEvent } from '../api/events.ts';
-import type { Application, ExecutionProgress } from '../boundary.ts';
+import type { Application, ExecutionProgress, HeapNews } from '../boundary.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReadId } from '../paxos/input.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -152,6 +153,10 @@ export class ApplicationProxy implements Application {
 
   setDivergence(error: RslError | undefined): void {
     this.#options.onEvent({ kind: 'divergence', error: error && serializeError(error) });
+  }
+
+  onHeapNews(member: ReplicaId, news: HeapNews): void {
+    this.#options.onEvent({ kind: 'heap', member, news });
   }
 
   onTurnEnd(): void {

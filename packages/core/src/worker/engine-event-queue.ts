@@ -66,7 +66,7 @@ export class EngineEventQueue {
  * ends up with. It drops:
  * - all log lines;
  * - all but the latest `divergence`, `alarms` and `following` (leader change) events;
- * - all but the latest `peer` event of each peer;
+ * - all but the latest `peer` and `heap` events of each peer;
  * - leadership events before the last `leadership-ended`.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
@@ -77,12 +77,17 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastIndexByPeer = new Map(
     events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
   );
+  const lastHeapIndexByPeer = new Map(
+    events.flatMap((event, index) => (event.kind === 'heap' ? [[event.member, index]] : [])),
+  );
   return events.filter((event, index) => {
     switch (event.kind) {
       case 'log':
         return false;
       case 'peer':
         return lastIndexByPeer.get(event.payload.id) === index;
+      case 'heap':
+        return lastHeapIndexByPeer.get(event.member) === index;
       case 'divergence':
         return index === lastDivergenceIndex;
       case 'alarms':

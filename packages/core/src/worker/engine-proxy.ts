@@ -308,6 +308,8 @@ export class EngineProxy implements Engine {
         return application.leadership.end();
       case 'divergence':
         return application.setDivergence(event.error && asRslError(deserializeError(event.error)));
+      case 'heap':
+        return application.onHeapNews(event.member, event.news);
       case 'following':
         return application.emit('following', event.payload);
       case 'configuration':

@@ -3,7 +3,7 @@
  * thread (protocol) exchange. A layer is an extension that runs on both threads, and is identified
  * by its `channel` number.
  */
-import type { EngineCalls } from '../boundary.ts';
+import type { EngineCalls, HeapNews } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaEvents } from '../api/api.ts';
 import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
@@ -62,6 +62,7 @@ export type EngineEvent =
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
+  | { readonly kind: 'heap'; readonly member: ReplicaId; readonly news: HeapNews }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
   | { readonly kind: 'alarms'; readonly payload: EventPayload<'alarms'> }

@@ -72,9 +72,9 @@ export class CallCoalescer {
     if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
       return undefined;
     const handler = this.#commands.get(call.name);
-    // Do not coalesce a call that needs a later version. The group may have to reject that call,
-    // and it cannot reject only part of a multicall.
-    if (handler.version > version) return undefined;
+    // A multicall is accepted or rejected as a whole. So do not coalesce a call that needs a later
+    // version, which may be rejected alone, or one that frees memory, which may be accepted alone.
+    if (handler.version > version || handler.freesMemory) return undefined;
     if (this.#openMulticall?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);

@@ -17,6 +17,7 @@
  * write the same bytes, whichever objects their handlers touched. An object that several entries
  * refer to is written only once.
  */
+import type { Heap } from '@rsl/core';
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
 import type { ValueObserver } from './map-view.ts';
@@ -37,7 +38,17 @@ const isCaptured = (mark: number): boolean => mark % 2 === 1;
 const capturedIndexOf = (mark: number): number => (mark - 1) / 2;
 const serialNumberOf = (mark: number): number => mark / 2 - 1;
 
+/** The approximate size of a captured copy, which is several times that of a small object. */
+const bytesPerCopy = 256;
+const copiesBetweenHeapChecks = 4_096;
+/** The copies may always use this share of the heap. */
+const copiesShare = 1 / 16;
+/** They may use more until this share of the heap is in use, at which replicas refuse commands. */
+const usedShareMax = 0.4;
+
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+const neverStop = (): boolean => false;
 
 export class PointInTimeSource implements ObjectSource, ValueObserver {
   readonly #classes: ClassTable;
@@ -51,13 +62,41 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
    */
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(classes: ClassTable) {
+  /** True once `beforePause` has left objects uncaptured. No command may run until the save ends. */
+  isOutOfHeap = false;
+  readonly #heap: Heap | undefined;
+  #copiesAtHeapCheck = 0;
+
+  constructor(classes: ClassTable, heap?: Heap) {
     this.#classes = classes;
+    this.#heap = heap;
   }
 
   onRead(value: unknown): void {
+    this.#captureIfUnmarked(value, neverStop);
+  }
+
+  /** Captures an unwritten item, unless the heap has no room for the copies. */
+  beforePause(item: unknown): void {
+    if (!this.#checkHeap()) this.#captureIfUnmarked(item, this.#checkHeap);
+  }
+
+  /** Updates `isOutOfHeap` now and then, and returns it. */
+  readonly #checkHeap = (): boolean => {
+    const heap = this.#heap;
+    const copies = this.#captured.length;
+    if (heap !== undefined && copies >= this.#copiesAtHeapCheck + copiesBetweenHeapChecks) {
+      this.#copiesAtHeapCheck = copies;
+      this.isOutOfHeap ||=
+        copies * bytesPerCopy > copiesShare * heap.sizeBytes &&
+        heap.measure().oldBytes > usedShareMax * heap.sizeBytes;
+    }
+    return this.isOutOfHeap;
+  };
+
+  #captureIfUnmarked(value: unknown, shouldStop: () => boolean): void {
     try {
-      if (isObject(value) && this.#marks.get(value) === undefined) this.#capture(value);
+      if (isObject(value) && this.#marks.get(value) === undefined) this.#capture(value, shouldStop);
     } catch (error) {
       this.#failure ??= { error };
     }
@@ -92,13 +131,16 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     return contents;
   }
 
-  #capture(root: object): void {
+  #capture(root: object, shouldStop: () => boolean): void {
     const unvisited = [this.#copy(root)];
     for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
       // Skip binary data, and objects whose contents could not be read.
       if (next.tag === tags.binary || next.problem !== undefined) continue;
-      for (const item of next.items)
-        if (isObject(item) && this.#marks.get(item) === undefined) unvisited.push(this.#copy(item));
+      for (const item of next.items) {
+        if (!isObject(item) || this.#marks.get(item) !== undefined) continue;
+        if (shouldStop()) return;
+        unvisited.push(this.#copy(item));
+      }
     }
   }
 

@@ -9,6 +9,7 @@
  * which keeps the table of names small.
  */
 import { put32, u32At } from '@rsl/bytes';
+import { type Heap, processHeap } from '@rsl/core';
 import type { ClassTable } from './class-table.ts';
 import { PointInTimeSource } from './point-in-time-source.ts';
 import { packTokens, unpackTokens } from './tokens.ts';
@@ -40,13 +41,18 @@ export interface VersionedState {
  * Yields the state, encoded as it was when iteration began. Within a part, yields an empty chunk
  * after each `stepWeight` of work, so that the caller can pause. `stepWeight` does not affect the
  * bytes. Throws RSL_UNSUPPORTED_VALUE on reaching a value that cannot be restored exactly.
+ *
+ * A pause needs copies of the unwritten objects. If `heap` has no room for them, the rest of the
+ * state is encoded at once instead, into parts that are held outside the heap.
  */
 export function* saveState(
   { state, version, slot }: VersionedState,
   classes: ClassTable,
   stepWeight = partWeight,
+  heap: Heap | undefined = processHeap(),
 ): Generator<Uint8Array, void, void> {
-  const source = new PointInTimeSource(classes);
+  const source = new PointInTimeSource(classes, heap);
+  const parts: Uint8Array[] = [];
   const header =
     slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
   const writer = new ValueWriter(header, source, 'state');
@@ -57,9 +63,9 @@ export function* saveState(
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
       // Make `source` copy the unwritten items now, because commands may change them during the
       // `yield`.
-      writer.visitUnwritten((item) => source.onRead(item));
+      writer.visitUnwritten((item) => source.beforePause(item));
       if (!isDone && writer.weight < partWeight) {
-        yield noBytes;
+        if (!source.isOutOfHeap) yield noBytes;
         continue;
       }
       const packed = packTokens(writer.tokens);
@@ -69,12 +75,14 @@ export function* saveState(
       writer.tokens = [];
       writer.weight = 0;
       writer.names.clear();
-      yield part;
+      if (source.isOutOfHeap) parts.push(part);
+      else yield part;
     }
   } finally {
     writer.close();
     source.close();
   }
+  yield* parts;
 }
 
 /** Rebuilds a state from the output of `saveState`, which may be split at any positions. */

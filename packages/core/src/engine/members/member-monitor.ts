@@ -10,7 +10,7 @@
 import type { Alarm, PeerReport } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
-import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
+import type { Capabilities, HeapReport, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import { DivergedError, type DivergenceFinding, RslError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
@@ -55,7 +55,7 @@ interface MemberMonitorDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: Pick<LogStore, 'info'>;
-  readonly application: Pick<Application, 'emit' | 'progress' | 'setDivergence'>;
+  readonly application: Pick<Application, 'emit' | 'onHeapNews' | 'progress' | 'setDivergence'>;
   readonly inbox: Pick<Inbox, 'push'>;
   readonly peers: Pick<PeerTable, 'classesOf'>;
   readonly send: SendEngineMessage;
@@ -95,6 +95,7 @@ export class MemberMonitor implements GroupView {
   readonly #alarms: AlarmList;
   /** Sent to the members with each reply; see `Replica.setMetadata`. */
   metadata: Uint8Array | undefined;
+  #heapReport: HeapReport | undefined;
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
@@ -251,6 +252,11 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
+  setHeapReport(report: HeapReport, isUrgent: boolean): void {
+    this.#heapReport = report;
+    if (isUrgent) this.requestAllStatuses();
+  }
+
   /** True if member `id` has reported a full log. Without `id`, true if any other member has. */
   hasReportedFullLog(id?: ReplicaId): boolean {
     return id === undefined ? this.#membersWithFullLog.size > 0 : this.#membersWithFullLog.has(id);
@@ -280,8 +286,11 @@ export class MemberMonitor implements GroupView {
   // ---- polling
 
   onMembership(membership: Membership): void {
+    const formerVoters = this.#quorum.voters;
     this.#membership = membership;
     this.#quorum = new Quorum(membership);
+    for (const id of formerVoters)
+      if (!this.#quorum.voters.includes(id)) this.#deps.application.onHeapNews(id, 'not-a-voter');
     this.#forgetFormerPeers();
     this.requestAllStatuses();
   }
@@ -291,6 +300,7 @@ export class MemberMonitor implements GroupView {
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
     this.#membersWithFullLog.delete(id);
+    if (!isUp && this.#hasMemberId(id)) this.#deps.application.onHeapNews(id, 'disconnected');
     if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
       const connectedAtMs = wholeMs(this.#deps.clock.nowMs());
@@ -355,12 +365,15 @@ export class MemberMonitor implements GroupView {
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
     const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
-    send(to, { kind: 'status-request', id, checksumsThrough });
+    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport });
   }
 
-  onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
+  onRequest(from: ReplicaId, { id, checksumsThrough, heap }: StatusRequest): void {
     const { application, runId, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
+    // The group does not depend on an observer, so an observer's heap must not stop commands.
+    if (heap !== undefined && this.#isMember(from) && this.#quorum.voters.includes(from))
+      application.onHeapNews(from, heap);
     // A joining peer ignores status requests until it has a configuration. Its first request shows
     // that it has one now, so repeat ours at once. If the peer is incompatible, it will soon shut
     // down, and could not answer a later request.

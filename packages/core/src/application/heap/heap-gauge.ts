@@ -1,0 +1,89 @@
+/**
+ * Decides whether this replica's heap is *full*: whether its live objects exceed the limit. Only a
+ * full garbage collection can tell live objects from garbage, so the gauge requests one whenever
+ * the usage suggests that the answer may have changed.
+ */
+import type { Clock } from '../../ports/clock.ts';
+import type { Heap } from '../../ports/heap.ts';
+
+/**
+ * The limit, as a share of the heap. The rest is for commands in flight, for saving a snapshot, and
+ * for loading one, whose objects can be larger than those that the commands created.
+ */
+const limitShare = 0.4;
+/** Commands wait while the usage, including garbage, is above this share of the heap. */
+const ceilingShare = 0.6;
+/** Just below the limit, the usage must grow by this share of the heap between two collections. */
+const collectionStepShare = 0.05;
+/** A full heap is collected at most this often while no slot executes. */
+const idleCollectionIntervalMs = 1_000;
+/** Such collections also take at most one part in this many of the time. */
+const idleCollectionDutyFactor = 10;
+
+export class HeapGauge {
+  readonly limitBytes: number;
+  /** The usage after the last collection. */
+  liveBytes = 0;
+  /**
+   * `suspect` means that one collection has left too much. Objects that are allocated during a
+   * collection survive it, so commands wait while a second collection confirms the result.
+   */
+  state: 'ok' | 'suspect' | 'full' = 'ok';
+  readonly #heap: Heap;
+  readonly #clock: Clock;
+  readonly #onCollected: () => void;
+  #usedBytes = 0;
+  #isCollecting = false;
+  #collectedAtMs = -Infinity;
+  #collectionMs = 0;
+  #hasExecutedSinceCollection = false;
+
+  constructor(heap: Heap, clock: Clock, onCollected: () => void) {
+    this.#heap = heap;
+    this.#clock = clock;
+    this.#onCollected = onCollected;
+    this.limitBytes = Math.floor(limitShare * heap.sizeBytes);
+  }
+
+  /** How far the heap may grow before commands must wait. */
+  get roomBytes(): number {
+    if (this.state !== 'ok') return 0;
+    return Math.max(0, Math.floor(ceilingShare * this.#heap.sizeBytes) - this.#usedBytes);
+  }
+
+  onExecuted(): void {
+    this.#hasExecutedSinceCollection = true;
+  }
+
+  /** Records the usage, including garbage, and starts a collection if one is due. */
+  update(usedBytes: number): void {
+    this.#usedBytes = usedBytes;
+    this.liveBytes = Math.min(this.liveBytes, usedBytes);
+    if (usedBytes <= this.limitBytes) this.state = 'ok';
+    else if (!this.#isCollecting && this.#isCollectionDue()) void this.#collect();
+  }
+
+  #isCollectionDue(): boolean {
+    if (this.state === 'suspect') return true;
+    if (this.state === 'ok')
+      return this.#usedBytes > this.liveBytes + collectionStepShare * this.#heap.sizeBytes;
+    // A slot may have freed memory. Without one, the program or a finished save may have.
+    const waitMs = this.#hasExecutedSinceCollection
+      ? this.#collectionMs
+      : Math.max(idleCollectionIntervalMs, idleCollectionDutyFactor * this.#collectionMs);
+    return this.#clock.nowMs() - this.#collectedAtMs >= waitMs;
+  }
+
+  async #collect(): Promise<void> {
+    const startMs = this.#clock.nowMs();
+    this.#isCollecting = true;
+    this.#hasExecutedSinceCollection = false;
+    await this.#heap.collectGarbage();
+    this.#isCollecting = false;
+    this.#collectedAtMs = this.#clock.nowMs();
+    this.#collectionMs = this.#collectedAtMs - startMs;
+    this.liveBytes = this.#heap.measure().oldBytes;
+    if (this.liveBytes > this.limitBytes) this.state = this.state === 'ok' ? 'suspect' : 'full';
+    this.#onCollected();
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Keeps commands from exhausting the heap of any voter. While a heap is full, this replica refuses
+ * new commands, except those that free memory. Before that, it limits the commands in flight to a
+ * *window* that the fullest heap has room for. Both happen before a command enters the log, so
+ * replicas cannot come to differ. See docs/decisions/0054.
+ */
+import type { Alarm } from '../../api/api.ts';
+import type { HeapNews } from '../../boundary.ts';
+import type { HeapReport } from '../../codec/status-codec.ts';
+import { RslError } from '../../errors/errors.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Heap, HeapUsage } from '../../ports/heap.ts';
+import type { Logger } from '../../ports/logger.ts';
+import { HeapGauge } from './heap-gauge.ts';
+import { PeerHeaps } from './peer-heaps.ts';
+
+export interface HeapGuardOptions {
+  readonly self: ReplicaId;
+  readonly heap: Heap;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly progress: { readonly executedThrough: Slot };
+  /** Passes a report on to the other members: at once if `isUrgent`, otherwise with the next poll. */
+  readonly sendReport: (report: HeapReport, isUrgent: boolean) => void;
+  readonly setWindow: (bytes: number) => void;
+  readonly onAlarmsChanged: () => void;
+}
+
+const checkIntervalMs = 250;
+/** The heap is also measured around one slot in each period of this length. */
+const slotSampleIntervalMs = 5;
+/** The other members get a report whenever the heap has grown by this share of its size. */
+const reportStepShare = 1 / 32;
+/** The commands in one window may use this share of the room, since all members send commands. */
+const windowShare = 1 / 4;
+/**
+ * The *expansion* is the number of bytes that a slot allocates per byte of its own size. It starts
+ * high and falls step by step as windows are used, like the slow start of TCP.
+ */
+const initialExpansion = 16_384;
+const expansionMin = 4;
+const expansionStep = 4;
+
+const advice =
+  'send commands that the machine lists in `freesMemory`, or restart the member with a higher ' +
+  '--max-old-space-size';
+
+const totalOf = ({ oldBytes, youngBytes }: HeapUsage): number => oldBytes + youngBytes;
+const mebibytesOf = (bytes: number): number => Math.round(bytes / 2 ** 20);
+
+export class HeapGuard {
+  /** The error for refused commands, while some heap is full. */
+  refusal: RslError | undefined;
+  alarms: readonly Alarm[] = [];
+  readonly #options: HeapGuardOptions;
+  readonly #gauge: HeapGauge;
+  readonly #peers: PeerHeaps;
+  #stopTimer: (() => void) | undefined;
+  #expansion = initialExpansion;
+  #windowBytes = Infinity;
+  /** The bytes executed since the expansion last had a chance to fall. */
+  #executedBytes = 0;
+  #sampledAtMs = -Infinity;
+  /** The usage before the executing slot, if that slot is sampled. */
+  #usageBeforeSlot: HeapUsage | undefined;
+  #lastUrgentReport: { readonly roomBytes: number; readonly grownBytes: number } | undefined;
+
+  constructor(options: HeapGuardOptions) {
+    this.#options = options;
+    this.#gauge = new HeapGauge(options.heap, options.clock, () => this.#check());
+    this.#peers = new PeerHeaps(options.heap.sizeBytes);
+  }
+
+  start(): void {
+    this.#stopTimer = this.#options.clock.everyMs(checkIntervalMs, () => this.#check());
+    this.#check();
+  }
+
+  stop(): void {
+    this.#stopTimer?.();
+    this.#stopTimer = undefined;
+  }
+
+  beforeSlot(bytes: number): void {
+    const { clock, heap } = this.#options;
+    this.#executedBytes += bytes;
+    const isDue = this.#isWindowUsed || clock.nowMs() - this.#sampledAtMs >= slotSampleIntervalMs;
+    this.#usageBeforeSlot = isDue ? heap.measure() : undefined;
+  }
+
+  get #isWindowUsed(): boolean {
+    return this.#windowBytes > 0 && this.#executedBytes >= this.#windowBytes / 2;
+  }
+
+  afterSlot(bytes: number): void {
+    this.#gauge.onExecuted();
+    if (this.#usageBeforeSlot === undefined) return;
+    const { clock, heap } = this.#options;
+    const usage = heap.measure();
+    this.#sampledAtMs = clock.nowMs();
+    const allocatedBytes = totalOf(usage) - totalOf(this.#usageBeforeSlot);
+    // If the usage fell, a collection has hidden what the slot allocated.
+    if (this.#isWindowUsed && allocatedBytes >= 0) {
+      this.#executedBytes = 0;
+      this.#expansion = Math.max(expansionMin, this.#expansion / expansionStep);
+    }
+    this.#expansion = Math.max(this.#expansion, allocatedBytes / Math.max(1, bytes));
+    this.#update(usage);
+  }
+
+  onNews(member: ReplicaId, news: HeapNews): void {
+    this.#peers.onNews(member, news, this.#options.clock.nowMs());
+    if (this.#stopTimer !== undefined) this.#applyLimits();
+  }
+
+  #check(): void {
+    this.#update(this.#options.heap.measure(), { isReportDue: true });
+  }
+
+  #update({ oldBytes }: HeapUsage, { isReportDue = false } = {}): void {
+    if (this.#stopTimer === undefined) return;
+    const { heap, progress, sendReport } = this.#options;
+    const slot = progress.executedThrough;
+    this.#gauge.update(oldBytes);
+    this.#peers.onMeasured(slot, oldBytes);
+    const { roomBytes, state } = this.#gauge;
+    const { grownBytes } = this.#peers;
+    const last = this.#lastUrgentReport;
+    // Repeat a report of a full heap, which would otherwise expire in an idle group without polls.
+    const isUrgent =
+      last === undefined ||
+      (state === 'full' && isReportDue) ||
+      (roomBytes === 0) !== (last.roomBytes === 0) ||
+      grownBytes - last.grownBytes >= reportStepShare * heap.sizeBytes;
+    if (isUrgent) this.#lastUrgentReport = { roomBytes, grownBytes };
+    if (isUrgent || isReportDue) sendReport({ slot, roomBytes, isFull: state === 'full' }, isUrgent);
+    this.#applyLimits();
+  }
+
+  #applyLimits(): void {
+    const { clock, self, setWindow } = this.#options;
+    const nowMs = clock.nowMs();
+    const fullMembers = this.#peers.findFull(nowMs);
+    if (this.#gauge.state === 'full') fullMembers.unshift(self);
+    const roomBytes = Math.min(this.#gauge.roomBytes, this.#peers.predictRoomBytes(nowMs));
+    // The commands that are still accepted while a heap is full need no room.
+    this.#windowBytes =
+      fullMembers.length > 0 ? Infinity : Math.ceil((windowShare * roomBytes) / this.#expansion);
+    this.#setFullMembers(fullMembers);
+    setWindow(this.#windowBytes);
+  }
+
+  #setFullMembers(members: readonly ReplicaId[]): void {
+    const previous = this.alarms;
+    if (members.length === previous.length && members.every((id, i) => previous[i]?.member === id))
+      return;
+    const { logger, onAlarmsChanged } = this.#options;
+    this.alarms = members.map(
+      (id) => previous.find(({ member }) => member === id) ?? this.#createAlarm(id),
+    );
+    for (const { kind, member, message } of this.alarms.filter((one) => !previous.includes(one)))
+      logger.warn({ alarm: kind, member }, message);
+    for (const { kind, member } of previous.filter((one) => !this.alarms.includes(one)))
+      logger.info({ alarm: kind, member }, 'alarm ended');
+    const [first] = this.alarms;
+    this.refusal = first && new RslError('RSL_HEAP_FULL', first.message);
+    onAlarmsChanged();
+  }
+
+  #createAlarm(member: ReplicaId): Alarm {
+    const { heap, self } = this.#options;
+    const { limitBytes, liveBytes } = this.#gauge;
+    const sizes =
+      ` (${mebibytesOf(liveBytes)} MiB are in use, and the limit is ${mebibytesOf(limitBytes)} ` +
+      `of ${mebibytesOf(heap.sizeBytes)} MiB)`;
+    const problem = `member ${member} is running out of heap memory${member === self ? sizes : ''}`;
+    return { kind: 'heap-full', member, message: `${problem}, so commands are refused; ${advice}` };
+  }
+}

@@ -1,0 +1,19 @@
+/** The interface through which a replica watches the JavaScript heap that holds its state. */
+
+/** A heap. `processHeap` is the real one; tests can pass their own. */
+export interface Heap {
+  /** The size in bytes at which the process runs out of memory. */
+  readonly sizeBytes: number;
+  /** Returns the current usage. Called a few hundred times per second under load. */
+  measure(): HeapUsage;
+  /** Starts a full garbage collection, and resolves when it has ended. Never rejects. */
+  collectGarbage(): Promise<void>;
+}
+
+/** The usage of a heap, in bytes. Both numbers include garbage. */
+export interface HeapUsage {
+  /** The objects that only a full collection can free. */
+  readonly oldBytes: number;
+  /** The recently allocated objects, most of which are garbage. */
+  readonly youngBytes: number;
+}
