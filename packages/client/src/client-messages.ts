@@ -50,6 +50,10 @@ export interface GroupIdentity {
   readonly restoredFrom?: string | undefined;
 }
 
+/** The values of `LeaderHint.condition` that a client acts on. */
+export const noLeaderCondition = 'knows no leader (is a majority of the members up?)';
+export const closingCondition = 'is closing the connection';
+
 export interface LeaderHint extends GroupIdentity {
   readonly kind: 'leader';
   /** The leader's client address. Empty if the leader is unknown or does not serve clients. */

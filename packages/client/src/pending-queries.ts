@@ -3,9 +3,13 @@
  * are sent as one request. For each request, the replica checks that its state is recent enough. A
  * query never joins a request that was already sent, because that check may predate a write that
  * the query must see.
+ *
+ * A query can crash or hang the replica that runs it. A query that was in flight when a replica went
+ * away is therefore a *suspect*, and fails if that happens again. Suspects are resent a few at a
+ * time, so that the others are not in flight together with the one that is at fault.
  */
 import { ensures } from '@rsl/contracts';
-import { OverloadedError, type ReadLevel, type RslError, type Slot } from '@rsl/core';
+import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
 import { abortedError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
@@ -39,10 +43,20 @@ export interface SentBatch {
   pendingCount: number;
 }
 
+/** The suspects are resent in about this many requests, so up to this many are each sent alone. */
+const suspectRequestsMax = 64;
+
+type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
+
 export class PendingQueries {
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
-  readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
+  readonly #unsent: QueriesByLevel = new Map();
+  readonly #suspects = new Set<PendingQuery>();
+  readonly #unsentSuspects: QueriesByLevel = new Map();
+  #suspectsPerRequest = 1;
+  /** The number of the last request with suspects. */
+  #suspectRequest = 0;
   readonly #sent = new Map<number, SentBatch>();
   /** The queries grouped by signal, so that each signal needs only one listener. */
   readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
@@ -57,8 +71,13 @@ export class PendingQueries {
     this.#nextRequestNumber = nextRequestNumber;
   }
 
-  get hasInFlight(): boolean {
-    return this.#sent.size > 0;
+  /** True if a query is in flight, or is a suspect that waits for the replica to find a leader. */
+  get awaitsReplica(): boolean {
+    return this.#sent.size > 0 || this.#suspects.size > 0;
+  }
+
+  get hasSuspectInFlight(): boolean {
+    return this.#sent.has(this.#suspectRequest);
   }
 
   /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
@@ -91,24 +110,72 @@ export class PendingQueries {
     for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
   };
 
-  /** Sends the unsent queries until `send` returns false. */
-  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean): void {
-    for (const [consistency, unsent] of this.#unsent) {
-      let countMax = this.#limits.frameCommandsMax;
-      while (unsent.size > 0) {
-        const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
-        const request = requestFor(queries, consistency, this.#nextRequestNumber(), nowMs);
-        try {
-          if (!send(request)) return;
-          this.#markSent(request.number, queries);
-        } catch (error) {
-          if (!(error instanceof RangeError)) throw error;
-          // The request is too large for the connection. Halve it, or fail its only query.
-          if (queries.length > 1) countMax = queries.length >> 1;
-          else for (const query of queries) this.#fail(query, tooLargeError('query', error));
-        }
-      }
+  /** Sends the unsent queries until `send` returns false. `hasLeader` describes the replica. */
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean, hasLeader = true): void {
+    if (this.#unsentSuspects.size > 0) this.#sendSuspects(nowMs, send, hasLeader);
+    for (const [level, unsent] of this.#unsent) {
+      while (unsent.size > 0)
+        if (!this.#sendRequest(level, unsent, this.#limits.frameCommandsMax, nowMs, send)) return;
     }
+  }
+
+  /** Keeps one request with suspects in flight. Levels that may have to wait for a slot go last. */
+  #sendSuspects(
+    nowMs: number,
+    send: (request: ClientRequest) => boolean,
+    hasLeader: boolean,
+  ): void {
+    if (this.hasSuspectInFlight) return;
+    // Without a leader, a linearizable query could not run, but would be blamed for another crash.
+    const level = (['local', 'linearizable', ...this.#unsentSuspects.keys()] as const).find(
+      (one) => this.#unsentSuspects.has(one) && (hasLeader || one !== 'linearizable'),
+    );
+    if (level === undefined) return;
+    const unsent = this.#unsentSuspects.get(level) as Set<PendingQuery>;
+    this.#sendRequest(level, unsent, this.#suspectsPerRequest, nowMs, (request) => {
+      this.#suspectRequest = request.number;
+      return send(request);
+    });
+  }
+
+  /** Sends the first queries of `unsent` in one request. Returns false if `send` does. */
+  #sendRequest(
+    level: Consistency,
+    unsent: ReadonlySet<PendingQuery>,
+    countMax: number,
+    nowMs: number,
+    send: (request: ClientRequest) => boolean,
+  ): boolean {
+    const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
+    const request = requestFor(queries, level, this.#nextRequestNumber(), nowMs);
+    try {
+      if (!send(request)) return false;
+      this.#markSent(request.number, queries);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      // The request is too large for the connection. Halve it, or fail its only query.
+      if (queries.length > 1)
+        return this.#sendRequest(level, unsent, queries.length >> 1, nowMs, send);
+      for (const query of queries) this.#fail(query, tooLargeError('query', error));
+    }
+    return true;
+  }
+
+  /** Fails the suspects in flight, and makes suspects of the other queries in flight. */
+  onReplicaGone(reason: string): void {
+    const inFlight = [...this.#sent.values()].flatMap((batch) =>
+      batch.queries.filter(({ container }) => container === batch),
+    );
+    const repeated = inFlight.filter((query) => this.#suspects.has(query));
+    for (const query of inFlight) {
+      this.#detach(query);
+      this.#suspects.add(query);
+      this.#enqueue(query);
+    }
+    this.#suspectsPerRequest = Math.ceil(this.#suspects.size / suspectRequestsMax);
+    if (repeated.length === 0) return;
+    const error = abandonedError(reason);
+    for (const query of repeated) this.#fail(query, error);
   }
 
   /** Marks every query as unsent, so that it is resent after a reconnect. */
@@ -169,15 +236,24 @@ export class PendingQueries {
   /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
   #all(): PendingQuery[] {
     const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
-    const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
+    const unsent = [...this.#unsentSuspects.values(), ...this.#unsent.values()].flatMap(
+      (queries) => [...queries],
+    );
     return [...sent, ...unsent].filter(({ container }) => container !== undefined);
   }
 
+  #queueOf(query: PendingQuery): QueriesByLevel {
+    return this.#suspects.size > 0 && this.#suspects.has(query)
+      ? this.#unsentSuspects
+      : this.#unsent;
+  }
+
   #enqueue(query: PendingQuery): void {
-    let unsent = this.#unsent.get(query.consistency);
+    const queue = this.#queueOf(query);
+    let unsent = queue.get(query.consistency);
     if (unsent === undefined) {
       unsent = new Set();
-      this.#unsent.set(query.consistency, unsent);
+      queue.set(query.consistency, unsent);
     }
     query.container = unsent.add(query);
   }
@@ -205,7 +281,7 @@ export class PendingQueries {
     query.container = undefined;
     if (container instanceof Set) {
       container.delete(query);
-      if (container.size === 0) this.#unsent.delete(query.consistency);
+      if (container.size === 0) this.#queueOf(query).delete(query.consistency);
     } else if (container !== undefined) {
       container.pendingCount -= 1;
       if (container.pendingCount === 0) this.#sent.delete(container.number);
@@ -220,6 +296,7 @@ export class PendingQueries {
   #end(query: PendingQuery): boolean {
     if (query.container === undefined) return false;
     this.#detach(query);
+    if (this.#suspects.size > 0) this.#suspects.delete(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
     if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
@@ -269,6 +346,13 @@ function requestFor(
   const bytes = encodeQueries(queries.map((query) => query.bytes));
   return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
 }
+
+const abandonedError = (reason: string): RslError =>
+  new RslError(
+    'RSL_QUERY_ABANDONED',
+    `two replicas went away while running this query (the second: ${reason}), so it is not sent ` +
+      'again; before you retry, check in their logs whether the query made them crash or hang',
+  );
 
 const overloadedError = (limit: string, max: number): RslError =>
   new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);

@@ -12,6 +12,8 @@ import {
   encodeClientMessage,
   type ClientMessage,
   clientProtocolVersion,
+  closingCondition,
+  noLeaderCondition,
   readClientMessage,
   type GroupIdentity,
   type LeaderHint,
@@ -31,8 +33,13 @@ import { fromWireError } from './wire-error.ts';
 export interface ReplicaConnectionEvents {
   /** The handshake completed. */
   up(welcome: Welcome): void;
-  /** The connection was lost. Outstanding requests will get no response. */
-  down(reason: string): void;
+  /**
+   * The connection was lost. Outstanding requests will get no response. `isReplicaGone` means that
+   * the replica may have crashed or may hang.
+   */
+  down(reason: string, isReplicaGone: boolean): void;
+  /** While this returns true, the client does not move to the leader. */
+  mustStay?(): boolean;
   /** A replica refused the login, or every address belongs to another group or protocol. */
   refused(): void;
   message(message: ClientMessage): void;
@@ -79,6 +86,8 @@ export class ReplicaConnection {
   #replicaId = 0;
   /** A phrase for error messages that describes the replica, such as "is the leader". */
   #replicaDescription = '';
+  /** True if the replica has announced that it is closing the connection. */
+  #isReplicaClosing = false;
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
@@ -99,6 +108,11 @@ export class ReplicaConnection {
 
   get isUp(): boolean {
     return this.#isUp;
+  }
+
+  /** False if the connected replica has reported that it knows no leader. */
+  get hasLeader(): boolean {
+    return this.#replicaDescription !== noLeaderCondition;
   }
 
   get partialFrameBytes(): number {
@@ -162,6 +176,8 @@ export class ReplicaConnection {
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
+    this.#isReplicaClosing = condition === closingCondition;
+    if (this.#isReplicaClosing) return;
     this.#replicaDescription = condition;
     this.#recordReplicaReached();
     this.#leaderAddress = address;
@@ -170,7 +186,7 @@ export class ReplicaConnection {
 
   #switchToLeader(nowMs: number): void {
     const leader = this.#leaderAddress;
-    if (this.#options.connectTo === 'any') return;
+    if (this.#options.connectTo === 'any' || this.#options.on.mustStay?.() === true) return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
     if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
@@ -251,11 +267,17 @@ export class ReplicaConnection {
   #onClosed(error: Error | undefined): void {
     const { clock, timings } = this.#options;
     const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
-    if (error === undefined) this.disconnect('the other side closed the connection');
+    const isReplicaGone = !this.#isReplicaClosing;
+    if (error === undefined)
+      this.disconnect('the other side closed the connection', { isReplicaGone });
     else {
       // Strip the address, because `AddressLog` already prefixes each reason with it.
       const reason = error.message.replace(`${this.#address}: `, '');
-      this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
+      this.disconnect(reason, {
+        error,
+        isRefusal: !this.#isUp && isOtherProtocol(error),
+        isReplicaGone,
+      });
     }
     if (wasStable) this.#dialAnother();
   }
@@ -341,7 +363,10 @@ export class ReplicaConnection {
   }
 
   /** Closes the connection and schedules the next attempt, with backoff. */
-  disconnect(reason: string, { error = new Error(reason), isRefusal = false } = {}): void {
+  disconnect(
+    reason: string,
+    { error = new Error(reason), isRefusal = false, isReplicaGone = false } = {},
+  ): void {
     const { clock, on, random, timings } = this.#options;
     const nowMs = clock.nowMs();
     const wasUp = this.#isUp;
@@ -361,7 +386,7 @@ export class ReplicaConnection {
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
-    if (wasUp) on.down(reason);
+    if (wasUp) on.down(reason, isReplicaGone);
     if (haveAllRefused) on.refused();
   }
 }

@@ -30,6 +30,7 @@ import {
   replicaSideTimeoutMs,
   type ResolvedClientOptions,
 } from './client-options.ts';
+import { LivenessProbe } from './liveness-probe.ts';
 import { ReplicaConnection } from './replica-connection.ts';
 import { ResponseTimeout } from './response-timeout.ts';
 import { fromWireError } from './wire-error.ts';
@@ -70,6 +71,7 @@ export class RequestDispatcher<C, R> {
   readonly #requests: PendingRequests;
   readonly #queries: PendingQueries;
   readonly #responseTimeout: ResponseTimeout;
+  readonly #probe = new LivenessProbe();
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
   #isOpeningSession = false;
@@ -85,7 +87,7 @@ export class RequestDispatcher<C, R> {
 
   constructor(options: RequestDispatcherOptions<C, R>) {
     this.#options = options;
-    const { clock, limits, logger } = options;
+    const { clock, limits } = options;
     this.#responseTimeout = new ResponseTimeout(options.timings);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const onQueued = (): void => this.#scheduleSend();
@@ -95,7 +97,9 @@ export class RequestDispatcher<C, R> {
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
       up: (welcome: Welcome) => this.#onUp(welcome),
-      down: (reason: string) => logger.debug({ reason }, 'disconnected from replica'),
+      down: (reason: string, isReplicaGone: boolean) => this.#onDown(reason, isReplicaGone),
+      // Leaving would hide whether the replica survives the query.
+      mustStay: () => this.#queries.hasSuspectInFlight,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
@@ -184,7 +188,12 @@ export class RequestDispatcher<C, R> {
       this.#connection.partialFrameBytes,
     );
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
-    if (isOverdue) this.#connection.disconnect('response timed out');
+    if (isOverdue) {
+      const isReplicaGone = this.#probe.isOverdue(nowMs);
+      this.#connection.disconnect('response timed out', { isReplicaGone });
+    }
+    const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
+    this.#probe.onTick(isAwaitingQueries, nowMs, this.#sendProbe);
     const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
     if (callCount > 0) this.#connection.redialIfRefused();
     this.#connection.onTick();
@@ -209,8 +218,24 @@ export class RequestDispatcher<C, R> {
 
   get #isAwaitingResponse(): boolean {
     const { count, queuedCount } = this.#sender.pending;
-    const hasRequests = this.#queries.hasInFlight || this.#requests.hasInFlight;
+    const hasRequests = this.#queries.awaitsReplica || this.#requests.hasInFlight;
     return this.#connection.isUp && (count > queuedCount || hasRequests);
+  }
+
+  /** Sends a request that changes nothing, and returns its number. */
+  readonly #sendProbe = (): number => {
+    const number = this.#requests.nextNumber();
+    const body = { what: 'watch', on: this.#isWatching } as const;
+    const request = { number, body, timeoutMs: replicaSideTimeoutMs, bytes: new Uint8Array(0) };
+    // If the send queue is full, the probe counts as unanswered, as the replica is not reading.
+    this.#connection.send({ kind: 'request', ...request });
+    return number;
+  };
+
+  #onDown(reason: string, isReplicaGone: boolean): void {
+    this.#options.logger.debug({ reason }, 'disconnected from replica');
+    this.#probe.reset();
+    if (isReplicaGone) this.#queries.onReplicaGone(reason);
   }
 
   #onUp(welcome: Welcome): void {
@@ -234,6 +259,8 @@ export class RequestDispatcher<C, R> {
       case 'failed':
         return this.#onFailed(message);
       case 'response':
+        // An answered probe is no progress. The client must still leave a replica without a leader.
+        if (this.#probe.onResponse(message.number)) return;
         this.#responseTimeout.onResponse();
         this.#requests.onResponse(message);
         this.#queries.onResponse(message);
@@ -242,7 +269,8 @@ export class RequestDispatcher<C, R> {
       case 'denied':
         return this.#onDenied(message);
       case 'leader':
-        return this.#connection.onLeaderHint(message);
+        this.#connection.onLeaderHint(message);
+        return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
       case 'status':
         return this.#options.onStatus(message.bytes);
       default:
@@ -376,7 +404,7 @@ export class RequestDispatcher<C, R> {
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.sendQueued(nowMs, send);
-    this.#queries.sendQueued(nowMs, send);
+    this.#queries.sendQueued(nowMs, send, this.#connection.hasLeader);
     if (this.session !== undefined) this.#sendCommands();
   }
 

@@ -20,7 +20,12 @@ import {
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
-import { connectionLimitsOf, type LeaderHint } from './client-messages.ts';
+import {
+  closingCondition,
+  connectionLimitsOf,
+  type LeaderHint,
+  noLeaderCondition,
+} from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 import { WorkShare } from './work-share.ts';
 
@@ -195,7 +200,7 @@ class Gateway<C, R> implements ClientServer {
 
   async #close(): Promise<void> {
     this.#unsubscribe();
-    for (const connection of this.#connections) connection.end();
+    for (const connection of this.#connections) endGracefully(connection);
     await this.#listener.close();
   }
 
@@ -217,7 +222,8 @@ class Gateway<C, R> implements ClientServer {
    */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
-    for (const connection of this.#connections) if (!connection.isWatching) connection.end();
+    for (const connection of this.#connections)
+      if (!connection.isWatching) endGracefully(connection);
   }
 
   #sendStatusToWatchers(): void {
@@ -228,6 +234,12 @@ class Gateway<C, R> implements ClientServer {
   }
 }
 
+/** Announces the close, so that the client does not suspect its queries of crashing the replica. */
+function endGracefully(connection: GatewayConnection): void {
+  connection.sendLeaderHint({ kind: 'leader', address: '', condition: closingCondition });
+  connection.end();
+}
+
 const isNotAdmitted = ({ alarms }: ReplicaStatus): boolean =>
   alarms.some(({ kind }) => kind === 'not-admitted');
 
@@ -236,6 +248,6 @@ function conditionOf(status: ReplicaStatus): string {
   const { leader, members, self } = status;
   if (isNotAdmitted(status)) return 'is not a member, and is refused by the group';
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
-  if (leader === undefined) return 'knows no leader (is a majority of the members up?)';
+  if (leader === undefined) return noLeaderCondition;
   return leader === self ? 'is the leader' : `follows replica ${leader}`;
 }

@@ -69,7 +69,7 @@ export type { Slot } from './paxos/slot.ts';
 export type { Role } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export type { Heap, HeapUsage } from './ports/heap.ts';
-export { processHeap } from './system/process-heap.ts';
+export { processHeap, type ProcessLimits, readProcessLimits } from './system/process-heap.ts';
 export type { Logger } from './ports/logger.ts';
 export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';

@@ -3,6 +3,7 @@ import { startReplicaWithInProcessWorker, withInternalOptions } from '@rsl/core/
 import { afterAll } from 'vitest';
 import {
   type ElectionOptions,
+  type Heap,
   type LeaseOptions,
   type Limits,
   type Logger,
@@ -38,6 +39,7 @@ export interface ClusterOptions {
   readonly lease?: LeaseOptions;
   readonly election?: (id: number) => ElectionOptions;
   readonly machine?: (id: number) => StateMachine;
+  readonly heap?: (id: number) => Heap;
   readonly logger?: Logger;
   readonly clientNetwork?: MemoryClientNetwork;
   readonly layers?: (id: number) => readonly Layer[];
@@ -96,6 +98,7 @@ export class Cluster {
       limits: withInternalOptions(this.#options.limits ?? {}),
       timings: withInternalOptions(this.#options.timings ?? {}),
       ...this.#options.election?.(id),
+      heap: this.#options.heap?.(id),
       skip: this.skip,
       unskip: this.unskip,
       layers: this.#options.layers?.(id) ?? [],

@@ -30,6 +30,8 @@ test.each<[string, object]>([
   ['schemas.ad: no handler has this name; did you mean add?', { schemas: { ad: {} } }],
   ['schemas.add: expected a Standard Schema', { schemas: { add: () => true } }],
   ['schemas: expected a plain object', { schemas: null }],
+  ['freesMemory.ad: no handler has this name; did you mean add?', { freesMemory: ['ad'] }],
+  ['freesMemory: expected names of commands', { freesMemory: { add: true } }],
   ['introducedIn.add: is above version 1', { introducedIn: { add: 2 } }],
   ['introducedIn: expected a plain object', { introducedIn: 2 }],
   ['migrate.2: is above version 1', { migrate: { 2() {} } }],

@@ -1,9 +1,11 @@
 /** Checks the options of `startNode` that no other package checks, without any I/O. */
 import {
   defaultLimits,
+  type Heap,
   InvalidOptionError,
   type Logger,
   type PeerAddress,
+  processHeap,
   type StateMachine,
 } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
@@ -50,6 +52,7 @@ const optionNames: OptionNames<NodeOptions> = {
   users: true,
   snapshots: true,
   reports: true,
+  heap: true,
   ...forwardedOptionNames,
 };
 
@@ -70,6 +73,11 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
     if (value === undefined || isRecord(value) || (name === 'clients' && value === false)) continue;
     throw new InvalidOptionError(name, `expected an object, got ${describeValue(value)}`);
   }
+  if (options.heap !== undefined && options.heap !== false && !hasMethod(options.heap, 'measure'))
+    throw new InvalidOptionError(
+      'heap',
+      `expected false or a Heap, got ${describeValue(options.heap)}`,
+    );
   if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
     throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
   if (listen !== undefined) parseHostPort('listen', listen);
@@ -109,6 +117,12 @@ export const forwardedOptionsOf = (options: NodeOptions): SharedReplicaOptions =
 
 export const hasMethod = (value: unknown, name: string): boolean =>
   isRecord(value) && typeof value[name] === 'function';
+
+/** Returns the heap to watch. The real one would make a run with a simulated clock irreproducible. */
+export function resolveHeap({ clock, heap }: NodeOptions): Heap | undefined {
+  if (heap === false) return undefined;
+  return heap ?? (clock === undefined ? processHeap() : undefined);
+}
 
 export interface ResolvedMachine {
   readonly stateMachine: StateMachine;

@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Logger, processHeap, RslError, startReplica } from '@rsl/core';
+import { type Logger, RslError, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
@@ -12,7 +12,13 @@ import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
 import { combineTlsControls, type Network, resolveNetwork } from './network.ts';
-import { checkNodeOptions, defaultGroup, resolveMachine, forwardedOptionsOf } from './options.ts';
+import {
+  checkNodeOptions,
+  defaultGroup,
+  resolveHeap,
+  resolveMachine,
+  forwardedOptionsOf,
+} from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
@@ -62,8 +68,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     group,
     self: id,
     stateMachine,
-    // A real heap would make a run with a simulated clock irreproducible.
-    heap: options.clock === undefined ? processHeap() : undefined,
+    heap: resolveHeap(options),
     log,
     transport: network.transport,
     layers: [snapshots, membershipLayer],

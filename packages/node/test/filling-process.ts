@@ -16,7 +16,6 @@ const instructions: Record<string, (load: Load) => unknown> = {
   fill: (load) => fill(node.commands, load),
   count: () => node.queries.count(undefined, { timeoutMs: 60_000 }),
   alarms: () => node.status().alarms.filter(({ kind }) => kind === 'heap-full'),
-  firstSlot: () => node.status().firstSlot,
   save: async () => (await node.snapshots.saveNow()) !== undefined,
 };
 

@@ -7,6 +7,7 @@ export const store = defineMachine({
     put: (state, value: unknown) => void state.values.set(state.next++, value),
     allocate: (state, length: number) =>
       void state.values.set(state.next++, new Array(length).fill(0.5)),
+    nest: (state, x: number) => void state.values.set(state.next++, { tags: [x], at: { x } }),
     clear: (state) => state.values.clear(),
   },
   queries: { count: (state) => state.values.size },
@@ -16,7 +17,7 @@ export const store = defineMachine({
 type Store = Commands<typeof store>;
 
 const loads = {
-  small: { writers: 4_000, write: (to: Store) => to.put({ tags: ['a'], at: { x: 1 } }) },
+  small: { writers: 4_000, write: (to: Store) => to.nest(1) },
   large: { writers: 15, write: (to: Store) => to.put('x'.repeat(1_000_000)) },
   /** Each command of a few bytes allocates 100 KB. */
   expanding: { writers: 2_000, write: (to: Store) => to.allocate(12_500) },

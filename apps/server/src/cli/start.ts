@@ -1,6 +1,12 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
-import type { Factory, Logger, Replica, RslError } from '@rsl/core';
+import {
+  type Factory,
+  type Logger,
+  type Replica,
+  type RslError,
+  readProcessLimits,
+} from '@rsl/core';
 import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
@@ -14,12 +20,7 @@ import { reduceFullGcFrequency } from '../memory/heap-growth.ts';
 import { raiseHeapLimit } from '../memory/heap-limit.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
-import {
-  heapBytesNeededFor,
-  type MemoryPlan,
-  planMemory,
-  readProcessLimits,
-} from '../memory/memory-plan.ts';
+import { heapBytesNeededFor, type MemoryPlan, planMemory } from '../memory/memory-plan.ts';
 import { acceptsPlaintext } from '../security/security-options.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
@@ -135,6 +136,8 @@ function openNode(
   const { id, group, groupVersionMax, lease, members } = settings;
   return startNode({
     machine,
+    // The machine enforces `--max-memory` itself, and must answer with the errors of Redis.
+    heap: false,
     id,
     group,
     members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),

@@ -2,8 +2,9 @@
  * Raises V8's heap limit to fit `--max-memory`. V8 reads that limit only at startup, so the process
  * restarts Node with `execve`. This preserves the process ID, which supervisors rely on.
  */
+import { readProcessLimits } from '@rsl/core';
 import { wasAnyOptionPiped } from '../cli-common/read-secret.ts';
-import { heapBytesNeededFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
+import { heapBytesNeededFor, planMemory, readNodeFlags } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;
 

@@ -1,6 +1,5 @@
 /** Derives the memory limit for the stored keys and values from the limits of this process. */
-import { totalmem } from 'node:os';
-import { getHeapStatistics } from 'node:v8';
+import type { ProcessLimits } from '@rsl/core';
 
 const MiB = 1024 * 1024;
 
@@ -17,13 +16,6 @@ const bufferBytesMax = 1024 * MiB;
 const capacityToLimitRatio = 4;
 
 export const maxMemoryBytesMin = MiB;
-
-export interface ProcessLimits {
-  /** The limit of V8's old generation, which holds all long-lived objects. */
-  readonly heapBytes: number;
-  /** The memory of the container, or else of the machine. */
-  readonly systemBytes: number;
-}
 
 export interface MemoryPlan {
   /** The total heap space available for keys, including any copies made for snapshots. */
@@ -57,21 +49,3 @@ export const heapBytesNeededFor = (bytesMax: number): number =>
 /** Returns Node's flags. Command-line flags come last, because they override NODE_OPTIONS. */
 export const readNodeFlags = (): string =>
   [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-
-export function readProcessLimits(): ProcessLimits {
-  // V8 reports only the total heap limit, so derive the old generation's part from the flags.
-  const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, readNodeFlags());
-  // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
-  const containerBytes = process.constrainedMemory() || Infinity;
-  return { heapBytes, systemBytes: Math.min(containerBytes, totalmem()) };
-}
-
-export function oldGenerationBytesOf(heapLimitBytes: number, flags: string): number {
-  const bytesOf = (pattern: RegExp): number =>
-    Number([...flags.matchAll(pattern)].at(-1)?.[1] ?? 0) * MiB;
-  const oldSpaceBytes = bytesOf(/--max[-_]old[-_]space[-_]size[= ](\d+)/g);
-  if (oldSpaceBytes > 0) return Math.min(oldSpaceBytes, heapLimitBytes);
-  // The young generation has three semi-spaces. By default it is less than an eighth of the heap.
-  const youngBytes = 3 * bytesOf(/--max[-_]semi[-_]space[-_]size[= ](\d+)/g);
-  return heapLimitBytes - (youngBytes > 0 ? youngBytes : Math.floor(heapLimitBytes / 8));
-}

@@ -3,11 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeMemoryLimit, LimitMonitor } from '../../src/memory/limit-monitor.ts';
-import {
-  heapBytesNeededFor,
-  oldGenerationBytesOf,
-  planMemory,
-} from '../../src/memory/memory-plan.ts';
+import { heapBytesNeededFor, planMemory } from '../../src/memory/memory-plan.ts';
 import { Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -113,7 +109,4 @@ test('the limit follows the heap or the container, and an option cannot exceed t
   expect(planMemory({ ...large, systemBytes: 512 * MiB }).bytesMax).toBe(52 * MiB);
   expect(planMemory(large, MiB).bytesMax).toBe(MiB);
   expect(planMemory(large, 9_000 * MiB).bytesMax).toBe(1_784 * MiB);
-  const flags = '--max-old-space-size=99 --max_old_space_size=64';
-  expect(oldGenerationBytesOf(112 * MiB, flags)).toBe(64 * MiB);
-  expect(oldGenerationBytesOf(448 * MiB, '--max-semi-space-size=64')).toBe(256 * MiB);
 });

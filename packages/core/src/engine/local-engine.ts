@@ -35,7 +35,11 @@ import { carriesValues } from './outbound.ts';
 import type { CheckOutcome } from './rollback-detector.ts';
 
 /** The calls that must not wake an idle group, because they are made periodically. */
-const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setHeapReport', 'setMetadata']);
+const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
+  'peerReports',
+  'setHeapReport',
+  'setMetadata',
+]);
 
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;

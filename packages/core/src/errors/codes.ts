@@ -51,7 +51,8 @@ const descriptions = {
   },
   RSL_HEAP_FULL: {
     outcome: 'not-executed',
-    meaning: 'A member is running out of heap memory, so only commands that free memory are accepted.',
+    meaning:
+      'A member is running out of heap memory, so only commands that free memory are accepted.',
     action:
       'Send commands that the machine lists in `freesMemory`, or restart the member that the ' +
       'message names with a larger heap. Other commands are then accepted again.',
@@ -89,6 +90,13 @@ const descriptions = {
     outcome: 'none',
     meaning: 'The state machine does not support queries, or failed to answer this one.',
     action: 'See the message for the underlying error.',
+  },
+  RSL_QUERY_ABANDONED: {
+    outcome: 'none',
+    meaning: 'Two replicas crashed or stopped responding while they ran this query for a client.',
+    action:
+      "Look in the replicas' logs for the cause. Retry only if it was not the query, which could " +
+      'otherwise stop further replicas.',
   },
   RSL_SLOT_NOT_REACHED: {
     outcome: 'none',

@@ -16,7 +16,10 @@ export class InFlightBytes {
    * Returns the count. It omits the runs from the first queued command on. That command was queued
    * again, and must not wait for itself or for later commands.
    */
-  count({ doneThrough, firstQueued }: Pick<PendingCommands, 'doneThrough' | 'firstQueued'>): number {
+  count({
+    doneThrough,
+    firstQueued,
+  }: Pick<PendingCommands, 'doneThrough' | 'firstQueued'>): number {
     const runs = this.#runs;
     while ((runs[0]?.through ?? Infinity) <= doneThrough) this.#bytes -= runs.shift()?.bytes ?? 0;
     while ((runs.at(-1)?.through ?? 0) >= firstQueued) this.#bytes -= runs.pop()?.bytes ?? 0;

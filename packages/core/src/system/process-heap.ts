@@ -10,20 +10,36 @@ const MiB = 1024 * 1024;
 /** This many bytes outside the heap are not counted: they hold a replica's queues and caches. */
 const uncountedExternalBytes = 128 * MiB;
 
+/** The memory that this process may use, in bytes. */
+export interface ProcessLimits {
+  /** The limit of V8's old generation, which holds all long-lived objects. */
+  readonly heapBytes: number;
+  /** The memory of the container, or else of the machine. */
+  readonly systemBytes: number;
+}
+
+/** Returns the memory limits of this process. On a worker thread, the heap is that thread's. */
+export function readProcessLimits(): ProcessLimits {
+  // Command-line flags come last, because they override NODE_OPTIONS.
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  // `--max-old-space-size` overrides a worker's own limit.
+  const workerMiB = resourceLimits.maxOldGenerationSizeMb;
+  const workerFlag = workerMiB === undefined ? '' : `--max-old-space-size=${workerMiB} `;
+  const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, workerFlag + flags);
+  // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
+  const containerBytes = process.constrainedMemory() || Infinity;
+  return { heapBytes, systemBytes: Math.min(containerBytes, totalmem()) };
+}
+
 class ProcessHeap implements Heap {
   readonly sizeBytes: number;
-  /** The memory of the container, or else of the machine. */
   readonly #systemBytes: number;
   #collection: Promise<void> | undefined;
 
   constructor() {
-    // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
-    this.#systemBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
-    // Command-line flags come last, because they override NODE_OPTIONS.
-    const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-    const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, flags);
-    const workerBytes = (resourceLimits.maxOldGenerationSizeMb ?? Infinity) * MiB;
-    this.sizeBytes = Math.min(heapBytes, workerBytes, this.#systemBytes);
+    const { heapBytes, systemBytes } = readProcessLimits();
+    this.#systemBytes = systemBytes;
+    this.sizeBytes = Math.min(heapBytes, systemBytes);
   }
 
   measure(): HeapUsage {

@@ -141,7 +141,14 @@ const checksumHistory: Arbitrary<ChecksumHistory> = fc
   });
 
 export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
-  fc.record({ kind: kind('status-request'), id: requestId, checksumsThrough: u64 }),
+  fc.record({
+    kind: kind('status-request'),
+    id: requestId,
+    checksumsThrough: u64,
+    heap: fc.option(fc.record({ slot: u64, roomBytes: u64, isFull: fc.boolean() }), {
+      nil: undefined,
+    }),
+  }),
   fc.record({
     kind: kind('status-reply'),
     election: fc.option(

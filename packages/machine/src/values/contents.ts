@@ -174,7 +174,10 @@ function readElements(array: unknown[], contents: Contents, isSaving: boolean): 
   const { length } = array;
   const isInspected = length <= inspectedElementsMax;
   let holes = 0;
-  for (let i = 0; i < length; i += 1) {
+  // Unlike a copy that is built with `push`, a slice takes no more memory than the array.
+  const isSliced = isSaving && !isInspected && !array.includes(undefined);
+  if (isSliced) contents.items = array.slice();
+  for (let i = 0; i < length && !isSliced; i += 1) {
     if (!(i in array)) {
       holes += 1;
       if (holes > holesMax) return ` is an array with more than ${holesMax} holes; use a Map`;

@@ -39,8 +39,8 @@ const capturedIndexOf = (mark: number): number => (mark - 1) / 2;
 const serialNumberOf = (mark: number): number => mark / 2 - 1;
 
 /** The approximate size of a captured copy, which is several times that of a small object. */
-const bytesPerCopy = 256;
-const copiesBetweenHeapChecks = 4_096;
+const bytesOfCopy = ({ items }: Contents): number => 256 + 12 * items.length;
+const bytesBetweenHeapChecks = 1024 * 1024;
 /** The copies may always use this share of the heap. */
 const copiesShare = 1 / 16;
 /** They may use more until this share of the heap is in use, at which replicas refuse commands. */
@@ -65,7 +65,9 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   /** True once `beforePause` has left objects uncaptured. No command may run until the save ends. */
   isOutOfHeap = false;
   readonly #heap: Heap | undefined;
-  #copiesAtHeapCheck = 0;
+  /** The size of `#captured`, now and when the heap was last measured. */
+  #copiedBytes = 0;
+  #copiedBytesAtHeapCheck = 0;
 
   constructor(classes: ClassTable, heap?: Heap) {
     this.#classes = classes;
@@ -84,11 +86,11 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   /** Updates `isOutOfHeap` now and then, and returns it. */
   readonly #checkHeap = (): boolean => {
     const heap = this.#heap;
-    const copies = this.#captured.length;
-    if (heap !== undefined && copies >= this.#copiesAtHeapCheck + copiesBetweenHeapChecks) {
-      this.#copiesAtHeapCheck = copies;
+    const bytes = this.#copiedBytes;
+    if (heap !== undefined && bytes >= this.#copiedBytesAtHeapCheck + bytesBetweenHeapChecks) {
+      this.#copiedBytesAtHeapCheck = bytes;
       this.isOutOfHeap ||=
-        copies * bytesPerCopy > copiesShare * heap.sizeBytes &&
+        bytes > copiesShare * heap.sizeBytes &&
         heap.measure().oldBytes > usedShareMax * heap.sizeBytes;
     }
     return this.isOutOfHeap;
@@ -128,6 +130,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     const contents = this.#captured[index] as Contents;
     this.#captured[index] = undefined;
     this.#freeIndexes.push(index);
+    this.#copiedBytes -= bytesOfCopy(contents);
     return contents;
   }
 
@@ -148,6 +151,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     const contents = readContents(object, this.#classes, this);
     const index = this.#freeIndexes.pop() ?? this.#captured.length;
     this.#captured[index] = contents;
+    this.#copiedBytes += bytesOfCopy(contents);
     this.#marks.set(object, capturedMark(index));
     return contents;
   }

@@ -28,6 +28,8 @@ interface OpenContainer {
   /** One of `integrityLevels`. */
   readonly integrity: number;
   remaining: number;
+  /** The length with which an array was created. If it is 0, the items are pushed. */
+  readonly presetLength: number;
   /** The key whose value comes next. */
   key: unknown;
   /** The items of a `Set` or `Map` in an argument. They are inserted once all have been checked. */
@@ -175,6 +177,7 @@ export class ValueReader {
       integrity,
       remaining,
       key: undefined,
+      presetLength: tag === tags.array ? (target as unknown[]).length : 0,
       heldItems: isArgument && (tag === tags.set || tag === tags.map) ? [] : undefined,
       largestSmallIndex: 0,
       indexCount: 0,
@@ -193,7 +196,7 @@ export class ValueReader {
       case tags.object:
         return {};
       case tags.array:
-        return [];
+        return this.#isArgument ? [] : createStateArray(this.#tokens[this.#position]);
       case tags.instance:
         return this.#classes.instantiate(this.#nameOf(this.#next()));
       case tags.nullPrototypeObject:
@@ -251,10 +254,22 @@ function refuse(problem: string | undefined): void {
   if (problem !== undefined) throw new Error(`a value in the argument${problem}`);
 }
 
+/**
+ * Creates an array that will take no more memory than the one that was saved, so that a state that
+ * fitted in the heap fits again. The first `push` would reserve 17 elements, and the arrays of one
+ * `[]` literal stop storing numbers unboxed once any of them has held another value.
+ */
+const createStateArray = (length: unknown): unknown[] =>
+  Number.isInteger(length) && (length as number) > 0 && (length as number) <= 16
+    ? new Array(length as number)
+    : Array.of();
+
 function addItem(container: OpenContainer, item: unknown): void {
-  const { heldItems, tag, target } = container;
+  const { heldItems, presetLength, tag, target } = container;
   container.remaining -= 1;
-  if (tag === tags.array) {
+  if (presetLength > 0) {
+    if (item !== hole) (target as unknown[])[presetLength - container.remaining - 1] = item;
+  } else if (tag === tags.array) {
     if (item === hole) (target as unknown[]).length += 1;
     else (target as unknown[]).push(item);
   } else if (heldItems !== undefined) heldItems.push(item);

@@ -135,7 +135,8 @@ export class HeapGuard {
       (roomBytes === 0) !== (last.roomBytes === 0) ||
       grownBytes - last.grownBytes >= reportStepShare * heap.sizeBytes;
     if (isUrgent) this.#lastUrgentReport = { roomBytes, grownBytes };
-    if (isUrgent || isReportDue) sendReport({ slot, roomBytes, isFull: state === 'full' }, isUrgent);
+    if (isUrgent || isReportDue)
+      sendReport({ slot, roomBytes, isFull: state === 'full' }, isUrgent);
     this.#applyLimits();
   }
 

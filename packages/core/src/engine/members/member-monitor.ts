@@ -10,7 +10,12 @@
 import type { Alarm, PeerReport } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
-import type { Capabilities, HeapReport, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
+import type {
+  Capabilities,
+  HeapReport,
+  StatusReply,
+  StatusRequest,
+} from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import { DivergedError, type DivergenceFinding, RslError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';

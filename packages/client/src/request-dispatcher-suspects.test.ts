@@ -1,0 +1,114 @@
+/** Tests that a client stops resending a query that crashes replicas, and spares other queries. */
+import { expect, test } from 'vitest';
+import { checkSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
+import { bytes, createConnectedFixtureAt, text } from '../test/request-dispatcher-fixture.ts';
+import { closingCondition, noLeaderCondition } from './client-messages.ts';
+import { executeQueryBatch } from './query-batch.ts';
+
+async function createFixture(...queries: string[]) {
+  const fixture = await createConnectedFixtureAt(['a', 'b', 'c']);
+  const { dispatcher, outcomes, replicas, turn, wait } = fixture;
+  for (const query of queries) {
+    dispatcher.addQuery({
+      bytes: bytes(query),
+      consistency: 'linearizable',
+      deadlineMs: 600_000,
+      signal: undefined,
+      container: undefined,
+      onResult: () => outcomes.push(`${query}: ok`),
+      onError: ({ code }) => outcomes.push(`${query}: ${code}`),
+    });
+  }
+  await turn();
+  const hint = (condition: string, address = '') =>
+    replicas.last.send({ kind: 'leader', address, condition });
+  /** Waits until the client dials again, and accepts. Meanwhile, a responsive replica answers probes. */
+  async function reconnect(old = replicas.last, { isResponsive = false } = {}): Promise<void> {
+    while (replicas.last === old) {
+      await wait(100);
+      for (const { body, number } of isResponsive ? old.takeReceived('request') : [])
+        if (body.what === 'watch')
+          old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
+    }
+    replicas.last.acceptConnection();
+  }
+  async function crash(): Promise<void> {
+    const old = replicas.last;
+    old.on.closed(undefined);
+    await reconnect(old);
+  }
+  /** Answers requests until none is left, or until one has the query `bad`. */
+  async function answer(): Promise<void> {
+    for (;;) {
+      await turn();
+      const requests = replicas.last.takeReceived('request');
+      if (requests.length === 0) return;
+      for (const { bytes: batch, number } of requests) {
+        if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) return;
+        const response = executeQueryBatch(batch, (query) => query);
+        replicas.last.send({ kind: 'response', number, slot: 1, bytes: response });
+      }
+    }
+  }
+  return { ...fixture, answer, crash, hint, reconnect };
+}
+
+test.each(['crash', 'hang'])('only the query that makes two replicas %s fails', async (fault) => {
+  const { answer, crash, outcomes, reconnect } = await createFixture('x', 'bad', 'y');
+  for (let i = 0; i < 2; i += 1) {
+    await answer();
+    await (fault === 'crash' ? crash() : reconnect());
+  }
+  await answer();
+  expect(outcomes).toEqual(['x: ok', 'bad: RSL_QUERY_ABANDONED', 'y: ok']);
+});
+
+test('of many queries, few fail together with the bad one', async () => {
+  const queries = Array.from({ length: 640 }, (_, i) => (i === 333 ? 'bad' : `${i}`));
+  const { answer, crash, outcomes } = await createFixture(...queries);
+  await crash();
+  await answer();
+  await crash();
+  await answer();
+  expect(outcomes.filter((outcome) => outcome.endsWith('ok')).length).toBe(630);
+});
+
+test('announced closes, redirects and timeouts of responsive replicas fail no query', async () => {
+  const { answer, crash, hint, outcomes, reconnect, replicas, turn } = await createFixture('x');
+  for (let i = 0; i < 2; i += 1) {
+    hint('follows replica 9', `leader${i}`);
+    replicas.last.acceptConnection();
+    await turn();
+    hint(closingCondition);
+    await crash();
+    await turn();
+    await reconnect(replicas.last, { isResponsive: true });
+    await turn();
+  }
+  await crash();
+  await answer();
+  expect(outcomes).toEqual(['x: ok']);
+});
+
+test('a suspect is not sent to a replica without a leader, so its crash does not count', async () => {
+  const { answer, crash, hint, outcomes, turn } = await createFixture('x');
+  for (let i = 0; i < 3; i += 1) {
+    await crash();
+    hint(noLeaderCondition);
+    await turn();
+  }
+  hint('is the leader');
+  await answer();
+  expect(outcomes).toEqual(['x: ok']);
+});
+
+test('the client moves to the leader only once the suspect in flight is answered', async () => {
+  const { answer, crash, hint, replicas, turn, wait } = await createFixture('x');
+  await crash();
+  await turn();
+  hint('follows replica 9', 'leader');
+  expect(replicas.last.address).not.toBe('leader');
+  await answer();
+  await wait(20);
+  expect(replicas.last.address).toBe('leader');
+});

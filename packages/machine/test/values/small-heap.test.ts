@@ -1,0 +1,21 @@
+/** Saving a state when the heap has no room for copies of its objects. */
+import { expect, test } from 'vitest';
+import { saveState } from '../../src/values/state-codec.ts';
+import { classes, save } from './fixture.ts';
+
+test('a save without room for copies gives the same bytes, whatever changes later', () => {
+  const state = { items: Array.from({ length: 10_000 }, (_, i) => ({ i, tags: [i] })) };
+  const expected = save(state);
+  const heap = {
+    sizeBytes: 1_000_000,
+    measure: () => ({ oldBytes: 900_000, youngBytes: 0 }),
+    collectGarbage: async () => {},
+  };
+  const chunks: Uint8Array[] = [];
+  for (const chunk of saveState({ state, version: 1 }, classes, /* stepWeight */ 100, heap)) {
+    chunks.push(chunk);
+    for (const item of state.items) item.tags[0] = -1;
+  }
+  expect(chunks.filter(({ length }) => length === 0)).toEqual([]);
+  expect(Buffer.concat(chunks).equals(expected)).toBe(true);
+});
