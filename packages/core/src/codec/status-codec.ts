@@ -79,6 +79,7 @@ export interface StatusReply extends Capabilities {
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
   writeRequestId(request.id, out);
   out.u64(request.checksumsThrough);
+  out.u8(request.heap === undefined ? 0 : 1);
   if (request.heap === undefined) return;
   out.u64(request.heap.slot);
   out.u64(request.heap.roomBytes);
@@ -88,7 +89,7 @@ export function writeStatusRequest(request: StatusRequest, out: ByteWriter): voi
 export function readStatusRequest(reader: ByteReader): StatusRequest {
   const [id, checksumsThrough] = [readRequestId(reader), reader.u64()];
   const heap =
-    reader.remaining > 0
+    reader.u8() === 1
       ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
       : undefined;
   reader.skip(reader.remaining);

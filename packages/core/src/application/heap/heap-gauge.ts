@@ -26,9 +26,10 @@ export class HeapGauge {
   liveBytes = 0;
   /**
    * `suspect` means that one collection has left too much. Objects that are allocated during a
-   * collection survive it, so commands wait while a second collection confirms the result.
+   * collection survive it, so commands wait while a second collection confirms the result. A
+   * replica starts as a suspect, because it may have been full before it restarted.
    */
-  state: 'ok' | 'suspect' | 'full' = 'ok';
+  state: 'ok' | 'suspect' | 'full' = 'suspect';
   readonly #heap: Heap;
   readonly #clock: Clock;
   readonly #onCollected: () => void;
