@@ -4,9 +4,9 @@
  * query never joins a request that was already sent, because that check may predate a write that
  * the query must see.
  *
- * A query can crash or hang the replica that runs it. A query that was in flight when a replica went
- * away is therefore a *suspect*, and fails if that happens again. Suspects are resent a few at a
- * time, so that the others are not in flight together with the one that is at fault.
+ * A query can crash or hang the replica that runs it. A query that was in flight when a replica
+ * went away is therefore a *suspect*, and fails if that happens again. Suspects are resent a few at
+ * a time, so that the others are not in flight together with the one that is at fault.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';

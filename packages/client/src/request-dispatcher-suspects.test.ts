@@ -22,7 +22,7 @@ async function createFixture(...queries: string[]) {
   await turn();
   const hint = (condition: string, address = '') =>
     replicas.last.send({ kind: 'leader', address, condition });
-  /** Waits until the client dials again, and accepts. Meanwhile, a responsive replica answers probes. */
+  /** Accepts the client's next connection. Until then, a responsive replica answers probes. */
   async function reconnect(old = replicas.last, { isResponsive = false } = {}): Promise<void> {
     while (replicas.last === old) {
       await wait(100);
@@ -90,7 +90,7 @@ test('announced closes, redirects and timeouts of responsive replicas fail no qu
   expect(outcomes).toEqual(['x: ok']);
 });
 
-test('a suspect is not sent to a replica without a leader, so its crash does not count', async () => {
+test('the crash of a replica without a leader does not count against a suspect', async () => {
   const { answer, crash, hint, outcomes, turn } = await createFixture('x');
   for (let i = 0; i < 3; i += 1) {
     await crash();

@@ -133,7 +133,12 @@ export const engineMessages: readonly EngineMessage[] = [
   { kind: 'link-probe', route: 'outbound', sentAtMs: 2 ** 33 + 2 },
   { kind: 'link-echo', route: 'inbound', sentAtMs: 2 ** 33 + 2 },
   { kind: 'link-progress' },
-  { kind: 'status-request', id: requestId, checksumsThrough: 2 ** 33 + 3, heap: { slot: 2 ** 33 + 4, roomBytes: 2 ** 32 + 5, isFull: true } },
+  {
+    kind: 'status-request',
+    id: requestId,
+    checksumsThrough: 2 ** 33 + 3,
+    heap: { slot: 2 ** 33 + 4, roomBytes: 2 ** 32 + 5, isFull: true },
+  },
   {
     kind: 'status-reply',
     election: {

@@ -92,7 +92,7 @@ test.each([1, 2])('a burst on replica %i stops before the smallest heap runs out
   expect(await outcomeOf(cluster.replica(id), 'grow')).toBe('ok');
 });
 
-test('sessions, clients and reads work with a full heap, but only for freeing commands', async () => {
+test('with a full heap, reads work, and sessions and clients can only free memory', async () => {
   const { cluster, fillSmallHeap, leader } = await startGroup();
   await fillSmallHeap();
   await expect(leader.propose(bytesOf('grow'))).rejects.toMatchObject({

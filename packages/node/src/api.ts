@@ -138,9 +138,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly reports?: ReportOptions | false;
   /**
-   * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's heap,
-   * unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine bounds
-   * its own size, or pass a `Heap` to simulate one in a test. See docs/guide/large-state.md.
+   * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's
+   * heap, unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine
+   * bounds its own size, or pass a `Heap` to simulate one. See docs/guide/large-state.md.
    */
   readonly heap?: Heap | false;
 }

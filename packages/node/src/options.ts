@@ -118,7 +118,7 @@ export const forwardedOptionsOf = (options: NodeOptions): SharedReplicaOptions =
 export const hasMethod = (value: unknown, name: string): boolean =>
   isRecord(value) && typeof value[name] === 'function';
 
-/** Returns the heap to watch. The real one would make a run with a simulated clock irreproducible. */
+/** Returns the heap to watch. The real one would make a simulated run irreproducible. */
 export function resolveHeap({ clock, heap }: NodeOptions): Heap | undefined {
   if (heap === false) return undefined;
   return heap ?? (clock === undefined ? processHeap() : undefined);

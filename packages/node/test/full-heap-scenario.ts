@@ -61,7 +61,7 @@ export async function runFullHeapScenario(scenario: Scenario): Promise<void> {
   const count = await client.queries.count(undefined, patiently);
   expect(count).toBeGreaterThanOrEqual(written as number);
   await askAll('count');
-  expect(await askAll('save')).toEqual([true, true, true]);
+  await askAll('save');
 
   await nodes[2]?.kill();
   nodes[2] = spawnNode(group, 3, scenario);

@@ -220,7 +220,7 @@ export class LocalApplication implements Application, ProposalSink {
     return true;
   }
 
-  /** True for the library's own commands, retries that only fetch a result, and freeing commands. */
+  /** True for the library's own commands, retries that only get a result, and freeing commands. */
   #fitsInFullHeap(command: Uint8Array, session: ProposalTag['session'], sequence: number): boolean {
     if (session === controlMarker) return true;
     const status = session && this.#runner.sessions.find(sessionIdOf(session))?.statusOf(sequence);

@@ -62,7 +62,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
    */
   #failure: { readonly error: unknown } | undefined;
 
-  /** True once `beforePause` has left objects uncaptured. No command may run until the save ends. */
+  /** True once `beforePause` has left objects uncaptured. The save must then not pause again. */
   isOutOfHeap = false;
   readonly #heap: Heap | undefined;
   /** The size of `#captured`, now and when the heap was last measured. */

@@ -5,6 +5,7 @@ import { runFullHeapScenario, type Scenario } from '../full-heap-scenario.ts';
 test.each<Scenario>([
   { load: 'small', writer: 'node', heapMiB: 128 },
   { load: 'small', writer: 'client', heapMiB: 1_024 },
+  { load: 'large', writer: 'node', heapMiB: 1_024 },
   { load: 'expanding', writer: 'client', heapMiB: 128 },
   { load: 'large', writer: 'client', heapMiB: 128, isolation: 'thread' },
 ])(

@@ -22,7 +22,7 @@ export interface HeapGuardOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly progress: { readonly executedThrough: Slot };
-  /** Passes a report on to the other members: at once if `isUrgent`, otherwise with the next poll. */
+  /** Sends a report to the other members: at once if `isUrgent`, otherwise with the next poll. */
   readonly sendReport: (report: HeapReport, isUrgent: boolean) => void;
   readonly setWindow: (bytes: number) => void;
   readonly onAlarmsChanged: () => void;

@@ -11,7 +11,7 @@ import type { Slot } from '../../paxos/slot.ts';
 /** A report of a full heap counts for this long, which lets the voter restart. */
 const fullReportLifetimeMs = 10_000;
 /** Commands wait for at most this long for a voter that executes nothing. */
-const stalledWaitMsMax = 2_000;
+const stalledWaitMsMax = 5_000;
 const historyLengthMax = 1_024;
 
 interface Peer {
