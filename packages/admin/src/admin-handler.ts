@@ -61,6 +61,7 @@ const matching = (pattern: RegExp) => v.pipe(v.string(), v.regex(pattern));
 
 const optionRules: Record<keyof AdminOptions, readonly [v.GenericSchema, expected: string]> = {
   authenticate: [v.function(), 'a function'],
+  onAuthenticated: [v.function(), 'a function'],
   basePath: [matching(/^\/[\w./~%-]*$/), "a path such as '/rsl'"],
   hosts: [v.array(matching(/^[\w.-]+(:\d+)?$/)), "host names such as ['rsl.example.com']"],
   version: [matching(/^[ -~]{1,64}$/), '1 to 64 ASCII characters'],

@@ -43,6 +43,11 @@ export interface AdminOptions {
   readonly authenticate?:
     | ((request: IncomingMessage) => AdminUser | undefined | Promise<AdminUser | undefined>)
     | undefined;
+  /**
+   * Called once the sender of a request has been identified, before the request is served. If your
+   * server limits connections, use it to keep those without credentials from displacing this one.
+   */
+  readonly onAuthenticated?: ((request: IncomingMessage, user: AdminUser) => void) | undefined;
   /** The prefix of all paths, such as `/rsl`. Omit it if your framework strips the prefix. */
   readonly basePath?: string;
   /**

@@ -5,9 +5,13 @@ import { BufferBudget } from './buffer-budget.ts';
 function createFixture(extraBytesMax = 0) {
   const budget = new BufferBudget(1_000);
   const evicted: string[] = [];
-  const open = (name: string, initialBytes: number) => {
+  const open = (name: string, initialBytes: number, isLoggedIn = true) => {
     const state = { bytes: initialBytes };
-    const holder = { measure: () => state.bytes, evict: () => void evicted.push(name) };
+    const holder = {
+      measure: () => state.bytes,
+      isLoggedIn: () => isLoggedIn,
+      evict: () => void evicted.push(name),
+    };
     const account = budget.open(holder, extraBytesMax);
     account.update();
     return { account, state };
@@ -58,4 +62,11 @@ test('lets only the largest connection exceed the budget, and only by its allowa
   second.state.bytes = 7_000;
   second.account.update();
   expect(evicted).toContain('second');
+});
+
+test('closes no client that has logged in for the sake of those that have not', () => {
+  const { evicted, open } = createFixture();
+  open('user', 950);
+  for (const name of ['a', 'b']) open(name, 40, /* isLoggedIn */ false);
+  expect(evicted).toEqual(['a', 'b']);
 });

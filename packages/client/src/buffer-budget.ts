@@ -6,7 +6,8 @@
  *   until its pending work is done. A connection without pending work is never paused, so stalled
  *   clients cannot starve or deadlock other clients.
  * - Once the budget is exceeded, connections are closed, starting with the highest product of
- *   memory held and time without progress.
+ *   memory held and time without progress. A client that has logged in is closed only if such
+ *   clients exceed the budget by themselves.
  */
 import { getHeapStatistics } from 'node:v8';
 
@@ -18,6 +19,7 @@ export const defaultBufferBytesMax = (): number =>
 export interface BufferHolder {
   /** Returns the bytes of memory that the connection holds now. */
   measure(): number;
+  isLoggedIn(): boolean;
   /** Must close the connection and drop its buffers. `reason` is a lower-case phrase. */
   evict(reason: string): void;
 }
@@ -106,7 +108,9 @@ export class BufferBudget {
     if (this.#countedBytes <= this.bytesMax || this.#isEvicting) return;
     this.#isEvicting = true;
     try {
-      this.#evict();
+      for (const other of this.#usages) this.#measure(other);
+      this.#evict(({ holder }) => !holder.isLoggedIn());
+      if (this.#countedBytes > this.bytesMax) this.#evict(() => true);
     } finally {
       this.#isEvicting = false;
     }
@@ -127,16 +131,18 @@ export class BufferBudget {
    * Closes connections until an eighth of the budget is free. The headroom keeps this method, which
    * visits every connection, from running often.
    */
-  #evict(): void {
-    for (const usage of this.#usages) this.#measure(usage);
+  #evict(isEvictable: (usage: Usage) => boolean): void {
     const score = ({ bytes, progressAt }: Usage): number =>
       bytes * (1 + this.#updates - progressAt);
     const bySize = [...this.#usages].sort((a, b) => a.bytes - b.bytes);
-    for (const usage of [...bySize].sort((a, b) => score(b) - score(a))) {
+    const candidates = bySize.filter((usage) => usage.bytes > 0 && isEvictable(usage));
+    candidates.sort((a, b) => score(a) - score(b));
+    for (;;) {
       // Find the largest remaining connection. Those evicted so far have 0 bytes.
       while (bySize.at(-1)?.bytes === 0) bySize.pop();
       this.#largest = bySize.at(-1);
-      if (this.#countedBytes <= (7 / 8) * this.bytesMax) return;
+      const usage = candidates.pop();
+      if (usage === undefined || this.#countedBytes <= (7 / 8) * this.bytesMax) return;
       const reason =
         `client connections hold ${this.#bytes} bytes, more than the ${this.bytesMax} allowed, ` +
         `and this one holds ${usage.bytes}`;

@@ -108,7 +108,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     // The connection may exceed the budget by this much, so that the largest message always fits.
     const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
     this.#account = context.budget.open(
-      { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
+      {
+        measure: () => this.#measureMemory(),
+        isLoggedIn: () => this.#principal !== undefined,
+        evict: (reason) => this.#evict(reason),
+      },
       overBudgetBytesMax,
     );
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.

@@ -30,7 +30,8 @@ interface TrackedSocket {
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
-  isAdmitted: (() => boolean) | undefined;
+  isAdmitted?: () => boolean;
+  isLoggingIn?: true;
 }
 
 /** How long to cache `limit` and `isExhausted`. An operator can change the limit at run time. */
@@ -102,7 +103,7 @@ export class DescriptorBudget {
     const descriptor = descriptorOf(socket);
     if (descriptor < 0) return;
     const remoteAddress = `${socket.remoteAddress} ${socket.localPort}`;
-    const entry = { descriptor, socket, remoteAddress, onEvicted, isAdmitted: undefined };
+    const entry = { descriptor, socket, remoteAddress, onEvicted };
     // Remove any stale entry. The descriptor's previous socket may not have emitted `close` yet.
     this.#trackedSockets.delete(descriptor);
     this.#trackedSockets.set(descriptor, entry);
@@ -125,13 +126,24 @@ export class DescriptorBudget {
     else entry.isAdmitted = isAdmitted;
   }
 
+  /**
+   * Notes that a tracked socket has presented a certificate or password. While that is checked,
+   * newer sockets of the same host are evicted first.
+   */
+  markLoggingIn(socket: InboundSocket): void {
+    const entry = this.#trackedSockets.get(descriptorOf(socket));
+    if (entry !== undefined) entry.isLoggingIn = true;
+  }
+
   #evictDownTo(count: number): void {
     const trackedSockets = this.#trackedSockets;
     if (trackedSockets.size <= count) return;
     for (const { descriptor, isAdmitted } of trackedSockets.values())
       if (isAdmitted?.() === true) trackedSockets.delete(descriptor);
     while (trackedSockets.size > count) {
-      const evicted = chooseConnectionToEvict(trackedSockets.values());
+      const evicted = chooseConnectionToEvict(trackedSockets.values(), {
+        isLoggingIn: ({ isLoggingIn }) => isLoggingIn === true,
+      });
       if (evicted === undefined) return;
       trackedSockets.delete(evicted.descriptor);
       evicted.onEvicted();

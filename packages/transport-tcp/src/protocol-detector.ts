@@ -133,7 +133,9 @@ export class ProtocolDetector {
   }
 
   #evictOne(): void {
-    const evicted = chooseConnectionToEvict(this.#acceptedAtMs.keys());
+    const evicted = chooseConnectionToEvict(this.#acceptedAtMs.keys(), {
+      isLoggingIn: ({ security }) => security !== undefined && security.identities.length > 0,
+    });
     if (evicted === undefined) return;
     this.#report(evicted, 'too-many-handshakes');
     this.#drop(evicted);

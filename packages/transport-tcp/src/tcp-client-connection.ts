@@ -27,6 +27,8 @@ export interface ClientConnectionOwner {
   onClientConnected(client: TcpClientConnection): void;
   /** Called when the replica starts to wait for a client's login, and again after the login. */
   onLoginStateChange?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
+  /** Called for each frame from a client that has not logged in. The first holds its password. */
+  onLoginAttempt?(connection: Connection<ClientHello>): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
@@ -172,6 +174,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   }
 
   onFrame(frame: Uint8Array): void {
+    if (this.#isAwaitingLogin && this.#connection) this.#owner.onLoginAttempt?.(this.#connection);
     try {
       this.#events?.frame(frame);
     } catch (error) {

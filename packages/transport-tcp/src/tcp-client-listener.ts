@@ -29,7 +29,7 @@ import {
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
-import type { CheckedClient, Inbound } from './protocol-detector.ts';
+import type { Inbound } from './protocol-detector.ts';
 import { createPeerRefusal } from './refuse-peer.ts';
 import type { Security } from './security-options.ts';
 import { SocketListener, startHandshake } from './tcp-backend.ts';
@@ -75,11 +75,13 @@ export class TcpClientListener
   readonly limits: ClientTransportLimits;
   readonly connectionsMax: number;
   readonly group: string;
-  readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
+  readonly #inbounds = new WeakMap<Connection<ClientHello>, Inbound>();
   readonly #handshakes: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   /** The connections that have not logged in, oldest first, until they are closed or evicted. */
   readonly #unauthenticated = new Set<Connection<ClientHello>>();
+  /** The connections that have sent a login request. */
+  readonly #loginAttempts = new WeakSet<Connection<ClientHello>>();
   /** The connections that were evicted to make room, but whose sockets have not closed yet. */
   readonly #evicted = new Set<Connection<ClientHello>>();
   readonly #stopTicking: () => void;
@@ -137,7 +139,7 @@ export class TcpClientListener
     });
     // Once the client has logged in, protect its socket from eviction when descriptors run short.
     descriptorBudget.protect(inbound.stream, () => !this.#unauthenticated.has(connection));
-    if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
+    this.#inbounds.set(connection, inbound);
     return undefined;
   }
 
@@ -150,7 +152,9 @@ export class TcpClientListener
 
   /** Closes a connection that has not logged in. Returns false if there is none. */
   #evictOne(): boolean {
-    const connection = chooseConnectionToEvict(this.#unauthenticated);
+    const connection = chooseConnectionToEvict(this.#unauthenticated, {
+      isLoggingIn: (candidate) => this.#loginAttempts.has(candidate),
+    });
     if (connection === undefined) return false;
     this.#unauthenticated.delete(connection);
     this.#evicted.add(connection);
@@ -185,7 +189,7 @@ export class TcpClientListener
     const client = new TcpClientConnection(
       connection.remote,
       this,
-      this.#checkedClients.get(connection),
+      this.#inbounds.get(connection)?.client,
     );
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
@@ -208,6 +212,12 @@ export class TcpClientListener
     connection.onceClosed(forget);
     this.#unauthenticated.add(connection);
     this.#port?.setUnauthenticatedCount?.(this.#unauthenticated.size + this.#evicted.size);
+  }
+
+  onLoginAttempt(connection: Connection<ClientHello>): void {
+    this.#loginAttempts.add(connection);
+    const { stream } = this.#inbounds.get(connection) ?? {};
+    if (stream !== undefined) descriptorBudget.markLoggingIn(stream);
   }
 
   onClientClosed(client: TcpClientConnection): void {

@@ -47,6 +47,23 @@ describe.each(modes)('%s', (mode) => {
     expect(users.map(({ isClosed }) => isClosed)).toEqual([false, false, false]);
     expect(server.counter('evicted.too-many-connections')).toBe(2);
   });
+
+  test('a client whose login is being checked outlasts newer connections', async () => {
+    const endpoint = tcpEndpoint({ listen: '127.0.0.1:0', clients: { connectionsMax: 3 } });
+    await openTransport(endpoint, mode);
+    const listener = closeAfterTest(await endpoint.clients.open(createPortContext()));
+    const [server, connector] = [new TestListener(listener, []), createTestConnector()];
+    const serverEnds = [];
+    for (let i = 0; i < 8; i += 1) {
+      const [client, serverEnd] = await connectPair(connector, server);
+      serverEnds.push(serverEnd);
+      serverEnd.connection.setAuthenticated?.(false);
+      client.send('hello');
+      await until(() => serverEnd.events.length > 0, 'the hello arrives');
+    }
+    expect(server.counter('evicted.too-many-connections')).toBe(5);
+    expect(serverEnds[0]?.events).toEqual(['hello']);
+  });
 });
 
 test.each([

@@ -1,7 +1,8 @@
 /**
  * The HTTP server for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin.
  * Each stage of a connection has a `SocketPool`, which limits how many sockets may be in that stage
- * (`guestsMax`) and for how long (`guestMsMax`).
+ * (`guestsMax`) and for how long (`guestMsMax`). Once a connection has logged in, it uses other
+ * pools and another rate limiter, so that connections without credentials cannot displace it.
  */
 import { once } from 'node:events';
 import * as http from 'node:http';
@@ -27,17 +28,30 @@ import { Pacer } from './pacer.ts';
 export const adminLimits = {
   /** Applies separately to the connections that await a handshake, a request and a response. */
   connectionsMax: 128,
+  /** The limit on logged-in connections whose file descriptors are reserved for the replica. */
+  reservedDescriptorsMax: 16,
   requestsPerSecond: 200,
   handshakesPerSecond: 50,
   headerBytesMax: 16 * 1024,
   /** The time allowed for the next request's headers to arrive. This is also the idle timeout. */
   requestTimeoutMs: 10_000,
-  /** The time allowed to produce and send a response. Saving a large snapshot takes minutes. */
+  /**
+   * The time allowed to produce and send a response to a user. Saving a large snapshot takes
+   * minutes. A connection that has not logged in gets only `requestTimeoutMs`.
+   */
   responseTimeoutMs: 600_000,
 };
 
+/** The limits that a set of connections share. */
+interface Allowance {
+  readonly pacer: Pacer;
+  readonly awaitingRequest: SocketPool;
+  readonly awaitingResponse: SocketPool;
+}
+
 interface Connection extends AcceptedConnection {
   readonly stream: PacedSocket;
+  allowance: Allowance;
   pendingResponses: number;
   /**
    * `stream.bytesRead` when the last response ended, or undefined before the first response. Any
@@ -59,13 +73,14 @@ export class AdminServer {
   handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
   readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
   readonly #http: http.Server;
-  readonly #requestPacer = new Pacer(adminLimits.requestsPerSecond);
   readonly #handshakePacer = new Pacer(adminLimits.handshakesPerSecond);
   /** Each connection is stored under two keys: its socket and the stream that wraps the socket. */
   readonly #connections = new WeakMap<Duplex, Connection>();
   readonly #awaitingHandshake: SocketPool;
-  readonly #awaitingRequest: SocketPool;
-  readonly #awaitingResponse: SocketPool;
+  /** The allowances of the connections that have not logged in, and of those that have. */
+  readonly #guests: Allowance;
+  readonly #users: Allowance;
+  readonly #usersInReserve: SocketPool;
   readonly #security: Security;
   readonly #tls: TlsAcceptor | undefined;
   readonly #refusals: RefusalLog;
@@ -90,9 +105,9 @@ export class AdminServer {
         socket.destroy();
       },
     );
-    const expel = (socket: Socket): void => this.#expel(socket);
-    this.#awaitingRequest = new SocketPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
-    this.#awaitingResponse = new SocketPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
+    this.#guests = this.#createAllowance(requestTimeoutMs);
+    this.#users = this.#createAllowance(responseTimeoutMs);
+    this.#usersInReserve = this.#createPool(limits.reservedDescriptorsMax, responseTimeoutMs);
     // This class, rather than Node, refuses CONNECT and bad Host or Expect headers. Node's refusals
     // have no message, and would be neither logged nor counted in `pendingResponses`.
     this.#http = http.createServer({
@@ -143,6 +158,36 @@ export class AdminServer {
     return isUser ? { name, role: level } : undefined;
   };
 
+  /** The handler calls this for each request whose sender it has identified. */
+  readonly onAuthenticated = ({ socket }: http.IncomingMessage): void =>
+    this.#logIn(this.#connectionOf(socket));
+
+  #logIn(connection: Connection): void {
+    const { allowance, socket, stream } = connection;
+    if (allowance === this.#users || stream.destroyed) return;
+    leaveStage(connection);
+    connection.allowance = this.#users;
+    stream.switchTo(this.#users.pacer);
+    this.#updateStage(connection);
+    descriptorBudget.protect(socket);
+    if (!descriptorBudget.isInReserve(socket)) return;
+    stream.once('close', () => this.#usersInReserve.delete(socket));
+    this.#usersInReserve.add(socket);
+  }
+
+  #createAllowance(responseTimeoutMs: number): Allowance {
+    const { connectionsMax, requestsPerSecond, requestTimeoutMs } = this.#limits;
+    return {
+      pacer: new Pacer(requestsPerSecond),
+      awaitingRequest: this.#createPool(connectionsMax, requestTimeoutMs),
+      awaitingResponse: this.#createPool(connectionsMax, responseTimeoutMs),
+    };
+  }
+
+  #createPool(guestsMax: number, guestMsMax: number): SocketPool {
+    return new SocketPool({ guestsMax, guestMsMax }, (socket) => this.#expel(socket));
+  }
+
   #connectionOf(socket: Duplex): Connection {
     return this.#connections.get(socket) as Connection;
   }
@@ -168,10 +213,11 @@ export class AdminServer {
 
   #accept(accepted: AcceptedConnection): void {
     const { socket } = accepted;
-    const stream = new PacedSocket(socket, this.#requestPacer);
+    const stream = new PacedSocket(socket, this.#guests.pacer);
     const connection = {
       ...accepted,
       stream,
+      allowance: this.#guests,
       pendingResponses: 0,
       bytesReadAtLastResponse: undefined,
     };
@@ -180,7 +226,8 @@ export class AdminServer {
     socket.on('end', () => this.#endIfAnswered(connection));
     stream.on('data', () => this.#endIfAnswered(connection));
     stream.on('close', () => this.#updateStage(connection));
-    this.#updateStage(connection);
+    if (accepted.identity?.role === undefined) this.#updateStage(connection);
+    else this.#logIn(connection);
   }
 
   /**
@@ -195,18 +242,19 @@ export class AdminServer {
     else if (socket.readableEnded && pendingResponses === 0 && !stream.hasInput) stream.end();
   }
 
-  #updateStage({ pendingResponses, socket, stream }: Connection): void {
-    this.#awaitingRequest.delete(socket);
-    this.#awaitingResponse.delete(socket);
+  #updateStage(connection: Connection): void {
+    const { allowance, pendingResponses, socket, stream } = connection;
+    leaveStage(connection);
     if (stream.destroyed) return;
-    (pendingResponses === 0 ? this.#awaitingRequest : this.#awaitingResponse).add(socket);
+    (pendingResponses === 0 ? allowance.awaitingRequest : allowance.awaitingResponse).add(socket);
   }
 
   #onRequest(request: http.IncomingMessage, response: http.ServerResponse): void {
     const connection = this.#connectionOf(request.socket);
     const { identity, isEncrypted, stream } = connection;
     const [path = ''] = (request.url ?? '').split('?');
-    const { expect = '100-continue', host } = request.headers;
+    const { authorization, expect = '100-continue', host } = request.headers;
+    if (authorization !== undefined) this.#guests.awaitingResponse.markLoggingIn(connection.socket);
     connection.lastRequest = request;
     connection.pendingResponses++;
     this.#updateStage(connection);
@@ -277,6 +325,11 @@ export class AdminServer {
     const event = status === 401 || status === 403 ? 'admin-denied' : 'admin-bad-request';
     this.#refusals.add(event, { remote: stream.remoteAddress, status, path });
   }
+}
+
+function leaveStage({ allowance, socket }: Connection): void {
+  allowance.awaitingRequest.delete(socket);
+  allowance.awaitingResponse.delete(socket);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Adapts the server's node to @rsl/admin. */
 import { isIP } from 'node:net';
 import { type AdminHandler, adminHandler } from '@rsl/admin';
-import { type Addresses, InvalidOptionError, type Logger, type StateMachine } from '@rsl/core';
+import { type Addresses, InvalidOptionError, type Logger } from '@rsl/core';
 import type { MemberAddresses, RslNode } from '@rsl/node';
 import type { StartSettings } from '../cli/start-settings.ts';
 import { parseMember } from '../members/member-list.ts';
@@ -14,8 +14,8 @@ import type { AdminServer } from './admin-server.ts';
  * also reports this server's status to the other members.
  */
 export function createAdminHandler(
-  { members, replica, snapshots }: RslNode<StateMachine>,
-  { tlsAcceptor, users }: ServerSecurity,
+  { members, replica, snapshots }: Pick<RslNode, 'members' | 'replica' | 'snapshots'>,
+  { tlsAcceptor, users }: Pick<ServerSecurity, 'tlsAcceptor' | 'users'>,
   { admin, adminHost: allowedHosts }: Pick<StartSettings, 'admin' | 'adminHost'>,
   adminServer: AdminServer | undefined,
   logger: Logger,
@@ -25,9 +25,10 @@ export function createAdminHandler(
   const listenHost = admin?.host ?? 'localhost';
   const isHostName = isIP(listenHost) === 0;
   const hosts = [...allowedHosts, ...(isHostName ? [listenHost] : [])];
+  const { authenticate, onAuthenticated } = adminServer ?? {};
   return adminHandler(
     { replica, snapshots, members: { ...members, add }, users, tlsStatus: tlsAcceptor?.tlsStatus },
-    { authenticate: adminServer?.authenticate, hosts, logger, version: serverVersion.rsl },
+    { authenticate, onAuthenticated, hosts, logger, version: serverVersion.rsl },
   );
 }
 

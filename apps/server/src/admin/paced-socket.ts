@@ -23,7 +23,7 @@ export class PacedSocket extends Duplex {
   /** The number of bytes passed to the HTTP server so far. */
   bytesRead = 0;
   readonly #socket: Socket;
-  readonly #pacer: Pacer;
+  #pacer: Pacer;
   #input: Buffer = Buffer.alloc(0);
   #wantsInput = false;
 
@@ -46,6 +46,13 @@ export class PacedSocket extends Duplex {
   /** Whether input is waiting for a turn. */
   get hasInput(): boolean {
     return this.#input.length > 0;
+  }
+
+  /** Takes the next turns from another rate limiter. */
+  switchTo(pacer: Pacer): void {
+    this.#pacer.cancel(this.remoteAddress, this.#takeTurn);
+    this.#pacer = pacer;
+    this.#requestTurn();
   }
 
   override _read(): void {

@@ -37,6 +37,7 @@ import {
 } from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
+import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
@@ -52,27 +53,6 @@ const serverFullMessage = 'ERR max number of clients reached';
 const lingerPeriodsMax = 10;
 /** Size limits count each of these items as its length plus this many bytes. */
 const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
-
-/**
- * Applies the server's connection limits to one connection. A *guest* is a connection that has not
- * authenticated. A *surplus* connection is one that the server has no room for; it is served only
- * so that an operator can manage a full server.
- */
-export interface ConnectionLimiter {
-  /** Who the client is before it sends a password. */
-  readonly principal: Principal;
-  /**
-   * Counts the connection towards the server's connection limit. Returns false if there is no room
-   * for it.
-   */
-  tryCount(): boolean;
-  /** Keeps a surplus connection open because an operator is using it, and restarts its timeout. */
-  countAsOperator(): void;
-  /** Counts and logs that the connection was refused for lack of room. */
-  onRefused(): void;
-  /** Counts the connection as a guest again, after its client has logged out. */
-  countAsGuest(): void;
-}
 
 /** What all connections of a server share. */
 export interface SharedResources {
@@ -168,7 +148,11 @@ export class Connection implements ClientContext {
     });
     const roomForLargestMessages = limits.outputBytesMax + 4 * limits.commandBytesMax;
     this.#account = budget.open(
-      { measure: () => this.#measureMemoryBytes(), evict: (reason) => this.#evict(reason) },
+      {
+        measure: () => this.#measureMemoryBytes(),
+        isLoggedIn: () => !isGuest(this.principal),
+        evict: (reason) => this.#evict(reason),
+      },
       roomForLargestMessages,
     );
     socket.on('data', (chunk) => {
@@ -223,7 +207,10 @@ export class Connection implements ClientContext {
     this.respVersion = 2;
     this.readLevel = 'linearizable';
     this.#access.logOut();
-    if (isGuest(this.principal)) this.#limiter.countAsGuest();
+    if (isGuest(this.principal)) {
+      this.isSurplus = false; // Otherwise the guest's next command could take a regular place.
+      this.#limiter.countAsGuest();
+    }
     this.#updateGuestLimits();
   }
 
@@ -588,6 +575,7 @@ export class Connection implements ClientContext {
     }
     if (login.credentials === undefined) return this.#reply(login.complete);
     this.#isCheckingPassword = true;
+    this.#limiter.markLoggingIn();
     const resume = (finish: () => void): void => {
       if (this.#isClosed) return;
       finish();

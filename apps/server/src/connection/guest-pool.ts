@@ -3,6 +3,7 @@
  * `--max-connections`, such as those that have not yet authenticated.
  */
 import type { Socket } from 'node:net';
+import { descriptorBudget } from '@rsl/transport-tcp';
 import type { ClientLimits } from '../client-limits.ts';
 
 type GuestLimits = Pick<ClientLimits, 'guestMsMax' | 'guestsMax'>;
@@ -14,6 +15,7 @@ export class SocketPool {
   readonly #guests = new Map<Socket, { readonly host: string; readonly timer: NodeJS.Timeout }>();
   /** The sockets from each remote host, oldest first. */
   readonly #byHost = new Map<string, Set<Socket>>();
+  readonly #loggingIn = new WeakSet<Socket>();
 
   /** `onExpelled` must close the socket. */
   constructor(limits: GuestLimits, onExpelled: (socket: Socket, reason: string) => void) {
@@ -33,6 +35,12 @@ export class SocketPool {
     if (this.#guests.size > guestsMax) this.#expelFromBusiestHost();
   }
 
+  /** Notes that the socket has sent a password, which may take seconds to check. */
+  markLoggingIn(socket: Socket): void {
+    this.#loggingIn.add(socket);
+    descriptorBudget.markLoggingIn(socket);
+  }
+
   delete(socket: Socket): void {
     const guest = this.#guests.get(socket);
     if (guest === undefined) return;
@@ -45,14 +53,16 @@ export class SocketPool {
 
   /**
    * Expels the oldest guest from the host with the most guests. Refusing the newest guest instead
-   * would let idle connections lock out every new client.
+   * would let idle connections lock out every new client. Guests that are logging in are skipped,
+   * but at most half of the host's guests, so that wrong passwords cannot fill the pool.
    */
   #expelFromBusiestHost(): void {
     let busiest = new Set<Socket>();
     for (const sockets of this.#byHost.values()) if (sockets.size > busiest.size) busiest = sockets;
-    const [oldest] = busiest;
     const reason = `more than ${this.#limits.guestsMax} clients are waiting to authenticate`;
-    if (oldest !== undefined) this.#expel(oldest, reason);
+    let skipsLeft = Math.floor(busiest.size / 2);
+    for (const socket of busiest)
+      if (!this.#loggingIn.has(socket) || skipsLeft-- === 0) return this.#expel(socket, reason);
   }
 
   #expel(socket: Socket, reason: string): void {

@@ -194,9 +194,11 @@ export class RespServer {
           this.#operators.add(socket);
           descriptorBudget.protect(socket);
         },
+        markLoggingIn: () => this.#guests.markLoggingIn(socket),
         onRefused: () => this.#onRefused(socket, connection.address),
         countAsGuest: () => {
           this.#uncount(socket);
+          this.#operators.delete(socket);
           this.#guests.add(socket);
         },
       },

@@ -45,6 +45,7 @@ export class Router {
     const redirect = routePath === '/' ? redirectToTrailingSlash(request) : undefined;
     if (redirect !== undefined) return redirect;
     const user = await authenticateRequest(request, response, this.#target, this.#options);
+    this.#options.onAuthenticated?.(request, user);
     if (route.kind === 'action' && user.role !== 'admin')
       throw new HttpError(
         403,

@@ -109,6 +109,19 @@ describe('the verifier', () => {
     expect(scryptCosts()).toHaveLength(4);
   });
 
+  test('keeps a waiting check although a flood for the same user and host follows', async () => {
+    const users = createUsers(file);
+    const abort = new AbortController();
+    const attempt = (password: string) =>
+      users.authenticate('ann', password, { signal: AbortSignal.any([abort.signal]) });
+    const [running, waiting] = [codeOf(attempt('guess')), attempt('secret')];
+    const flood = Array.from({ length: 300 }, (_, i) => codeOf(attempt(`guess${i}`)));
+    expect(await waiting).toMatchObject({ name: 'ann' });
+    abort.abort();
+    const codes = await Promise.all([running, ...flood]);
+    expect(codes.filter((code) => code === 'RSL_AUTH_FAILED').length).toBeLessThanOrEqual(2);
+  });
+
   test.each([
     ['removed', ''],
     ['given another role', `ann read-only ${hash}`],

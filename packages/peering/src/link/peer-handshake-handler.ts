@@ -55,7 +55,7 @@ export class PeerHandshakeHandler implements PeerHandler {
   }
 
   #evictOne(): boolean {
-    const evicted = chooseConnectionToEvict(this.#connections, isEvictable);
+    const evicted = chooseConnectionToEvict(this.#connections, { isEvictable });
     if (evicted === undefined) return false;
     this.#connections.delete(evicted);
     evicted.evict('too-many-connections');

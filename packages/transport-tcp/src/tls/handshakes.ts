@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { chooseConnectionToEvict } from '@rsl/peering';
+import { descriptorBudget } from '../descriptor-budget.ts';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
@@ -137,6 +138,7 @@ export class TlsHandshakes {
     });
     stream.once('secure', () => {
       entry.stage = 'verifying';
+      descriptorBudget.markLoggingIn(stream);
       tls.verify(stream, entry.remote, settings).then((session) => {
         // Log a refusal now, because the other end may close without sending anything.
         if (session.problem !== undefined) tls.report('refused', entry.remote, session.problem);
@@ -152,7 +154,9 @@ export class TlsHandshakes {
   }
 
   #evict(): void {
-    const oldest = chooseConnectionToEvict(this.#pending);
+    const oldest = chooseConnectionToEvict(this.#pending, {
+      isLoggingIn: ({ stage }) => stage === 'verifying',
+    });
     const detail = `more than ${this.#limits.handshakesMax} TLS handshakes are pending`;
     if (oldest !== undefined) this.#fail(oldest, 'too-many-handshakes', detail);
   }

@@ -201,3 +201,20 @@ test('an acceptor closes a half-open socket whose client has abandoned the hands
   await once(client.end(Uint8Array.of(0x16)).resume(), 'close');
   expect(lines).toEqual([]);
 });
+
+test('a flood of connections spares a handshake that waits for the authorize hook', async () => {
+  const answers: ((isAllowed: boolean) => void)[] = [];
+  const authorize = () => new Promise<boolean>((resolve) => answers.push(resolve));
+  const options = { group: 'test', handshakesMax: 4, logger: recordingLogger([]) };
+  const acceptor = tlsAcceptor({ ...options, tls: { ...member, authorize } });
+  const server = createServer((raw) => acceptor.accept(raw, ({ socket }) => socket.end('hi')));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void (server.close(), acceptor.close()));
+  const { port } = server.address() as AddressInfo;
+  const client = new RawTlsClient(`127.0.0.1:${port}`, app);
+  await until(() => answers.length > 0, 'the hook is called');
+  const flood = Array.from({ length: 8 }, () => connect(port, '127.0.0.1').on('error', () => {}));
+  await until(() => flood.filter(({ closed }) => closed).length >= 4, 'the flood is evicted');
+  answers[0]?.(true);
+  expect(String(await client.exchange(new Uint8Array(0), 2))).toBe('hi');
+});
