@@ -43,7 +43,9 @@ async function start(limits: Partial<ClientLimits> = {}) {
 test('without a password, a client can only authenticate or leave', async () => {
   const { connect, keyspace } = await start();
   const client = await connect();
-  const others = allCommands.all.filter(({ name }) => !/^(auth|hello|quit|reset)$/.test(name));
+  const others = allCommands.all.filter(
+    ({ name }) => !/^(auth|hello|quit|reset|rsl.member-ids)$/.test(name),
+  );
   for (const { arity, name } of others) {
     const args = Array.from({ length: Math.abs(arity) - 1 }, () => '1');
     // One connection may send only a few commands before it authenticates.

@@ -114,7 +114,9 @@ describe('on the admin port,', () => {
       () => new Promise((resolve) => transfers.push(resolve)),
     );
     const json = 'Content-Type: application/json\r\n';
-    const busyStatus = nextStatus(open(port, head('POST /api/transfer-leadership', 'sesame', json)));
+    const busyStatus = nextStatus(
+      open(port, head('POST /api/transfer-leadership', 'sesame', json)),
+    );
     await vi.waitFor(() => expect(transfers).toHaveLength(1), patiently);
     setSlow(true);
     await flood(port, input);

@@ -118,7 +118,7 @@ test.each([
 
 test("a member's certificate can only ask for the status", async () => {
   const { connect, lines } = await start();
-  const client = await connect(await issueMemberCertificate(authority, { group, id: 4 }));
+  const client = await connect(await issueMemberCertificate(authority, { group, id: 1 }));
   expect(await client.call('RSL.STATUS')).toContain('"mode":"tls-only"');
   expect(await client.call('GET', 'k')).toEqual({ text: expect.stringMatching(/^NOPERM/) });
   expect(lines).toMatchObject([{ event: 'missing-role', user: 'member' }]);

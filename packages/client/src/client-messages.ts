@@ -48,6 +48,14 @@ export interface Hello {
 export interface GroupIdentity {
   readonly groupId?: string | undefined;
   readonly restoredFrom?: string | undefined;
+  /** Omitted unless the replica knows a leader, because its configuration may then be outdated. */
+  readonly members?: MemberList | undefined;
+}
+
+/** The IDs of the members in the configuration with this sequence number. */
+export interface MemberList {
+  readonly configuration: number;
+  readonly ids: readonly number[];
 }
 
 export interface LeaderHint extends GroupIdentity {
@@ -276,7 +284,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       const pendingBytesMax = fields.u32();
       const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax: fields.u32() };
       const hint = { leader: textOf(next()), condition: textOf(next()) };
-      return { kind, replica, ...limits, ...hint, ...readGroupIdentity(next) };
+      return { kind, replica, ...limits, ...hint, ...readGroupIdentity(fields, next) };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
@@ -285,7 +293,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
         kind,
         address: textOf(next()),
         condition: textOf(next()),
-        ...readGroupIdentity(next),
+        ...readGroupIdentity(fields, next),
       };
     case 'commands':
       return { kind, timeoutMs: fields.u32(), subBatch: next() };
@@ -362,12 +370,24 @@ function parseConsistency(consistency: unknown): ReadLevel {
   throw frameError('malformed consistency level');
 }
 
-function writeGroupIdentity({ groupId, restoredFrom }: GroupIdentity, out: FrameWriter): void {
+function writeGroupIdentity(identity: GroupIdentity, out: FrameWriter): void {
+  const { groupId, members, restoredFrom } = identity;
   writeText(groupId ?? '', out);
   writeText(restoredFrom ?? '', out);
+  if (members === undefined) return;
+  out.fields.u32(members.configuration);
+  out.fields.u8(members.ids.length);
+  for (const id of members.ids) out.fields.u16(id);
 }
 
-const readGroupIdentity = (next: () => Uint8Array): GroupIdentity => ({
-  groupId: textOf(next()) || undefined,
-  restoredFrom: textOf(next()) || undefined,
-});
+function readGroupIdentity(fields: Frame['fields'], next: () => Uint8Array): GroupIdentity {
+  const identity = {
+    groupId: textOf(next()) || undefined,
+    restoredFrom: textOf(next()) || undefined,
+  };
+  if (fields.remaining === 0) return identity;
+  const [configuration, count] = [fields.u32(), fields.u8()];
+  if (fields.remaining !== 2 * count) throw frameError(`expected ${count} member IDs`);
+  const ids = Array.from({ length: count }, () => fields.u16());
+  return { ...identity, members: { configuration, ids } };
+}

@@ -23,6 +23,8 @@ interface DialedConnection {
 
 /** Creates a connection whose remote side is scripted by the test. */
 function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
+  /** The member ID in the certificate of the server at each address. */
+  const certificates = new Map<string, number[]>();
   const dialed: DialedConnection[] = [];
   const events: string[] = [];
   let nowMs = 1_000;
@@ -33,6 +35,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
     return {
       remote: address,
       queuedBytes: 0,
+      memberIdsIn: () => certificates.get(address) ?? [],
       send: (parts) => {
         entry.received.push(readClientMessage(Buffer.concat(parts)));
         return true;
@@ -78,7 +81,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
       ...identity,
     });
   };
-  return { dialed, receive, last, connection, events, wait, welcome };
+  return { certificates, dialed, receive, last, connection, events, wait, welcome };
 }
 
 test('sends hello with the group name and is up after the welcome', () => {
@@ -318,4 +321,39 @@ test('leaves a replica without data once that replica joins another group', () =
   welcome();
   receive({ kind: 'leader', address: '', condition: 'is up', groupId: 'other' });
   expect(connection.isUp).toBe(false);
+});
+
+/** Connects to member 1, which reports each list in turn and then goes down. */
+function learnMembers(...lists: readonly (readonly [configuration: number, ids: number[]])[]) {
+  const fixture = createFixture(['1', '3']);
+  const { certificates, last, receive, wait, welcome } = fixture;
+  certificates.set('1', [1]).set('3', [3]);
+  for (wait(0); last().address !== '1'; wait(10_000)) last().on.closed(new Error('down'));
+  welcome();
+  for (const [configuration, ids] of lists)
+    receive({ kind: 'leader', address: '', condition: 'is up', members: { configuration, ids } });
+  last().on.closed(new Error('down'));
+  /** Fails to reach member 1, and returns whether the server at the address `3` gets a hello. */
+  return function sendsHello(): boolean {
+    for (wait(10_000); last().address !== '3'; wait(10_000)) last().on.closed(new Error('down'));
+    const attempt = last();
+    attempt.on.open();
+    attempt.on.closed(new Error('down'));
+    return attempt.received.length > 0;
+  };
+}
+
+test('never sends a hello to a member that it knows to be removed', () => {
+  // The last list is outdated, as from a member that lags.
+  const sendsHello = learnMembers([1, [1, 3]], [2, [1]], [1, [1, 3]]);
+  expect([sendsHello(), sendsHello(), sendsHello()]).toEqual([false, false, false]);
+});
+
+test('accepts a member that was added again', () => {
+  expect(learnMembers([1, [1, 3]], [2, [1]], [3, [1, 3]])()).toBe(true);
+});
+
+test('accepts an unknown member only after every address has failed', () => {
+  const sendsHello = learnMembers([2, [1]]);
+  expect([sendsHello(), sendsHello()]).toEqual([false, true]);
 });

@@ -26,6 +26,7 @@ import {
   type CredentialOptions,
   exposedPasswordError,
 } from './access/credentials.ts';
+import { KnownMembers } from './known-members.ts';
 import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
@@ -85,12 +86,14 @@ export class ReplicaConnection {
   #lastLeaderWarnedAbout = '';
   /** The ID of the group that this client uses, once a replica has reported one. */
   #groupId: string | undefined;
+  #knownMembers: KnownMembers;
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
     this.#addressLog = new AddressLog(options.group, options.addresses);
+    this.#knownMembers = new KnownMembers(options.addresses.length);
   }
 
   get address(): string | undefined {
@@ -205,7 +208,10 @@ export class ReplicaConnection {
     const { addresses, connector, group, timings } = this.#options;
     this.#address =
       this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
-    if (this.#redirectAddress === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    if (this.#redirectAddress === '') {
+      this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+      this.#knownMembers.onDial();
+    }
     this.#redirectAddress = '';
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
@@ -230,13 +236,17 @@ export class ReplicaConnection {
   }
 
   /**
-   * Starts the handshake, unless that would send the password unencrypted. This is checked both at
-   * dial time and now, because the connector's TLS settings may have changed in between.
+   * Starts the handshake, unless the server is not a member, or the password would travel
+   * unencrypted. The latter is checked both at dial time and now, because the connector's TLS
+   * settings may have changed in between.
    */
   #sendHello(wasSafeAtDial: boolean): void {
     const { auth, group } = this.#options;
     if (!wasSafeAtDial || !isSafeToDial(this.#address, this.#options))
       return this.#failLogin(exposedPasswordError(this.#address));
+    const serverIds = this.#connection?.memberIdsIn?.(group) ?? [];
+    const objection = this.#knownMembers.findObjection(serverIds);
+    if (objection) return this.disconnect(objection.text, { isRefusal: objection.isFinal });
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
     try {
@@ -277,6 +287,7 @@ export class ReplicaConnection {
     if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
     if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
       if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
+      if (message.members !== undefined) this.#knownMembers.onReported(message.members);
     }
     if (message.kind !== 'welcome') {
       if (!this.#isUp) throw frameError(`received ${message.kind} before a welcome`);
@@ -308,6 +319,7 @@ export class ReplicaConnection {
         { event: 'group-restored', previous, groupId },
         'moving to a group that was restored from a backup; it may lack recent commands',
       );
+      this.#knownMembers = new KnownMembers(this.#options.addresses.length);
     }
     this.#groupId = groupId;
     return true;

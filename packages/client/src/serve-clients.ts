@@ -203,8 +203,11 @@ class Gateway<C, R> implements ClientServer {
   #leaderHint(): LeaderHint {
     const status = this.#replica.status();
     const address = status.members.find(({ id }) => id === status.leader)?.addresses.client ?? '';
-    const { groupId, restoredFrom } = status;
-    return { kind: 'leader', address, condition: conditionOf(status), groupId, restoredFrom };
+    const { configuration, groupId, leader, restoredFrom } = status;
+    const ids = status.members.map(({ id }) => id);
+    const members = leader === undefined ? undefined : { configuration, ids };
+    const condition = conditionOf(status);
+    return { kind: 'leader', address, condition, groupId, restoredFrom, members };
   }
 
   #sendLeaderHints(): void {

@@ -104,6 +104,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     return this.#phase === 'open' && this.#queue?.send(parts) === true;
   }
 
+  memberIdsIn(group: string): readonly number[] {
+    return this.#connection?.security?.memberIdsIn(group) ?? [];
+  }
+
   get queuedBytes(): number {
     return this.#phase === 'open' ? (this.#queue?.queuedBytes ?? 0) : 0;
   }

@@ -11,7 +11,7 @@ import {
 } from '@rsl/transport-tcp';
 import { toFlagError } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
-import { toPrintable } from './format.ts';
+import { parseJsonReply, parseReply } from './admin-reply.ts';
 
 /** Where a server accepts Redis clients, and how to authenticate to it. */
 export interface ServerAddress extends HostPort {
@@ -19,23 +19,24 @@ export interface ServerAddress extends HostPort {
   /** With `tls`, the group that the server must belong to. Defaults to any group. */
   readonly group?: string;
   readonly credentials?: Credentials;
+  /** With `tls`, whether the certificate with these IDs is known not to belong to a member. */
+  readonly isNonMember?: (memberIds: readonly number[]) => boolean;
 }
 
 const replyTimeoutMs = 5_000;
 const noTimeout = 0;
 const pollIntervalMs = 250;
-/** No valid reply to an admin command is this large. */
-const replyBytesMax = 16 * 1024 * 1024;
-const lineBytesMax = 4_096;
 
 /** The connection failed or closed, or the server did not reply in time. */
 class NoReplyError extends Error {}
 
-type NeededBytes = number;
+type ServerSocket = Socket & { readonly memberIds?: readonly number[] };
 type RequestArgs = readonly (string | number)[];
 
 /** Supports one request at a time. A reply is a simple string, an integer or a bulk string. */
 export class AdminClient {
+  /** The IDs in the server's certificate. Empty without TLS. */
+  readonly memberIds: readonly number[];
   readonly #address: string;
   readonly #socket: Socket;
   #chunks: Buffer[] = [];
@@ -45,7 +46,8 @@ export class AdminClient {
   #pending: { resolve: (reply: Buffer) => void; reject: (error: Error) => void } | undefined;
   #failure: Error | undefined;
 
-  constructor(address: HostPort, socket: Socket) {
+  constructor(address: HostPort, socket: ServerSocket) {
+    this.memberIds = socket.memberIds ?? [];
     this.#address = formatAddress(address);
     this.#socket = socket;
     this.#socket.setNoDelay(true);
@@ -68,7 +70,7 @@ export class AdminClient {
   }
 
   async requestJson<T>(...args: RequestArgs): Promise<T> {
-    return JSON.parse((await this.request(...args)).toString()) as T;
+    return parseJsonReply(await this.request(...args)) as T;
   }
 
   /** For slow commands: waits until the server replies or the connection is lost. */
@@ -125,32 +127,6 @@ export class AdminClient {
 }
 
 /**
- * Returns the reply, or undefined if it is invalid. If the reply is incomplete, returns the minimum
- * number of bytes that the whole reply needs.
- */
-function parseReply(bytes: Buffer): Buffer | Error | NeededBytes | undefined {
-  const lineEnd = bytes.indexOf('\r\n');
-  if (lineEnd < 0) return bytes.length < lineBytesMax ? bytes.length + 1 : undefined;
-  const text = bytes.toString('utf8', 1, lineEnd);
-  switch (String.fromCharCode(bytes[0] ?? 0)) {
-    case '-':
-      return new Error(toPrintable(text));
-    case '+':
-    case ':':
-      return bytes.subarray(1, lineEnd);
-    case '$': {
-      if (!/^\d{1,9}$/.test(text)) return undefined;
-      const length = Number(text);
-      if (length > replyBytesMax) return undefined;
-      const end = lineEnd + 2 + length;
-      return bytes.length < end + 2 ? end + 2 : bytes.subarray(lineEnd + 2, end);
-    }
-    default:
-      return undefined;
-  }
-}
-
-/**
  * Connects, authenticates, calls `use` and disconnects. `timeoutMs` limits the whole exchange,
  * including requests that have no timeout of their own.
  */
@@ -166,7 +142,12 @@ export async function withAdminClient<T>(
   const timer =
     timeoutMs && setTimeout(expire, Math.max(1, startMs + timeoutMs - performance.now()));
   try {
-    const { credentials } = address;
+    const { credentials, isNonMember } = address;
+    const { memberIds } = adminClient;
+    if (isNonMember?.(memberIds) === true) {
+      const problem = `the other servers do not list member ${memberIds.join(' or ')}`;
+      throw new Error(`${problem}, so this server did not get the password; check --client`);
+    }
     if (credentials) await adminClient.request('AUTH', credentials.username, credentials.password);
     return await use(adminClient);
   } finally {
@@ -225,7 +206,7 @@ export async function withPolling<T>(
 async function openSocket(
   { group, host, port, tls }: ServerAddress,
   handshakeTimeoutMs = replyTimeoutMs,
-): Promise<Socket> {
+): Promise<ServerSocket> {
   if (tls === undefined)
     return withHostLookup((lookup) => connect({ host, port, lookup, timeout: replyTimeoutMs }));
   const options = { tls, group, logger: silentLogger, handshakeTimeoutMs };

@@ -1,6 +1,6 @@
 /** Gives the same TLS and password options to every subcommand that connects to a server. */
 import { InvalidOptionError } from '@rsl/core';
-import { formatAddress, type HostPort, isLoopback } from '@rsl/transport-tcp';
+import { formatAddress, type HostPort, isLoopback, type TlsMode } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import { readTlsFiles, type TlsFiles, usesTls } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
@@ -59,11 +59,27 @@ export function toDialAddress({ host, port }: HostPort): HostPort {
 }
 
 /**
+ * Returns the address at which a replica that has these settings asks a server for its status. The
+ * replica's certificate suffices for that. The password is then left out, because the address may
+ * come from an outdated list, and lead to a removed member.
+ */
+export function withReplicaCredentials(
+  address: HostPort,
+  settings: CredentialFlags & { readonly tlsMode?: TlsMode | undefined },
+): ServerAddress {
+  // `dial-plaintext` is the first step of moving a group to TLS, in which some members may still
+  // accept only plaintext.
+  const dialsTls = settings.tlsMode !== 'dial-plaintext';
+  const { credentials, ...server } = withCredentials(address, settings, { dialsTls });
+  return credentials && server.tls?.cert === undefined ? { ...server, credentials } : server;
+}
+
+/**
  * Returns the address to dial, with the TLS settings and password that `flags` specify. Ignores the
  * TLS flags if `dialsTls` is false, as with `--tls-mode dial-plaintext`. Throws RSL_INVALID_OPTION
  * if the flags are invalid or would expose the password.
  */
-export function withCredentials(
+function withCredentials(
   givenAddress: HostPort,
   flags: CredentialFlags,
   { dialsTls = true } = {},

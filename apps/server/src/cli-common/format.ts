@@ -2,6 +2,8 @@
 import prettyBytes from 'pretty-bytes';
 
 const dayMs = 86_400_000;
+/** A longer cell does not widen its column, so that it cannot multiply the size of a table. */
+const columnWidthMax = 128;
 
 export const formatBytes = (bytes: number): string =>
   Number.isFinite(bytes) ? prettyBytes(bytes, { binary: true }) : 'unlimited';
@@ -16,10 +18,14 @@ export const toPrintable = (text: string): string => text.replaceAll(/\p{Cc}/gu,
 
 /** Returns one line per row, with the columns aligned. */
 export function formatTable(rows: readonly (readonly string[])[]): readonly string[] {
-  const widthOf = (i: number): number => Math.max(...rows.map((row) => row[i]?.length ?? 0));
+  const widths: number[] = [];
+  for (const row of rows) {
+    for (const [i, { length }] of row.entries())
+      widths[i] = Math.max(widths[i] ?? 0, Math.min(length, columnWidthMax));
+  }
   return rows.map((row) =>
     row
-      .map((cell, i) => cell.padEnd(widthOf(i)))
+      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
       .join('  ')
       .trimEnd(),
   );

@@ -2,16 +2,13 @@
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
 import { formatAddress } from '@rsl/transport-tcp';
 import { type ServerAddress, withAdminClient } from '../cli-common/admin-client.ts';
-import { withCredentials } from '../cli-common/credential-options.ts';
+import { withReplicaCredentials } from '../cli-common/credential-options.ts';
 import { hasLog } from './log-store.ts';
 import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  // `dial-plaintext` is the first step of moving a group to TLS, in which some members may still
-  // accept only plaintext.
-  const dialsTls = settings.tlsMode !== 'dial-plaintext';
-  const server = { ...withCredentials(member, settings, { dialsTls }), group: settings.group };
+  const server = { ...withReplicaCredentials(member, settings), group: settings.group };
   const members = await fetchMembers(server, settings);
   await startServer({ ...settings, members });
 }

@@ -2,7 +2,7 @@
 import type { User } from '@rsl/client';
 import { isRslError } from '@rsl/core';
 import type { Args } from '../args.ts';
-import { isLevelAtLeast, type Principal } from '../security/access-level.ts';
+import { isLevelAtLeast, isOutsider, type Principal } from '../security/access-level.ts';
 import {
   type Credentials,
   type RedisCommand,
@@ -14,6 +14,9 @@ import { CommandError } from '../state-commands/command.ts';
 /** These messages match Redis exactly, because client libraries recognize them. */
 const notAuthenticatedMessage = 'NOAUTH Authentication required.';
 const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user is disabled.';
+
+const outsiderMessage =
+  'NOPERM the certificate of a replica that is not a member cannot be used to log in.';
 
 export class ClientAccess {
   principal: Principal;
@@ -57,11 +60,12 @@ export class ClientAccess {
 
   /**
    * Returns the user for these credentials, without logging in. Rejects with CommandError if they
-   * are wrong, or with RSL_OVERLOADED.
+   * are wrong or the client may not log in, or with RSL_OVERLOADED.
    */
   async checkPassword({ password, username }: Credentials): Promise<User> {
     const { refusals, users } = this.#server;
     const remote = this.#remote;
+    this.#checkNotOutsider();
     const { signal } = (this.#passwordCheck = new AbortController());
     const user = await users
       ?.authenticate(username, password, { remote, signal })
@@ -69,10 +73,20 @@ export class ClientAccess {
         if (isRslError(error, 'RSL_AUTH_FAILED')) return undefined;
         throw error;
       });
+    this.#checkNotOutsider(); // The members may have changed during the check.
     if (user !== undefined) return user;
     // Do not log the user name. A client that swaps the arguments sends its password as the name.
     refusals.add('wrong-password', { remote });
     throw new CommandError(wrongPasswordMessage);
+  }
+
+  /** Keeps a removed member, which may have seen passwords, from using its certificate with them. */
+  #checkNotOutsider(): void {
+    const { memberIds } = this.#initialPrincipal;
+    const { refusals, replica } = this.#server;
+    if (memberIds === undefined || !isOutsider(this.#initialPrincipal, replica.status())) return;
+    refusals.add('not-a-member', { remote: this.#remote, memberIds });
+    throw new CommandError(outsiderMessage);
   }
 
   logIn(user: User): void {

@@ -1,6 +1,6 @@
 /** The TCP server for Redis clients. */
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Logger, Replica } from '@rsl/core';
+import type { Logger, Membership, Replica } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import { BufferBudget, WorkShare } from '@rsl/client/internal';
 import type { Users } from '@rsl/client';
@@ -18,7 +18,13 @@ import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
-import { isGuest, principalOf, plaintextConnectionFields } from '../security/access-level.ts';
+import {
+  isGuest,
+  isOutsider,
+  type Principal,
+  principalOf,
+  plaintextConnectionFields,
+} from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
@@ -58,6 +64,8 @@ export class RespServer {
   readonly #guests: SocketPool;
   readonly #surplus: SocketPool;
   readonly #operators: SocketPool;
+  /** The connections that presented a member's certificate, with their initial principals. */
+  readonly #memberConnections = new Map<Connection, Principal>();
   readonly #tls: TlsAcceptor | undefined;
   readonly #context: ServerContext;
   readonly #logger: Logger;
@@ -124,6 +132,7 @@ export class RespServer {
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
     server.on('error', (error) => refusals.add('accept-failed', { error: error.message }));
+    replica.on('configuration', this.#onConfiguration);
     this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / stalledChecksMax);
     this.#stallTimer.unref();
     warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
@@ -160,6 +169,7 @@ export class RespServer {
   /** Stops listening, answers pending commands, and closes every connection within `withinMs`. */
   async close(withinMs: number): Promise<void> {
     clearInterval(this.#stallTimer);
+    this.#context.replica.off('configuration', this.#onConfiguration);
     this.#tls?.close();
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
@@ -204,8 +214,10 @@ export class RespServer {
       },
     );
     this.#connections.set(socket, connection);
+    if (principal.memberIds !== undefined) this.#memberConnections.set(connection, principal);
     socket.on('close', () => {
       this.#connections.delete(socket);
+      this.#memberConnections.delete(connection);
       this.#leavePools(socket);
       this.#uncount(socket);
       connection.onSocketClosed();
@@ -216,6 +228,17 @@ export class RespServer {
       this.#surplus.add(socket);
     }
   }
+
+  /** Ends the logins that rest on the certificate of a member that has just been removed. */
+  readonly #onConfiguration = ({ membership }: { readonly membership: Membership }): void => {
+    const { refusals, replica } = this.#context;
+    const view = { members: membership.members, self: replica.id };
+    for (const [connection, initial] of this.#memberConnections) {
+      if (isGuest(connection.principal) || !isOutsider(initial, view)) continue;
+      refusals.add('not-a-member', { remote: connection.address, memberIds: initial.memberIds });
+      connection.closeAfterReplies();
+    }
+  };
 
   /** Moves `socket` from its pool to `#counted`. Returns false if there is no room. */
   #tryCount(socket: Socket): boolean {

@@ -2,7 +2,7 @@
 import type { PeerAddress, ReplicaStatus } from '@rsl/core';
 import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
-import { withCredentials } from '../cli-common/credential-options.ts';
+import { withReplicaCredentials } from '../cli-common/credential-options.ts';
 import { peerHostOf } from '../members/member-list.ts';
 import type { DoctorSettings } from './finding.ts';
 
@@ -74,8 +74,7 @@ async function queryServer(
 ): Promise<{ readonly server?: RunningServer; readonly error?: Error }> {
   if (address === undefined) return {};
   try {
-    const dialsTls = settings.tlsMode !== 'dial-plaintext';
-    const target = withCredentials(address, settings, { dialsTls });
+    const target = withReplicaCredentials(address, settings);
     const server = await withAdminClient(target, readStatus, { timeoutMs: networkTimeoutMs });
     const { group, self } = server.status;
     const hasExpectedId = id === undefined || self === id;

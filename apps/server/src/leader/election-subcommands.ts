@@ -9,6 +9,7 @@ import {
   parsePriority,
   parseReplicaId,
 } from '../cli-common/option-parsers.ts';
+import { splitMemberList } from '../members/member-list.ts';
 
 const applyAndReport =
   (change: (replica: Replica) => Promise<void>) =>
@@ -21,7 +22,7 @@ const applyAndReport =
 function parseTargets(text: string): readonly number[] | 'all' {
   if (text.toLowerCase() === 'all') return 'all';
   if (text.toLowerCase() === 'none') return [];
-  if (/^\d+(,\d+)*$/.test(text)) return text.split(',').map(parseReplicaId);
+  if (/^\d+(,\d+)*$/.test(text)) return splitMemberList(text).map(parseReplicaId);
   throw new InvalidArgumentError('Expected replica IDs such as 1 or 1,2, or all, or none.');
 }
 

@@ -10,7 +10,7 @@ const membersMax = 31;
  * the RSL session protocol.
  */
 export function parseMemberList(text: string): readonly PeerAddress[] {
-  const members = text.split(',').map(parseMember);
+  const members = splitMemberList(text).map(parseMember);
   const hasDuplicates = (values: readonly unknown[]): boolean =>
     new Set(values).size < values.length;
   if (hasDuplicates(members.map(({ id }) => id))) {
@@ -19,12 +19,14 @@ export function parseMemberList(text: string): readonly PeerAddress[] {
   if (hasDuplicates(members.flatMap(({ addresses }) => Object.values(addresses)))) {
     throw new InvalidArgumentError('Two members have the same address.');
   }
-  if (members.length > membersMax) {
-    throw new InvalidArgumentError(
-      `Expected at most ${membersMax} members, got ${members.length}.`,
-    );
-  }
   return members;
+}
+
+/** Splits a list that has one entry per member. Throws InvalidArgumentError if it is too long. */
+export function splitMemberList(text: string): readonly string[] {
+  const parts = text.split(',');
+  if (parts.length <= membersMax) return parts;
+  throw new InvalidArgumentError(`Expected at most ${membersMax} members, got ${parts.length}.`);
 }
 
 export function parseMember(part: string): PeerAddress {

@@ -8,6 +8,7 @@ import {
   withAdminClient,
   withPolling,
 } from '../cli-common/admin-client.ts';
+import { parseJsonReply } from '../cli-common/admin-reply.ts';
 import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
 import { canShowProgress, showProgress, withProgress } from '../cli-common/progress.ts';
 import { formatReplicaAddress } from './member-list.ts';
@@ -66,7 +67,7 @@ export const membersActions: MembersActions = {
     const poll = canShowProgress() ? showCatchUp : createLagPrinter();
     const reply = await withProgress(() => withPolling(client, poll, change));
     printLine(reply.toString());
-    warnIfCatchingUp(reply.toString());
+    warnIfCatchingUp(reply);
   },
 };
 
@@ -126,8 +127,8 @@ const formatLag = ({ behindSlots, id }: LaggingMember): string =>
   `member ${id} (${behindSlots === undefined ? 'no contact yet' : `${behindSlots} slots behind`})`;
 
 /** Warns if members are still catching up, because they may need data from the removed members. */
-function warnIfCatchingUp(reply: string): void {
-  const { waitingFor } = JSON.parse(reply) as { readonly waitingFor: readonly number[] };
+function warnIfCatchingUp(reply: Buffer): void {
+  const { waitingFor } = parseJsonReply(reply) as { readonly waitingFor: readonly number[] };
   if (waitingFor.length === 0) return;
   printToStderr(
     `the change is applied, but some members are still catching up (${waitingFor.join(', ')}); ` +

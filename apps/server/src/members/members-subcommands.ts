@@ -2,7 +2,7 @@
 import type { GroupStatus, MembersEdit } from '@rsl/config-change';
 import type { PeerAddress } from '@rsl/core';
 import { InvalidArgumentError } from 'commander';
-import { parseMemberList } from './member-list.ts';
+import { parseMemberList, splitMemberList } from './member-list.ts';
 
 interface MembersSubcommand {
   readonly argNames: readonly `<${string}>`[];
@@ -70,7 +70,7 @@ function mergeAddresses(
 }
 
 function parseIds(text: string): readonly number[] {
-  const ids = text.split(',').map((part) => (/^\d{1,5}$/.test(part) ? Number(part) : 0));
+  const ids = splitMemberList(text).map((part) => (/^\d{1,5}$/.test(part) ? Number(part) : 0));
   if (ids.every((id) => id >= 1 && id <= 65_535) && new Set(ids).size === ids.length) return ids;
   throw new InvalidArgumentError(`'${text}' is not ID or ID,ID,… (distinct IDs from 1 to 65535).`);
 }

@@ -1,5 +1,5 @@
 /** Defines the access levels that commands require, and determines a client's initial level. */
-import type { Role } from '@rsl/core';
+import type { ReplicaStatus, Role } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
@@ -24,15 +24,31 @@ export const isLevelAtLeast = (held: AccessLevel, needed: AccessLevel): boolean 
 export interface Principal {
   readonly name: string;
   readonly level: AccessLevel;
+  /** At the level `member`, the IDs in the certificate. */
+  readonly memberIds?: readonly number[];
 }
 
 /** Whether the client is a *guest*: it has no role yet, and may do little except authenticate. */
 export const isGuest = ({ level }: Principal): boolean => !isLevelAtLeast(level, 'read-only');
 
+/**
+ * Whether the client has the certificate of a replica that is not in the group. The server cannot
+ * tell a replica that was removed from one that is about to join. Until the server has a group,
+ * nobody is an outsider.
+ */
+export function isOutsider(
+  { memberIds }: Principal,
+  {
+    members,
+    self,
+  }: Pick<ReplicaStatus, 'self'> & { readonly members: readonly { readonly id: number }[] },
+): boolean {
+  if (memberIds === undefined || members.length === 0) return false;
+  return !memberIds.includes(self) && !members.some(({ id }) => memberIds.includes(id));
+}
+
 /** A client that has presented no credentials to a server that requires them. */
 export const anonymous: Principal = { name: 'default', level: 'anyone' };
-/** The holder of a member's certificate. */
-export const member: Principal = { name: 'member', level: 'member' };
 /** A client that connects without TLS to a server that has no users configured. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
@@ -40,13 +56,13 @@ export const unrestricted: Principal = { name: 'default', level: 'admin' };
 export const plaintextConnectionFields = {
   identity: undefined,
   isEncrypted: false,
-  isMember: false,
+  memberIds: [],
 };
 
 /** Returns a connection's initial principal, which applies until the client sends a password. */
 export function principalOf(connection: AcceptedConnection, users: Users | undefined): Principal {
-  const { identity, isEncrypted, isMember } = connection;
+  const { identity, isEncrypted, memberIds } = connection;
   if (identity?.role !== undefined) return { name: identity.name, level: identity.role };
-  if (isMember) return member;
+  if (memberIds.length > 0) return { name: 'member', level: 'member', memberIds };
   return isEncrypted || users !== undefined ? anonymous : unrestricted;
 }

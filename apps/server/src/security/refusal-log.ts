@@ -5,6 +5,7 @@ const messages = {
   'wrong-password': 'refused a wrong user name or password',
   'not-authenticated': 'refused a command from a client that has not authenticated',
   'missing-role': 'refused a command that needs a higher role',
+  'not-a-member': 'refused a login with the certificate of a replica that is not a member',
   'unauthenticated-client-closed': 'disconnected a client that has not authenticated',
   'too-many-connections': 'refused a client because --max-connections was reached',
   'too-many-open-files': 'refused a client because too many files are open; raise ulimit -n',

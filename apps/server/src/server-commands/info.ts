@@ -1,4 +1,4 @@
-/** The commands that report server state: INFO, ROLE, RSL.STATUS, RSL.GROUP and RSL.METRICS. */
+/** The commands that report server state: INFO, ROLE, RSL.STATUS and the like. */
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
 import { descriptorBudget } from '@rsl/transport-tcp';
@@ -9,6 +9,7 @@ import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
 import { CommandError } from '../state-commands/command.ts';
 import { serverVersion } from '../version.ts';
 import type { AsyncCommand, ConnectionCommand, ServerContext } from './command-types.ts';
+import { isOutsider } from '../security/access-level.ts';
 import { jsonReply } from './json-reply.ts';
 
 type InfoFields = Readonly<Record<string, string | number>>;
@@ -54,7 +55,9 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     arity: 1,
     role: 'member', // Allows the group's members, and clients with any role.
     summary: 'Returns the status of the replica and the server as JSON.',
-    run({ server }, _, reply) {
+    run({ principal, server }, _, reply) {
+      const status = server.replica.status();
+      if (isOutsider(principal, status)) return jsonReply(statusForOutsider(status))(reply);
       const { counters, address, machine, refusals, snapshots, tls } = server;
       const keys = machine.keyspace.size;
       const serverStatus = {
@@ -70,8 +73,18 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
         tls: tls?.tlsStatus(),
         refusals: refusals.counts,
       };
-      jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
+      jsonReply({ ...status, server: serverStatus })(reply);
     },
+  },
+  {
+    ...commonSpec,
+    name: 'rsl.member-ids',
+    arity: 1,
+    // A client calls this before it sends a password, to find out whom it may send it to.
+    role: 'anyone',
+    summary: "Returns the members' IDs as JSON. Needs no login.",
+    run: ({ server }, _, reply) =>
+      jsonReply(server.replica.status().members.map(({ id }) => id))(reply),
   },
   {
     ...commonSpec,
@@ -312,4 +325,10 @@ function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   reply.bulk('master');
   reply.integer(status.executedThrough);
   reply.array(0);
+}
+
+/** Returns only what `rsl-server join` and `doctor` need before a replica has been added. */
+function statusForOutsider({ group, leader, leaderCookie, members, self }: ReplicaStatus): object {
+  const addresses = members.map((member) => ({ id: member.id, addresses: member.addresses }));
+  return { group, self, leader, leaderCookie, members: addresses, server: { clockMs: Date.now() } };
 }

@@ -1,6 +1,7 @@
 /** RSL.LEADER, the server side of `rsl-server leader`. */
 import { type LeaderOperation, leaderSubcommands } from '../leader/leader-subcommands.ts';
 import { CommandError } from '../state-commands/command.ts';
+import { readAdminArguments } from './admin-arguments.ts';
 import type { AsyncCommand } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
@@ -17,7 +18,7 @@ export const leaderCommand: AsyncCommand = {
   role: 'admin',
   summary: `Shows or moves the leadership (${subcommandNames}). Option: TIMEOUT <ms>.`,
   async run({ limits, replica }, args) {
-    const [name = 'show', ...words] = args.texts(0);
+    const [name = 'show', ...words] = readAdminArguments(args);
     const hasTimeout = words.at(-2)?.toUpperCase() === 'TIMEOUT';
     const timeoutMs = hasTimeout ? parseTimeout(words.at(-1) ?? '') : limits.timeoutMs;
     const operation = parseOperation(name, hasTimeout ? words.slice(0, -2) : words);

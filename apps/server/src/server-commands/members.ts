@@ -5,6 +5,7 @@ import { parseMemberList } from '../members/member-list.ts';
 import type { MembersAdmin, MembersReport } from '../members/members-admin.ts';
 import { findMembersSubcommand, membersSubcommands } from '../members/members-subcommands.ts';
 import { CommandError } from '../state-commands/command.ts';
+import { readAdminArguments } from './admin-arguments.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
@@ -43,8 +44,10 @@ interface MembersRequest {
 
 /** Parses the subcommand name (case-insensitive), its arguments (UTF-8) and the options. */
 function parseRequest(args: Args): MembersRequest {
-  // `texts` decodes the bytes as latin1, so decode them again as UTF-8.
-  const [first = '', ...rest] = args.texts(0).map((text) => Buffer.from(text, 'latin1').toString());
+  // The arguments are decoded as latin1, so decode them again as UTF-8.
+  const [first = '', ...rest] = readAdminArguments(args).map((text) =>
+    Buffer.from(text, 'latin1').toString(),
+  );
   const name = first.toLowerCase();
   const argCount =
     name === 'list' ? 0 : name === 'init' ? 1 : findMembersSubcommand(name)?.argNames.length;

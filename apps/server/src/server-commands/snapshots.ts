@@ -4,6 +4,7 @@ import { CommandError } from '../state-commands/command.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { parseInteger } from '../state/integers.ts';
 import { notAnInteger, syntaxError } from '../state/error-messages.ts';
+import { readAdminArguments } from './admin-arguments.ts';
 import type {
   ConnectionCommand,
   AsyncCommand,
@@ -74,11 +75,12 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     summary:
       'Manages snapshots: SAVE, FETCH, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes>.',
     async run(server, args) {
-      const name = args.text(0).toUpperCase();
+      const [first = ''] = readAdminArguments(args);
+      const name = first.toUpperCase();
       const [argCount, run] = subcommands[name] ?? [];
       if (argCount === undefined || run === undefined) {
         const names = Object.keys(subcommands).join(', ');
-        throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try ${names}.`);
+        throw new CommandError(`ERR unknown subcommand '${first}'. Try ${names}.`);
       }
       if (args.count - 1 !== argCount) {
         throw new CommandError(

@@ -7,6 +7,7 @@ import {
   withAdminClient,
   withPolling,
 } from '../cli-common/admin-client.ts';
+import { parseJsonReply } from '../cli-common/admin-reply.ts';
 import { printJson, printToStderr } from '../cli-common/output.ts';
 import { canShowProgress, showProgress, withProgress } from '../cli-common/progress.ts';
 import type { SnapshotActions } from './snapshot-command.ts';
@@ -19,12 +20,12 @@ const copyAttemptsMax = 5;
 export const snapshotActions: SnapshotActions = {
   async saveSnapshot(client) {
     const reply = await requestWithProgress(client, 'SAVE');
-    const { meta, location } = JSON.parse(reply.toString()) as SavedSnapshot;
+    const { meta, location } = parseJsonReply(reply) as SavedSnapshot;
     printJson({ ...summarize(meta), location });
   },
   async fetchSnapshot(client) {
     const reply = await requestWithProgress(client, 'FETCH');
-    const fetched = JSON.parse(reply.toString()) as SavedSnapshot | { readonly meta: null };
+    const fetched = parseJsonReply(reply) as SavedSnapshot | { readonly meta: null };
     if (fetched.meta === null) printToStderr('no connected member has a newer snapshot');
     else printJson({ ...summarize(fetched.meta), location: fetched.location });
   },

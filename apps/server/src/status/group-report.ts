@@ -7,6 +7,7 @@ import {
   type ServerAddress,
   withAdminClient,
 } from '../cli-common/admin-client.ts';
+import { parseJsonReply } from '../cli-common/admin-reply.ts';
 import { describeError } from '../cli-common/failure.ts';
 
 export interface Answer {
@@ -54,8 +55,7 @@ async function requestDocument<T extends GroupOverview | ReplicaStatus>(
   command: string,
 ): Promise<T> {
   // `askEndpoint` already has one timeout for the whole exchange.
-  const text = String(await server.requestWithoutClientTimeout(command));
-  const document = text.startsWith('{') ? (JSON.parse(text) as T) : undefined;
+  const document = parseJsonReply(await server.requestWithoutClientTimeout(command)) as T | null;
   if (Array.isArray(document?.members)) return document;
   throw new Error('the reply is not from an rsl-server; check --client');
 }

@@ -1,11 +1,13 @@
 /** Implements `rsl-server status`. */
 import { printLine, printToStderr } from '../cli-common/output.ts';
 import { askEndpoint, compareAnswers } from './group-report.ts';
+import { guardPassword } from './non-members.ts';
 import type { StatusOptions } from './status-command.ts';
 import { formatStatus } from './status-table.ts';
 
 export async function printStatus(options: StatusOptions): Promise<void> {
-  const { client: addresses, json, timeout } = options;
+  const { client, json, timeout } = options;
+  const addresses = await guardPassword(client, 1_000 * timeout);
   const answers = addresses.map((address) => askEndpoint(address, 1_000 * timeout));
   const report = compareAnswers(await Promise.all(answers));
   const { disagreements, endpoints, exitCode, shown } = report;

@@ -6,14 +6,17 @@ import type { AdminTarget, AdminUser } from '../api.ts';
 import type { ActionName } from '../overview.ts';
 import { HttpError } from './reply.ts';
 
-/** Validates a request's body. The returned function runs the action and describes its result. */
-type Action = (body: unknown) => () => Promise<string>;
+/** Validates a request's body. `perform` runs the action and describes its result. */
+type Action = (input: unknown) => {
+  readonly body: object;
+  readonly perform: () => Promise<string>;
+};
 
 const runningMax = 8;
 const replicaId = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535));
 const newMemberFields = {
   id: replicaId,
-  address: v.string(),
+  address: v.pipe(v.string(), v.maxLength(1_024)),
   role: v.optional(v.picklist(['voter', 'observer']), 'voter'),
 };
 
@@ -55,8 +58,8 @@ export class Actions {
   }
 
   /** Runs `action`, which must be one of `names`. Resolves with a message for the operator. */
-  async run(action: ActionName, body: unknown, user: AdminUser): Promise<string> {
-    const perform = (this.#actions.get(action) as Action)(body);
+  async run(action: ActionName, input: unknown, user: AdminUser): Promise<string> {
+    const { body, perform } = (this.#actions.get(action) as Action)(input);
     if (this.#runningCount >= runningMax)
       throw new HttpError(429, `${runningMax} actions are already running. Retry later.`);
     const fields = { event: 'admin-action', action, body, user: user.name };
@@ -83,8 +86,8 @@ export class Actions {
     const expected = `Expected an object with the fields { ${Object.keys(fields).join(', ')} }`;
     this.#actions.set(name, (body) => {
       if (Array.isArray(body)) throw new HttpError(400, `${expected}, but got an array.`);
-      const result = v.safeParse(schema, body);
-      if (result.success) return () => perform(result.output);
+      const result = v.safeParse(schema, body, { abortEarly: true });
+      if (result.success) return { body: result.output, perform: () => perform(result.output) };
       const [issue] = result.issues;
       throw new HttpError(400, `${expected}. ${v.getDotPath(issue) ?? 'body'}: ${issue.message}.`);
     });

@@ -24,6 +24,7 @@ export async function readJson(request: IncomingMessage & { body?: unknown }): P
     throw new HttpError(500, `The application has already read the body. ${advice}`);
   }
   if (typeof body !== 'string' && !Buffer.isBuffer(body)) return body;
+  if (body.length > bodyBytesMax) throw tooLarge();
   try {
     return body.length === 0 ? {} : JSON.parse(body.toString());
   } catch {

@@ -44,6 +44,11 @@ export interface ClientConnection {
    */
   readonly isEncrypted?: boolean;
   /**
+   * On the client's end, returns the member IDs that the replica's certificate has in `group`. The
+   * list is empty without a certificate. Call it after `open`.
+   */
+  memberIdsIn?(group: string): readonly number[];
+  /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Returns false and queues nothing if the connection is not open or the queue would exceed
    * `sendQueueBytesMax`. Throws RangeError if the frame is empty or exceeds the `frameBytesMax` of

@@ -4,7 +4,7 @@ import { createAuthority, issueClientCertificate, issueMemberCertificate } from 
 import { silentLogger } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { tcpConnector } from '@rsl/transport-tcp';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type ConnectOptions, connect, hashPassword, startNode } from '../../src/index.ts';
 import type { bank } from '../bank.ts';
 import { type BankNode, patiently, TestGroup } from '../test-group.ts';
@@ -131,4 +131,34 @@ test('rejects `tls` if a replaced part would stay unencrypted', async () => {
   await group.startWithAccount([1], { ...replaced, clients: { tls } });
   const client = connectTo([group.address(1)], { tls: await clientTls() });
   expect(await client.queries.balance('alice', patiently)).toBe(5n);
+});
+
+test('a client sends nothing to the certificate of a member that was removed', async () => {
+  const group = await TestGroup.create();
+  const users = `app read-write ${await hashPassword('correct horse', { cost: 10 })}`;
+  for (const id of [1, 2]) await group.start(id, [1, 2], { tls: await memberTls(id), users });
+  await group.node(1).createGroup();
+  const auth = { username: 'app', password: 'correct horse' };
+  const client = connectTo([group.address(1), group.address(2)], { tls: { ca: oldCa.cert }, auth });
+  await client.commands.open('alice', patiently);
+  await group.node(1).members.remove(2, patiently);
+  await group.stop(2);
+  await client.commands.deposit({ id: 'alice', amount: 1n }, patiently);
+  await group.stop(1);
+
+  // The removed member now poses as a server, and no real member is left to prefer.
+  const impostor = await group.start(2, [2], {
+    tls: await memberTls(2),
+    users: `other read-only ${await hashPassword('x', { cost: 10 })}`,
+    dataDir: group.dataDir(3),
+  });
+  const checks = vi.spyOn(impostor.users ?? expect.unreachable(), 'authenticate');
+  await vi.waitFor(
+    () =>
+      expect(client.queries.balance('alice', { timeoutMs: 100 })).rejects.toThrow(
+        /certificate of member 2, but configuration 2 has only the members 1\./,
+      ),
+    { timeout: patiently.timeoutMs },
+  );
+  expect(checks).not.toHaveBeenCalled();
 });

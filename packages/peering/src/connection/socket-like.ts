@@ -13,6 +13,8 @@ export interface SocketSecurity {
   readonly fingerprint: string | undefined;
   /** True if this end has changed its certificate or switched to TLS since the socket opened. */
   readonly isOutdated: boolean;
+  /** The IDs under which the other end may act in `group`, or in any group if it is undefined. */
+  memberIdsIn(group: string | undefined): readonly number[];
   /**
    * Checks that the other end may act as replica `id` of `group`, or as any of its replicas if `id`
    * is omitted. Returns the reason for refusing, or undefined if it is allowed.

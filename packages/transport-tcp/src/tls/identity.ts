@@ -143,6 +143,12 @@ export const hasMemberIdentity = (
       (id === undefined || identity.id === id),
   );
 
+/** Returns the member IDs that are valid in `group`, or in any group if it is undefined. */
+export const findMemberIds = (identities: readonly TlsIdentity[], group?: string): number[] =>
+  identities.flatMap((identity) =>
+    identity.kind === 'member' && hasMemberIdentity([identity], group) ? identity.id : [],
+  );
+
 /** Returns the first client identity that is valid in `group`. */
 export function findClientIdentity(
   identities: readonly TlsIdentity[],

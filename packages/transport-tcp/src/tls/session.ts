@@ -10,6 +10,7 @@ import {
   describeGroup,
   describeIdentities,
   findClientIdentity,
+  findMemberIds,
   hasMemberIdentity,
 } from './identity.ts';
 import type { TlsProblem } from './refusals.ts';
@@ -101,6 +102,10 @@ export class TlsSession implements SocketSecurity {
 
   clientIdentityIn(group: string): ClientIdentity | undefined {
     return findClientIdentity(this.identities, group);
+  }
+
+  memberIdsIn(group: string | undefined): readonly number[] {
+    return findMemberIds(this.identities, group);
   }
 
   #wrongCertificate(expected: string): TlsProblem {

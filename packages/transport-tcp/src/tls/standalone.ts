@@ -19,7 +19,6 @@ import { systemClock } from '../system-clock.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
 import { type ReadySocket, TlsHandshakes } from './handshakes.ts';
-import { hasMemberIdentity } from './identity.ts';
 import { describeTlsRefusal } from './refusals.ts';
 
 /** Options for {@link tlsAcceptor}. */
@@ -57,8 +56,11 @@ export interface AcceptedConnection {
   /** The client's identity. Undefined if it presented no certificate or connected in plaintext. */
   readonly identity: ClientIdentity | undefined;
   readonly isEncrypted: boolean;
-  /** Whether `acceptsMembers` is set and the certificate is that of a member of the group. */
-  readonly isMember: boolean;
+  /**
+   * With `acceptsMembers`, the member IDs that the certificate has in the group. They need not be
+   * in the group's current configuration.
+   */
+  readonly memberIds: readonly number[];
 }
 
 /** Secures the sockets of clients that a `net.Server` has accepted. */
@@ -111,7 +113,8 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
       const { remoteAddress: host = 'unknown', remotePort: port = 0 } = raw;
       handshakes.add(raw, formatAddress({ host, port }), (socket) => {
         const { security: session } = socket;
-        const isMember = acceptsMembers && hasMemberIdentity(session.identities, group);
+        const memberIds = acceptsMembers ? session.memberIdsIn(group) : [];
+        const isMember = memberIds.length > 0;
         const problem = isMember ? session.checkConnection() : session.checkClient(group);
         session.isClient = true;
         if (problem === undefined) {
@@ -120,7 +123,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
             socket,
             identity: session.clientIdentityIn(group),
             isEncrypted,
-            isMember,
+            memberIds,
           });
         }
         tls.report('refused', session.remote, problem);
@@ -149,23 +152,31 @@ export interface DialTlsOptions {
 
 /**
  * Connects to a {@link tlsAcceptor}, and verifies that it holds the certificate of a member.
- * Rejects with RSL_INVALID_OPTION or RSL_CONNECT_FAILED. If the acceptor refuses our certificate,
- * it sends the reason as the first data on the returned socket.
+ * `memberIds` of the returned socket lists the IDs in that certificate. Rejects with
+ * RSL_INVALID_OPTION or RSL_CONNECT_FAILED. If the acceptor refuses our certificate, it sends the
+ * reason as the first data on the socket.
  */
-export async function dialTls(target: HostPort, options: DialTlsOptions): Promise<Socket> {
+export async function dialTls(
+  target: HostPort,
+  options: DialTlsOptions,
+): Promise<Socket & { readonly memberIds: readonly number[] }> {
   const { group, handshakeTimeoutMs = 5_000 } = options;
   const logger = resolveLogger(options.logger);
   const security = new SecurityOptions({ tls: options.tls }, 'client');
   const tls = security.openTls({ clock: systemClock, logger });
   const remote = formatAddress(target);
   let timer: NodeJS.Timeout | undefined;
-  return new Promise<Socket>((resolve, reject) => {
+  return new Promise<Socket & { readonly memberIds: readonly number[] }>((resolve, reject) => {
     const fail = (cause?: Error): void => {
       const { description, reason } = describeDialError(cause && explainTlsError(cause));
       reject(new ConnectError(remote, reason, description, { cause }));
     };
     const dial = { target, remote, group, sendsRefusalReason: false, onRefused: fail };
-    const socket = dialMember(tls, { ...dial, onSecured: () => resolve(socket) });
+    const socket = dialMember(tls, {
+      ...dial,
+      onSecured: (session) =>
+        resolve(Object.assign(socket, { memberIds: session.memberIdsIn(group) })),
+    });
     socket.on('error', fail).once('close', () => fail());
     timer = setTimeout(() => {
       const phase = socket.connecting ? 'connecting' : 'tls';

@@ -1,0 +1,229 @@
+/**
+ * What an admin, or a stranger on the admin port, can send: HTTP requests, admin commands and users
+ * files. Also what the monitor and the subcommands read from other servers.
+ */
+import { deepStrictEqual, ok } from 'node:assert';
+import { EventEmitter } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { RslError, silentLogger } from '@rsl/core';
+import { Args } from '../../../apps/server/src/args.ts';
+import {
+  InvalidReplyError,
+  parseJsonReply,
+  parseReply,
+} from '../../../apps/server/src/cli-common/admin-reply.ts';
+import type { ServerContext } from '../../../apps/server/src/server-commands/command-types.ts';
+import { leaderCommand } from '../../../apps/server/src/server-commands/leader.ts';
+import { membersCommand } from '../../../apps/server/src/server-commands/members.ts';
+import { asyncSnapshotCommands } from '../../../apps/server/src/server-commands/snapshots.ts';
+import { CommandError } from '../../../apps/server/src/state-commands/command.ts';
+import type { AdminTarget } from '../../../packages/admin/src/api.ts';
+import { Actions } from '../../../packages/admin/src/http/actions.ts';
+import { HttpError } from '../../../packages/admin/src/http/reply.ts';
+import { Router } from '../../../packages/admin/src/http/router.ts';
+import { createRoutes } from '../../../packages/admin/src/http/routes.ts';
+import { parseAnnouncement } from '../../../packages/admin/src/monitor/announcement.ts';
+import { createUsers } from '../../../packages/client/src/access/users.ts';
+import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
+
+const bytesOf = (texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text));
+const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
+  Buffer.from(buffer, byteOffset, length);
+const resolving =
+  <T>(value: T) =>
+  async (): Promise<T> =>
+    value;
+
+// The fakes below stand in for everything behind the parsers: the replica, its layers and scrypt.
+const members = [{ id: 1, addresses: { tcp: 'db1:7401' } }];
+const replica = {
+  id: 1,
+  ended: new AbortController().signal,
+  status: () => ({ members, peers: [], configuration: 0 }),
+  ...Object.fromEntries(
+    'bootstrap campaign setCanLead setElectionTimeout setPriority transferLeadership withholdVotes'
+      .split(' ')
+      .map((name) => [name, resolving(1)]),
+  ),
+};
+const changed = resolving({ waitingFor: [2], membership: { members } });
+const saved = resolving({ meta: { slot: 1 } });
+
+async function authenticate(name: string, password: Buffer): Promise<object> {
+  if (password.toString() !== 'pw') throw new RslError('RSL_AUTH_FAILED', 'wrong password');
+  return { role: name === 'ann' ? 'admin' : 'read-only', revoked: replica.ended };
+}
+
+const node = {
+  replica,
+  snapshots: { saveNow: saved },
+  members: { add: changed, remove: changed },
+  users: { authenticate },
+} as unknown as AdminTarget;
+const routes = createRoutes({
+  replica: node.replica,
+  actions: new Actions(node, silentLogger),
+  monitor: { tryRead: resolving(undefined), overview: resolving({}), samples: [], timeline: {} },
+} as unknown as Parameters<typeof createRoutes>[0]);
+// These routes take no input, and their cost is that of their output.
+for (const [path, { kind }] of routes)
+  if (kind === 'scrape' || (kind === 'read' && !/^\/(status|api)/.test(path))) routes.delete(path);
+const router = new Router(routes, node, { hosts: ['rsl.example'] });
+
+/**
+ * Builds what Node's HTTP parser would pass on. The header `basic` holds Basic credentials as text,
+ * so that the fuzzer need not find their base64 form.
+ */
+function toRequest(input: Uint8Array): IncomingMessage {
+  const [head = '', ...chunks] = bufferOf(input).toString('latin1').split('\n\n');
+  const [method, url, ...lines] = head.split('\n');
+  const headers = Object.fromEntries(lines.map((line) => line.split(/: (.*)/s, 2)));
+  if (headers.basic) headers.authorization = `Basic ${btoa(headers.basic)}`;
+  const request = Object.assign(new EventEmitter(), {
+    method,
+    url,
+    headers,
+    socket: {},
+    pause() {},
+  });
+  const body = chunks.map((chunk) => Buffer.from(chunk, 'latin1'));
+  request.once('newListener', () => {
+    ok(headers.authorization, 'the handler read the body of an anonymous request');
+    const [name] = Buffer.from(headers.authorization.slice(6), 'base64').toString().split(':');
+    ok(name === 'ann', 'the handler read the body of a user who is not an admin');
+    queueMicrotask(() => {
+      for (const chunk of body) request.emit('data', chunk);
+      request.emit('end');
+    });
+  });
+  return request as unknown as IncomingMessage;
+}
+
+const post = (action: string, body: object): string =>
+  `POST\n/api/${action}\nhost: db1\norigin: http://db1\nbasic: ann:pw\n` +
+  `content-type: application/json\n\n${JSON.stringify(body)}`;
+
+const httpRequests: Decoder = {
+  seeds: () =>
+    bytesOf([
+      'GET\n/livez\ncontent-length: 0',
+      'HEAD\n/readyz',
+      `GET\n/status\nhost: [::1]:9401\nauthorization: Basic ${btoa('bob:pw')}`,
+      'GET\n/api/dashboard?after=17&x=%41\nhost: rsl.example.:80\nbasic: bob:pw',
+      post('save-snapshot', {}).replace('origin: http://db1', 'sec-fetch-site: same-origin'),
+      post('transfer-leadership', { to: 2 }),
+      post('add-member', { id: 4, address: 'db4:7401', role: 'observer' }),
+      post('remove-member', { id: 3 }),
+    ]),
+  async run(input, measure) {
+    const [request, response] = [toRequest(input), new EventEmitter() as ServerResponse];
+    await measure(() => router.answer(request, response));
+  },
+};
+
+const server = {
+  replica,
+  limits: { timeoutMs: 1, outputBytesMax: 1_024 },
+  members: { layer: { group: { members } }, state: { members }, change: changed },
+  snapshots: { save: saved, fetch: saved, pause() {}, resume() {}, read: resolving([]), list: [] },
+} as unknown as ServerContext;
+const snapshotCommand = asyncSnapshotCommands.filter(({ name }) => name === 'rsl.snapshot');
+const commandSeeds: Readonly<Record<string, readonly string[]>> = {
+  'rsl.members': [
+    'LIST',
+    'INIT 1=db1:1/db1:2,2=rdma:[::1]:3 TIMEOUT 5',
+    'REPLACE 2,3 4=db4:1 FORCE',
+    'ADDRESS 1 db9:1',
+    ...['add 4=a:1', 'remove 1', 'promote 1', 'demote 1', 'renew 1', 'cookie é'],
+  ],
+  'rsl.leader': [
+    ...['show', 'transfer 2 TIMEOUT 9', 'campaign', 'priority -3', 'veto on', 'evict 1,2'],
+    'election-timeout 500',
+  ],
+  'rsl.snapshot': ['SAVE', 'FETCH', 'LIST', 'PAUSE', 'RESUME', 'READ abc 0 10'],
+};
+
+/** The input holds the arguments, separated by spaces. */
+const adminCommands = [membersCommand, leaderCommand, ...snapshotCommand].map(
+  (command): Decoder => ({
+    seeds: () => bytesOf(commandSeeds[command.name] ?? []),
+    async run(input, measure) {
+      const args = new Args();
+      args.resetTo(bufferOf(input));
+      let start = 0;
+      for (const { length } of bufferOf(input).toString('latin1').split(' ')) {
+        args.add(start, start + length);
+        start += length + 1;
+      }
+      await measure(() => command.run(server, args));
+    },
+  }),
+);
+
+const hash = `$scrypt$ln=15,r=8,p=1$${'A'.repeat(22)}$${'B'.repeat(43)}`;
+
+const usersFiles: Decoder = {
+  seeds: () => bytesOf([`# users\nann admin ${hash} # a\r\n\n b.c@d\tread-only ${hash}`]),
+  run: (input, measure) => void measure(() => createUsers(input)),
+};
+
+const percentiles = { p50: 1, p90: 2, p99: 3 };
+const announcement = {
+  uptimeMs: 9,
+  report: {
+    state: 'leader',
+    version: '1.0',
+    startedAtMs: 1,
+    connectedTo: [2, 3],
+    slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 8 },
+    disk: { usedBytes: 1, freeBytes: 2 },
+    newestSnapshot: { slot: 1, bytes: 2 },
+    snapshotOperations: [{ kind: 'saving', slot: 1, bytes: 2, bytesTotal: 3 }],
+    alarms: [{ kind: 'low-disk', message: 'text' }],
+  },
+  measurements: { commandsPerSecond: 1, decideMs: percentiles, fsyncMs: percentiles },
+  events: [{ number: 1, uptimeMs: 2, kind: 'alarm', severity: 'info', message: 'text' }],
+  lagSlots: { 2: 0, 1000: 7 },
+};
+
+const announcements: Decoder = {
+  seeds: () => bytesOf([JSON.stringify(announcement)]),
+  run(input, measure) {
+    const parsed = measure(() => parseAnnouncement(bufferOf(input).toString()));
+    const text = JSON.stringify(parsed);
+    deepStrictEqual(JSON.stringify(parseAnnouncement(text)), text);
+  },
+};
+
+const replies: Decoder = {
+  seeds: () => bytesOf([':12\r\n', '-ERR no\r\n', '$22\r\n{"members":[{"id":1}]}\r\n']),
+  run(input, measure) {
+    const reply = measure(() => parseReply(bufferOf(input)));
+    if (Buffer.isBuffer(reply)) measure(() => parseJsonReply(reply));
+  },
+};
+
+export const target: FuzzTarget = {
+  files: [
+    ...['actions', 'authentication', 'body', 'forgery', 'router'].map(
+      (name) => `packages/admin/src/http/${name}.ts`,
+    ),
+    'packages/admin/src/monitor/announcement.ts',
+    'packages/client/src/access/users-file.ts',
+    'apps/server/src/cli-common/admin-reply.ts',
+    'apps/server/src/leader/election-subcommands.ts',
+    'apps/server/src/leader/leader-subcommands.ts',
+    'apps/server/src/members/member-list.ts',
+    'apps/server/src/members/members-subcommands.ts',
+    ...['admin-arguments', 'leader', 'members', 'snapshots'].map(
+      (name) => `apps/server/src/server-commands/${name}.ts`,
+    ),
+  ],
+  inputBytesMax: 16 * 1024,
+  isRefusal: (error) =>
+    (error instanceof HttpError && error.reply.status !== 500) ||
+    error instanceof CommandError ||
+    error instanceof InvalidReplyError ||
+    hasCode('RSL_INVALID_OPTION')(error),
+  ...oneOf(httpRequests, ...adminCommands, usersFiles, announcements, replies),
+};
