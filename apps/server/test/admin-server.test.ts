@@ -47,6 +47,13 @@ test.each([
   expect(logger.lines).toMatchObject([{ event: 'admin-bad-request', status }]);
 });
 
+test('does not log the password in a URL', async () => {
+  const { exchange, logger, server } = await start();
+  server.handler = (_, response) => response.writeHead(404).end();
+  await exchange(get('http://ann:sesame@localhost/'));
+  expect(logger.lines).toMatchObject([{ status: 404, path: undefined }]);
+});
+
 test('a request gets its own response, even if malformed input follows it', async () => {
   const { exchange, logger, server } = await start();
   const refused = () => expect(logger.lines).toMatchObject([{ status: 400 }]);

@@ -36,7 +36,7 @@ async function start(id: number, ids: readonly number[], requiresClientCertifica
   return { connectAs, passwordChecks, port, setMembers };
 }
 
-test('a replica outside the group learns only what it needs to join, and cannot log in', async () => {
+test('a non-member learns only what it needs to join, and cannot log in', async () => {
   const { connectAs, passwordChecks } = await start(1, [1, 2]);
   const client = await connectAs(3);
   expect(JSON.parse(String(await client.call('RSL.STATUS')))).toEqual({

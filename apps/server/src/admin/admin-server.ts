@@ -264,7 +264,9 @@ export class AdminServer {
       this.#updateStage(connection);
       this.#endIfAnswered(connection);
       const { statusCode: status } = response;
-      if (status >= 400 && status < 500) this.#logRefusal(connection, status, path.slice(0, 100));
+      // Do not log a whole URL, which may contain a password.
+      const loggedPath = path.startsWith('/') ? path.slice(0, 100) : undefined;
+      if (status >= 400 && status < 500) this.#logRefusal(connection, status, loggedPath);
     });
     const reply = (status: number, message: string): void => {
       response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });

@@ -80,7 +80,7 @@ export class ClientAccess {
     throw new CommandError(wrongPasswordMessage);
   }
 
-  /** Keeps a removed member, which may have seen passwords, from using its certificate with them. */
+  /** Keeps a removed member from using its certificate with a password that it has seen. */
   #checkNotOutsider(): void {
     const { memberIds } = this.#initialPrincipal;
     const { refusals, replica } = this.#server;
