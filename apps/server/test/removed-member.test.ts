@@ -39,7 +39,7 @@ async function start(id: number, ids: readonly number[], requiresClientCertifica
 test('a non-member learns only what it needs to join, and cannot log in', async () => {
   const { connectAs, passwordChecks } = await start(1, [1, 2]);
   const client = await connectAs(3);
-  expect(JSON.parse(String(await client.call('RSL.STATUS')))).toEqual({
+  expect(JSON.parse((await client.call('RSL.STATUS')) as string)).toEqual({
     group: 'fake',
     self: 1,
     leader: 1,

@@ -32,12 +32,10 @@ export async function guardPassword(
 }
 
 /** Returns no report if the server does not answer, or has no group yet. */
-function askForMembers(
-  { credentials: _, ...address }: ServerAddress,
-  timeoutMs: number,
-): Promise<Report[]> {
+function askForMembers(address: ServerAddress, timeoutMs: number): Promise<Report[]> {
+  const { credentials: _, ...withoutPassword } = address;
   return withAdminClient(
-    address,
+    withoutPassword,
     async (server) => {
       const memberIds = await server.requestJson<unknown>('RSL.MEMBER-IDS');
       const hasGroup = Array.isArray(memberIds) && memberIds.length > 0;

@@ -209,7 +209,10 @@ test('a flood of connections spares a handshake that waits for the authorize hoo
   const acceptor = tlsAcceptor({ ...options, tls: { ...member, authorize } });
   const server = createServer((raw) => acceptor.accept(raw, ({ socket }) => socket.end('hi')));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void (server.close(), acceptor.close()));
+  onTestFinished(() => {
+    server.close();
+    acceptor.close();
+  });
   const { port } = server.address() as AddressInfo;
   const client = new RawTlsClient(`127.0.0.1:${port}`, app);
   await until(() => answers.length > 0, 'the hook is called');
