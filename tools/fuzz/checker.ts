@@ -110,7 +110,8 @@ export class Checker {
       const worst = this.worst[resource];
       const record = worst === undefined ? 0 : perByte(worst.cost, worst.bytes);
       const threshold = Math.min(limit, record / perByte(1, bytes));
-      if (outcome[resource] <= threshold) continue;
+      // A negative cost means that a garbage collection spoiled the measurement.
+      if (outcome[resource] >= 0 && outcome[resource] <= threshold) continue;
       const cost = yield* this.#lowestCost(input, resource, threshold);
       outcome[resource] = cost;
       if (perByte(cost, bytes) > record) {
