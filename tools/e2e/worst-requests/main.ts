@@ -9,10 +9,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { exitWithUsageError, parseIntegerOption, printCounts, skipSuite } from '../suite.ts';
+import { machineTarget } from './machine-requests.ts';
 import { serverTarget } from './server-requests.ts';
 import type { Group, PreparedRequest, Target } from './target.ts';
 
-const targets: readonly Target[] = [serverTarget];
+const targets: readonly Target[] = [serverTarget, machineTarget];
 
 const { values, positionals: filters } = parseArgs({
   options: { 'heap-mib': { type: 'string', multiple: true, default: ['0', '128'] } },

@@ -13,7 +13,7 @@ import { packTokens, tags } from '../../src/values/tokens.ts';
 type Tokens = unknown[];
 
 export const encodeCall = (name: string, argument: Tokens): Uint8Array =>
-  new Uint8Array(packTokens([name, ...argument]));
+  new Uint8Array(packTokens([name as unknown].concat(argument)));
 
 export const container = (tag: number, items: readonly Tokens[]): Tokens => [
   null,
