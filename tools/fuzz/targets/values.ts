@@ -1,7 +1,11 @@
 /** The calls, multicalls, results and snapshots of a machine from `defineMachine`. */
 import { equal } from 'node:assert/strict';
 import { ApplicationError, RslError } from '../../../packages/core/src/index.ts';
-import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
+import {
+  type Invocation,
+  MachineCodec,
+  resultKinds,
+} from '../../../packages/machine/src/machine-codec.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { UnknownClassError } from '../../../packages/machine/src/values/class-table.ts';
 import { SnapshotMap } from '../../../packages/machine/src/values/snapshot-map.ts';
@@ -38,7 +42,7 @@ function stateSeeds(): unknown[] {
 const assertSame = (actual: unknown, expected: unknown, kind: 'message' | 'state'): void =>
   equal(describeValue(actual, kind), describeValue(expected, kind));
 
-function encodeMulticall(calls: readonly { name: string; args: unknown }[]): Uint8Array {
+function encodeMulticall(calls: readonly Invocation[]): Uint8Array {
   const writer = new ValueListWriter(true, Infinity);
   for (const { name, args } of calls)
     if (!writer.tryAddToRun(name, args)) writer.add(codec.tokenizeCall(name, args));
