@@ -153,21 +153,24 @@ export function decodeHandshake(bytes: Buffer): Handshake {
 export class HandshakeReader {
   readonly #bytes = Buffer.alloc(handshakeBytesMax);
   #length = 0;
+  /** The length of the whole handshake, once its prefix has arrived. */
+  #declaredLength: number | undefined;
 
   /**
    * Once the handshake is complete, returns it and any bytes after it. Throws RSL_FRAME_INVALID.
    */
   push(chunk: Uint8Array): { handshake: Handshake; rest: Uint8Array } | undefined {
     const previousLength = this.#length;
-    this.#bytes.set(chunk.subarray(0, handshakeBytesMax - previousLength), previousLength);
+    const room = handshakeBytesMax - previousLength;
+    this.#bytes.set(chunk.length > room ? chunk.subarray(0, room) : chunk, previousLength);
     this.#length = Math.min(handshakeBytesMax, previousLength + chunk.length);
     // Compare the magic as it arrives, to reject another protocol at the first byte that differs.
-    const magicLength = Math.min(magic.length, this.#length);
-    if (this.#bytes.compare(magic, 0, magicLength, 0, magicLength) !== 0) {
-      throw new ForeignProtocolError(this.#bytes.subarray(0, this.#length));
+    for (let i = previousLength; i < Math.min(magic.length, this.#length); i += 1) {
+      if (this.#bytes[i] !== magic[i])
+        throw new ForeignProtocolError(this.#bytes.subarray(0, this.#length));
     }
     if (this.#length < prefixBytes) return undefined;
-    const length = checkPrefix(this.#bytes);
+    const length = (this.#declaredLength ??= checkPrefix(this.#bytes));
     if (this.#length < length) return undefined;
     return {
       handshake: decodeHandshake(this.#bytes.subarray(0, length)),
