@@ -88,6 +88,7 @@ const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 
 const slowGlob = `*${'a'.repeat(110)}b`;
 /** Exceeds a limit, but only once it executes, so that its transaction is undone. */
 const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
+const appendScript = "for i = 1, 10011 do redis.call('append', 'k', 'a') end";
 let cachedFnvKeys: Words | undefined;
 const fnvKeys = (): Words => (cachedFnvKeys ??= keysWithCollidingFnvHashes(16_000));
 
@@ -104,7 +105,10 @@ const parsing: readonly Row[] = [
   ['a pipeline of invalid timeouts', line('BLPOP k -1e4900', 10_000)],
   ['a pipeline of failing writes', line('INCR k', 100_000), list(10_000)],
   ['a pipeline of failing reads', text(() => `READONLY\n${'ZCOUNT k 0x1 a\n'.repeat(50_000)}`)],
-  ['a transaction of failing writes', transaction('ZPOPMIN k', queuedMax), list(10_000)],
+  ['a transaction of failing writes', transaction('INCR k', queuedMax), list(10_000)],
+  ['a transaction of failing estimates', transaction('ZPOPMIN k', 5_990), list(10_000)],
+  ['a transaction of ranges', transaction('ZRANGEBYLEX k [b [a', 6_000), sortedSet(200_000)],
+  ['a transaction of ranks', transaction('ZRANK k a', queuedMax), sortedSet(200_000)],
   ['a transaction of too many commands', transaction('INCR k', 100_000), list(10_000)],
   ['COMMAND INFO', command(() => ['COMMAND', 'INFO', ...copies(52_000, 'SORT')])],
   ['COMMAND DOCS', command(() => ['COMMAND', 'DOCS', ...names(52_000)])],
@@ -113,14 +117,14 @@ const parsing: readonly Row[] = [
 const bundles: readonly Row[] = [
   ['bundle: missing arguments', proposal(() => rawBundleOf('010a', 500_000))],
   ['bundle: truncated arguments', proposal(() => rawBundleOf('020a01', 340_000))],
-  ['bundle: failing writes', proposal(() => bundleOf(['ZPOPMIN', 'k'], 16_384)), list(10_000)],
+  ['bundle: failing writes', proposal(() => bundleOf(['ZPOPMIN', 'k'], 4_096)), list(10_000)],
   ['bundle: 1,000,000 keys', proposal(() => manyKeysOf('SUNIONSTORE'))],
   ['bundle: new keys', proposal(() => bundleOf(['MSET', ...pairs(names(65_536), '')]))],
   ['bundle: new sets', proposal(() => bundleOf({ multi: setCreations() }))],
   ['bundle: new members', proposal(() => bundleOf(['SADD', 'k', ...names(131_071)]))],
   [
     'bundle: ranges of names',
-    proposal(() => bundleOf(['ZREMRANGEBYLEX', 'k', '[b', '[a'], 16_384)),
+    proposal(() => bundleOf(['ZREMRANGEBYLEX', 'k', '[b', '[a'], 4_096)),
     sortedSet(200_000),
   ],
   [
@@ -130,18 +134,18 @@ const bundles: readonly Row[] = [
   ],
   [
     'bundle: undone FLUSHALLs',
-    proposal(() => bundleOf({ multi: [['FLUSHALL'], lateFailure] }, 5_000)),
+    proposal(() => bundleOf({ multi: [['FLUSHALL'], lateFailure] }, 1_000)),
     keys(10_000),
   ],
   [
     'bundle: undone APPENDs',
     proposal(() => bundleOf({ multi: [['APPEND', 'k', 'a'], lateFailure] }, 1_000)),
     // The next APPEND makes the server copy the string's fragments into one piece.
-    () => [...string(896 * 10_000)(), ...copies(10_011, ['APPEND', 'k', 'a'])],
+    () => [...string(896 * 10_000)(), ['EVAL', appendScript, '0']],
   ],
   ['query: missing arguments', query(() => rawBundleOf('010a', 500_000))],
   ['query: truncated arguments', query(() => rawBundleOf('020a01', 340_000))],
-  ['query: failing reads', query(() => bundleOf(['ZRANGE', 'k', '0', 'a'], 16_384))],
+  ['query: failing reads', query(() => bundleOf(['ZRANGE', 'k', '0', 'a'], 4_096))],
   ['query: 1,000,000 keys', query(() => manyKeysOf('SUNION'))],
   ['query: 131,072 keys', query(() => bundleOf(['SUNION', ...copies(131_072, '')]))],
   [

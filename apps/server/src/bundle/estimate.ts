@@ -58,6 +58,26 @@ export function estimateCommand(
   if (command.estimate !== 'argument-size-only') command.estimate(keyspace, args, work);
 }
 
+/** Throwing an error takes microseconds, and each estimate of a failing command throws it again. */
+const stepsPerFailure = 250;
+
+/**
+ * Like `estimateCommand`, but also charges for a failure. A transaction needs that, because it may
+ * have far more commands than a bundle without one.
+ */
+export function estimateQueuedCommand(
+  command: StateCommand,
+  keyspace: Keyspace,
+  args: Args,
+  work: Work,
+): void {
+  const { failureCount } = work;
+  estimateCommand(command, keyspace, args, work);
+  if (work.failureCount === failureCount) return;
+  work.itemSteps += stepsPerFailure;
+  work.estimationSteps += stepsPerFailure;
+}
+
 /**
  * Estimates the next `count` commands in the current state, without moving the cursor. Stops once
  * the estimate exceeds the limit for a transaction.
@@ -79,7 +99,7 @@ export function estimateNextCommands(
       const isInGroupVersion = command !== undefined && command.version <= keyspace.groupVersion;
       const countWithName = scratchArgs.count + 1;
       if (isInGroupVersion && matchesArity(command, countWithName))
-        estimateCommand(command, keyspace, scratchArgs, work);
+        estimateQueuedCommand(command, keyspace, scratchArgs, work);
     } catch (error) {
       // A malformed command costs nothing. It gets its error when it executes.
       if (!(error instanceof MalformedError)) throw error;

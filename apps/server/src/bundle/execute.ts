@@ -23,6 +23,7 @@ import { BundleBudget, formatTooCostly } from './bundle-budget.ts';
 import {
   estimateCommand,
   estimateNextCommands,
+  estimateQueuedCommand,
   needsWorkEstimate,
   isFarFromMemoryLimit,
   isFastCommandById,
@@ -241,7 +242,7 @@ export class BundleExecutor {
       throw new CommandError('ERR Command not allowed inside a transaction');
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args)) return;
-    estimateCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
+    estimateQueuedCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
     this.#budget.checkNext(work, keyspace);
     this.#charge();
     keyspace.scripts.meter.chargeOtherWork(work.steps);

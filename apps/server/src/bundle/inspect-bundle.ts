@@ -14,7 +14,15 @@ import { execCommandId, narrowToNextCommand } from './framing.ts';
  * command can be as short as two bytes, and an argument as short as one. A transaction counts as
  * one command more than it contains, and each of its watched keys counts as an argument.
  */
-export const bundleLimits = { commandsMax: 16_384, argumentsMax: 131_072 } as const;
+export const bundleLimits = {
+  commandsMax: 16_384,
+  argumentsMax: 131_072,
+  /**
+   * After this many commands, a bundle may only finish its current transaction. A transaction stops
+   * at the work limit, but other commands are refused one by one, which takes time too.
+   */
+  fullAtCommands: 4_096,
+} as const;
 
 /** Returns the reason why a bundle with these totals is refused, if it is. */
 export function findBundleExcess(commandCount: number, argumentCount: number): string | undefined {
@@ -53,7 +61,12 @@ export function inspectBundle(cursor: Cursor): BundleSummary {
     argumentCount: 0,
   };
   cursor.readByte(); // The RESP version.
-  while (cursor.offset < cursor.end) inspectNext(cursor, summary, /* isInTransaction */ false);
+  while (cursor.offset < cursor.end) {
+    const { fullAtCommands } = bundleLimits;
+    if (summary.commandCount >= fullAtCommands)
+      throw new MalformedError(`a bundle has more than ${fullAtCommands} commands; split it`);
+    inspectNext(cursor, summary, /* isInTransaction */ false);
+  }
   return summary;
 }
 

@@ -365,6 +365,7 @@ export class Pipeline implements ResultListener {
     const { bundleBytesMax, pendingBytesMax } = this.#limits;
     const { fraction } = this.#workShare;
     if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
+    if (bundle.commandCount >= bundleLimits.fullAtCommands) return false;
     // Each command of a transaction takes at least two of its `length` bytes.
     if (bundle.commandCount + 1 + length / 2 > bundleLimits.commandsMax) return false;
     const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);

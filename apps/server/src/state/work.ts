@@ -64,6 +64,8 @@ export class Work {
   growthBytes = 0;
   /** The steps spent on computing the estimate. Refused work is charged only these steps. */
   estimationSteps = 0;
+  /** The number of commands whose estimate has shown that they will fail. */
+  failureCount = 0;
   #stepsAvailable = 0;
 
   get steps(): number {
@@ -81,6 +83,7 @@ export class Work {
    */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.estimationSteps = 0;
+    this.failureCount = 0;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }

@@ -38,6 +38,26 @@ test.each([
   }
 });
 
+test('only a transaction may continue once a bundle is full', async () => {
+  const { machine } = new Database();
+  const pings = repeat(bundleLimits.fullAtCommands - 1, 'PING');
+  expect(() => machine.query(bundleOf(...pings, ['PING', 'PING']))).not.toThrow();
+  expect(() => machine.query(bundleOf(...pings, 'PING', 'PING'))).toThrow('more than 4096');
+  const client = await connect();
+  client.send('INCR a\n'.repeat(9_000));
+  expect((await client.replies(9_000)).at(-1)).toBe(9_000);
+});
+
+test('failing commands count as work in a transaction, but not outside one', () => {
+  const database = new Database();
+  const failures = repeat(100, 'ZRANGE a 0 x');
+  database.runBundle(...failures);
+  const { workMeter } = database.machine.keyspace;
+  expect(workMeter.steps + workMeter.cheapSteps).toBe(0);
+  database.runBundle(failures);
+  expect(workMeter.steps + workMeter.cheapSteps).toBe(25_000);
+});
+
 test('a bundle with a truncated argument is refused before the log', () => {
   const bundle = Uint8Array.of(2, 2, stateCommandNamed('get').id, 1);
   expect(() => new Database().machine.commandVersion(bundle, 0, 4)).toThrow('unexpected end');

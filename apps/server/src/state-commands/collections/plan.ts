@@ -6,7 +6,8 @@ import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import type { Work } from '../../state/work.ts';
-import { CommandError, type StateCommand } from '../command.ts';
+import type { StateCommand } from '../command.ts';
+import { ignoreCommandErrors } from '../keys/estimates.ts';
 
 /** The cost of each operation on one item of a large collection, excluding per-byte costs. */
 export const stepsTo = {
@@ -31,17 +32,11 @@ export interface Plan {
 /** Parses a command, or throws CommandError to reject it. Must be cheap and change nothing. */
 export type Planner = (keyspace: Keyspace, args: Args) => Plan;
 
-/** Builds a command's `estimate` and `execute` from a planner. A rejected command costs nothing. */
+/** Builds a command's `estimate` and `execute` from a planner. */
 export const handlersFromPlanner = (
   planner: Planner,
 ): Pick<StateCommand, 'estimate' | 'execute'> => ({
-  estimate(keyspace, args, work) {
-    try {
-      planner(keyspace, args).estimate(work);
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-    }
-  },
+  estimate: ignoreCommandErrors((keyspace, args, work) => planner(keyspace, args).estimate(work)),
   execute: (keyspace, args, reply) => planner(keyspace, args).execute(reply),
 });
 

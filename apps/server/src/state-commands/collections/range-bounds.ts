@@ -13,7 +13,7 @@ export interface Ranks {
 }
 
 /** The cost, in steps (units of work), of finding both ends of each kind of range. */
-export const rangeLookupSteps = { rank: 10, score: 30, lex: 150 } as const;
+export const rangeLookupSteps = { rank: 10, score: 30, lex: 240 } as const;
 
 type Side = 'min' | 'max';
 /** Resolves one end of a range to a rank: inclusive for the minimum, exclusive for the maximum. */

@@ -10,6 +10,7 @@ export function ignoreCommandErrors(estimate: Estimate): Estimate {
       estimate(keyspace, args, work);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
+      work.failureCount++;
     }
   };
 }

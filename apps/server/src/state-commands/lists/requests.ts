@@ -7,6 +7,7 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import type { ListEnd } from '../../state/list.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
+import { ignoreCommandErrors } from '../keys/estimates.ts';
 
 /** Asks for up to `count` items from the first of `keys` that exists. */
 export interface PopRequest {
@@ -56,16 +57,8 @@ export function requireAtLeast(min: number, text: string, message: string): numb
   return Number(value);
 }
 
-/** Combines `parse` and `estimate` into a cost estimator. An invalid command costs nothing. */
-export const createEstimator =
-  <Request>(
-    parse: (args: Args) => Request,
-    estimate: (keyspace: Keyspace, request: Request, work: Work) => void,
-  ) =>
-  (keyspace: Keyspace, args: Args, work: Work): void => {
-    try {
-      estimate(keyspace, parse(args), work);
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-    }
-  };
+/** Combines `parse` and `estimate` into a cost estimator. It does not throw CommandError. */
+export const createEstimator = <Request>(
+  parse: (args: Args) => Request,
+  estimate: (keyspace: Keyspace, request: Request, work: Work) => void,
+) => ignoreCommandErrors((keyspace, args, work) => estimate(keyspace, parse(args), work));
