@@ -27,7 +27,7 @@ export function matchesGlob(glob: string, text: string): boolean {
   return globIndex === glob.length;
 }
 
-const comparisonsPerStep = 16;
+const comparisonsPerStep = 8;
 
 /**
  * Returns the worst-case cost of matching `glob` against `textCount` strings with a total of

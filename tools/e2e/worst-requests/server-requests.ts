@@ -84,8 +84,8 @@ const string = (length: number) => () => [['SETRANGE', 'k', String(length - 1), 
 const longKey: Data = () => [['SET', 'a'.repeat(200_000), '']];
 const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 'k', '0', name]);
 
-/** Takes about 1,400,000 steps to match against `longKey`. */
-const slowGlob = `*${'a'.repeat(110)}b`;
+/** Takes about 1,430,000 steps to match against `longKey`. */
+const slowGlob = `*${'a'.repeat(56)}b`;
 /** Exceeds a limit, but only once it executes, so that its transaction is undone. */
 const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
 const appendScript = "for i = 1, 10011 do redis.call('append', 'k', 'a') end";
@@ -150,13 +150,24 @@ const bundles: readonly Row[] = [
   ['query: 131,072 keys', query(() => bundleOf(['SUNION', ...copies(131_072, '')]))],
   [
     'query: 4,096 cheap queries',
-    query(() => bundleOf(['SRANDMEMBER', 'k', '-40']), 4_096),
+    query(() => bundleOf(['SRANDMEMBER', 'k', '-27']), 4_096),
     set(100_000),
   ],
 ];
 
 function setCreations(): Words[] {
   return names(queuedMax).map((key) => ['SADD', key, ...names(7)]);
+}
+
+function weightedUnionOf(count: number): Words {
+  return [
+    'ZUNIONSTORE',
+    'k',
+    String(count),
+    ...copies(count, ''),
+    'WEIGHTS',
+    ...copies(count, '0x1'),
+  ];
 }
 
 const numbersAndPatterns: readonly Row[] = [
@@ -167,6 +178,12 @@ const numbersAndPatterns: readonly Row[] = [
     command(() => ['RESTORE', 'k', '0', payloadOf('zset', pairs(names(36_000), '0x1'))]),
   ],
   ['hexadecimal scores', command(() => ['ZADD', 'k', ...scored('0x1', names(27_000))])],
+  [
+    'bundle: hexadecimal scores',
+    proposal(() => bundleOf(['ZADD', 'k', ...scored('0x1', names(50_000))])),
+  ],
+  ['hexadecimal weights', proposal(() => bundleOf(weightedUnionOf(23_000)))],
+  ['too many hexadecimal weights', proposal(() => bundleOf(weightedUnionOf(65_000)))],
   ['a score of 500,000 digits', command(() => ['ZADD', 'k', `0.${'1'.repeat(500_000)}`, 'a'])],
   ['a cursor of 500,000 digits', command(() => ['SCAN', '0'.repeat(500_000)])],
   ['huge long doubles', transaction('INCRBYFLOAT k 1e4900', 145)],
@@ -174,7 +191,7 @@ const numbersAndPatterns: readonly Row[] = [
   ['long doubles', transaction('INCRBYFLOAT k 1e99', 8_000)],
   ['KEYS with a slow pattern', line(`KEYS ${slowGlob}`), longKey],
   ['a pipeline of slow patterns', line(`SCAN 0 MATCH ${slowGlob}`, 20), longKey],
-  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(110)}]`), longKey],
+  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(56)}]`), longKey],
   ['CONFIG GET with a long class', command(() => ['CONFIG', 'GET', `*[${'0'.repeat(500_000)}]`])],
   ['PSUBSCRIBE', command(() => ['PSUBSCRIBE', ...names(3_000).map((name) => `*${name}`)])],
 ];
@@ -201,19 +218,20 @@ const collisions: readonly Row[] = [
 ];
 
 const largeEffects: readonly Row[] = [
-  ['SETRANGE', transaction('SETRANGE k 33554431 a', 3)],
+  ['SETRANGE', transaction('SETRANGE k 33554431 a', 2)],
   ['MGET of one key', command(() => ['MGET', ...copies(60_000, 'k')]), string(MiB)],
   ['LCS', line('LCS k k'), string(4_200)],
-  ['SRANDMEMBER', line('SRANDMEMBER k -235000'), set(100_000)],
+  ['SRANDMEMBER', line('SRANDMEMBER k -158000'), set(100_000)],
+  ['SRANDMEMBER of distinct members', line('SRANDMEMBER k 70000'), set(500_000)],
   ['SRANDMEMBER beyond the limit', line('SRANDMEMBER k -9223372036854775807'), set(10_000)],
-  ['SPOP', line('SPOP k 120000'), set(130_000)],
+  ['SPOP', line('SPOP k 54000'), set(500_000)],
   ['SUNION of one key', line(`SUNION${' k'.repeat(20)}`), set(10_000)],
   ['SUNION', line('SUNION k'), set(190_000)],
   ['SUNIONSTORE', line('SUNIONSTORE other k'), set(120_000)],
   ['ZUNIONSTORE', line('ZUNIONSTORE other 1 k'), sortedSet(40_000)],
   ['ZPOPMIN', line('ZPOPMIN k 38000'), sortedSet(200_000)],
   ['SORT', line('SORT k ALPHA STORE other'), list(40_000)],
-  ['SORT with many patterns', line(`SORT_RO k ALPHA${' GET *'.repeat(20)}`), list(10_000)],
+  ['SORT with many patterns', line(`SORT_RO k ALPHA${' GET *'.repeat(18)}`), list(10_000)],
   ['COPY', line('COPY k other'), set(110_000)],
   ['DUMP', line('DUMP k'), list(280_000)],
   ['LRANGE', line('LRANGE k 0 -1'), list(1_100_000)],

@@ -24,7 +24,7 @@ interface CommandForm {
 
 const emptySet = new SetValue();
 /** The worst-case cost of parsing an argument, in steps (the unit of a command's work limit). */
-const stepsPerArgument = 16;
+const stepsPerArgument = 32;
 /** Hashing this many bytes of member names costs one step. */
 const hashedBytesPerStep = 32;
 

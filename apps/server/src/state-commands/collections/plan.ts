@@ -11,7 +11,7 @@ import { ignoreCommandErrors } from '../keys/estimates.ts';
 
 /** The cost of each operation on one item of a large collection, excluding per-byte costs. */
 export const stepsTo = {
-  pickRandom: 6,
+  pickRandom: 9,
   lookUp: 3,
   changeHashTable: 6,
   walkTree: 3,

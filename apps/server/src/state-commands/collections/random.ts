@@ -32,6 +32,13 @@ function pickPositions(random: ReplicatedRandom, size: number, count: number): n
   });
 }
 
+/** The cost of `pickPositions`. Each distinct pick changes a Map, and again in the estimate. */
+function stepsToPick(size: number, count: number): number {
+  if (count < 0) return -count * stepsTo.pickRandom;
+  if (count >= size) return size * stepsTo.pickRandom;
+  return count * (stepsTo.pickRandom + 2 * stepsTo.changeHashTable);
+}
+
 function parseCount(args: Args, withValuesKeyword: string | undefined): number {
   if (args.count === 1) return 1;
   if (withValuesKeyword === undefined && args.count > 2) throw new CommandError(syntaxError);
@@ -61,8 +68,7 @@ export const planRandomPick =
       return zeroCostPlan((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
-        const pickCount = count < 0 ? -count : Math.min(count, items.size);
-        const isWithinWorkLimit = tryChargeSteps(work, pickCount * stepsTo.pickRandom);
+        const isWithinWorkLimit = tryChargeSteps(work, stepsToPick(items.size, count));
         if (!isWithinWorkLimit) return;
         // A copy of the generator predicts the choices of `execute` without changing the state.
         for (const position of pickPositions(keyspace.random.copy(), items.size, count)) {
@@ -96,8 +102,7 @@ export const planRandomPop: Planner = (keyspace, args) => {
     pickPositions(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      const pickCount = Math.min(count, members.size);
-      const isWithinWorkLimit = tryChargeSteps(work, pickCount * stepsTo.pickRandom);
+      const isWithinWorkLimit = tryChargeSteps(work, stepsToPick(members.size, count));
       if (!isWithinWorkLimit) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);

@@ -27,6 +27,8 @@ const decimalPattern = /^[+-]?(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
 const hexPattern = /^[+-]?0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
 const infinityPattern = /^[+-]?inf(?:inity)?$/i;
 
+const scratch = new DataView(new ArrayBuffer(8));
+
 /** Parses a double or `inf`. Returns undefined for NaN, whitespace, overflow or underflow to 0. */
 export function parseDouble(text: string): number | undefined {
   if (decimalPattern.test(text)) {
@@ -138,7 +140,8 @@ function magnitudeOf({ significand, exponent }: Finite): number {
   // The addition may carry into the exponent field, on purpose. For 1.0 = 2^52 × 2^-52, the shift
   // puts 1022 in that field, and adding 2^52 raises it to the correct 1023.
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
-  return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
+  scratch.setBigUint64(0, bits);
+  return scratch.getFloat64(0);
 }
 
 /** Like `toExponential(16)`, but rounds a tie to even, as C does. JavaScript rounds a tie up. */
@@ -163,6 +166,7 @@ const trimFraction = (text: string): string => text.replace(/\.?0*$/, '');
 const abs = (value: bigint): bigint => (value < 0n ? -value : value);
 
 function bitLength(value: bigint): number {
+  if (value <= 0xffff_ffffn) return Math.max(1, 32 - Math.clz32(Number(value)));
   const hex = value.toString(16); // Much faster than printing in binary.
-  return 4 * (hex.length - 1) + Number.parseInt(hex.charAt(0), 16).toString(2).length;
+  return 4 * (hex.length - 1) + 32 - Math.clz32(Number.parseInt(hex.charAt(0), 16));
 }

@@ -16,7 +16,7 @@ import {
 } from '../values.ts';
 
 /** A command's cost is measured in steps. Copying this many bytes of a value costs one step. */
-const copiedBytesPerStep = 256;
+const copiedBytesPerStep = 192;
 
 export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {
   const { length } = stringOrEmpty(keyspace, args.text(0));
