@@ -4,31 +4,32 @@ import { decodeReply, type Reply } from '../../../apps/server/src/codec/reply-re
 import { ProtocolError } from '../../../apps/server/src/resp/protocol-error.ts';
 import { RequestParser } from '../../../apps/server/src/resp/request-parser.ts';
 import { parse } from '../../../apps/server/test/properties/reference-parser.ts';
-import { type Decoder, type FuzzTarget, hasCode, type Measure, oneOf } from '../target.ts';
+import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 /** Low enough for short inputs to exceed them. */
 const limits = { commandBytesMax: 512, argumentsMax: 80, inlineBytesMax: 256 };
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** Returns the commands in `chunks`, and whether a protocol error follows them. */
-function parseChunks(chunks: readonly Buffer[], measure: Measure) {
+/** Calls `onCommand` for each command, and returns whether a protocol error follows them. */
+function parseChunks(
+  chunks: readonly Buffer[],
+  onCommand: (parser: RequestParser) => void,
+): boolean {
   const parser = new RequestParser(limits);
-  const parseAll = (onCommand: () => void): boolean => {
-    try {
-      for (const chunk of chunks) for (parser.push(chunk); parser.next(); ) onCommand();
-      return false;
-    } catch (error) {
-      if (error instanceof ProtocolError) return true;
-      throw error;
-    }
-  };
+  try {
+    for (const chunk of chunks) for (parser.push(chunk); parser.next(); ) onCommand(parser);
+    return false;
+  } catch (error) {
+    if (error instanceof ProtocolError) return true;
+    throw error;
+  }
+}
+
+function commandsOf(chunks: readonly Buffer[]): { commands: string[][]; hasFailed: boolean } {
   const commands: string[][] = [];
-  const hasFailed = measure(() =>
-    parseAll(() => {
-      const { args, nameStart, nameEnd } = parser;
-      commands.push([args.bytes.toString('latin1', nameStart, nameEnd), ...args.texts(0)]);
-    }),
-  );
+  const hasFailed = parseChunks(chunks, ({ args, nameStart, nameEnd }) => {
+    commands.push([args.bytes.toString('latin1', nameStart, nameEnd), ...args.texts(0)]);
+  });
   return { commands, hasFailed };
 }
 
@@ -46,11 +47,9 @@ const requests: Decoder = {
     for (let start = 0; start < bytes.length; ) {
       chunks.push(bytes.subarray(start, (start += 1 + (input[chunks.length % 2] ?? 0))));
     }
-    const actual = parseChunks(chunks, measure);
-    deepStrictEqual(
-      actual,
-      parseChunks([bytes], (step) => step()),
-    );
+    measure(() => parseChunks(chunks, () => {}));
+    const actual = commandsOf(chunks);
+    deepStrictEqual(actual, commandsOf([bytes]));
     const { commands, end } = parse(bytes.toString('latin1'), limits);
     if (end === 'unspecified') deepStrictEqual(actual.commands.slice(0, commands.length), commands);
     else deepStrictEqual(actual, { commands, hasFailed: end === 'error' });

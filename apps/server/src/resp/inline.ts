@@ -1,75 +1,66 @@
 /** Parses inline commands: the space-separated form of a request that is typed into telnet. */
 import { ProtocolError } from './protocol-error.ts';
 
-const escapes: Readonly<Record<string, string>> = {
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  b: '\b',
-  a: '\x07',
-};
+const [doubleQuote, singleQuote, backslash, letterX] = [0x22, 0x27, 0x5c, 0x78];
+const escapes = new Map(
+  Object.entries({ n: 10, r: 13, t: 9, b: 8, a: 7 }).map(([name, byte]) => [
+    name.charCodeAt(0),
+    byte,
+  ]),
+);
 
 /**
- * Splits a line at whitespace. Double quotes support backslash escapes, and single quotes support
- * only \'. A closing quote must be followed by whitespace or the end of the line.
+ * Splits a line at whitespace, copies its words to `output`, and calls `onWord` with the range of
+ * each. `output` must be as long as `line`. Double quotes support backslash escapes, and single
+ * quotes support only \'. A closing quote must be followed by whitespace or the end of the line.
  */
-export function splitInline(line: string): string[] {
-  const words: string[] = [];
-  let index = 0;
-  while (true) {
-    while (index < line.length && isWhitespace(line.charCodeAt(index))) index++;
-    if (index >= line.length) return words;
-    const word = readWord(line, index);
-    words.push(word.text);
-    index = word.end;
-  }
-}
-
-function readWord(line: string, start: number): { text: string; end: number } {
-  let text = '';
-  let index = start;
-  while (index < line.length && !isWhitespace(line.charCodeAt(index))) {
-    const char = line[index] as string;
-    if (char !== '"' && char !== "'") {
-      text += char;
-      index++;
-      continue;
+export function splitInline(
+  line: Buffer,
+  output: Buffer,
+  onWord: (start: number, end: number) => void,
+): void {
+  let length = 0;
+  for (let i = 0; i < line.length; i++) {
+    if (isWordEnd(line, i)) continue;
+    const start = length;
+    let quote: number | undefined;
+    for (; quote !== undefined || !isWordEnd(line, i); i++) {
+      const byte = line[i];
+      if (byte === undefined) throw unbalancedQuotes();
+      if (byte === quote) {
+        if (!isWordEnd(line, i + 1)) throw unbalancedQuotes();
+        quote = undefined;
+      } else if (quote === undefined && (byte === doubleQuote || byte === singleQuote))
+        quote = byte;
+      else if (quote !== undefined && byte === backslash)
+        i += copyEscape(line, i, quote, output, length++);
+      else output[length++] = byte;
     }
-    const quoted = readQuoted(line, index + 1, char);
-    text += quoted.text;
-    index = quoted.end;
-    if (index < line.length && !isWhitespace(line.charCodeAt(index))) throw unbalancedQuotes();
+    onWord(start, length);
   }
-  return { text, end: index };
 }
 
-function readQuoted(line: string, start: number, quote: string): { text: string; end: number } {
-  let text = '';
-  let index = start;
-  while (index < line.length) {
-    const char = line[index] as string;
-    if (char === quote) return { text, end: index + 1 };
-    const escaped = char === '\\' ? readEscape(line, index, quote) : undefined;
-    text += escaped?.text ?? char;
-    index += escaped?.length ?? 1;
-  }
-  throw unbalancedQuotes();
-}
-
-function readEscape(
-  line: string,
+/** Decodes the backslash at `index` into `output[at]`. Returns how many more bytes it has read. */
+function copyEscape(
+  line: Buffer,
   index: number,
-  quote: string,
-): { text: string; length: number } | undefined {
+  quote: number,
+  output: Buffer,
+  at: number,
+): number {
   const next = line[index + 1];
-  if (next === undefined) return undefined;
-  if (quote === "'") return next === "'" ? { text: "'", length: 2 } : undefined;
-  const hexadecimal = /^x([0-9a-fA-F]{2})/.exec(line.slice(index + 1, index + 4))?.[1];
-  if (hexadecimal !== undefined) {
-    return { text: String.fromCharCode(Number.parseInt(hexadecimal, 16)), length: 4 };
+  if (next === undefined || (quote === singleQuote && next !== singleQuote)) {
+    output[at] = backslash;
+    return 0;
   }
-  return { text: escapes[next] ?? next, length: 2 };
+  const digits = next === letterX ? line.toString('latin1', index + 2, index + 4) : '';
+  const isHexadecimal = /^[\da-f]{2}$/i.test(digits);
+  output[at] = isHexadecimal ? Number.parseInt(digits, 16) : (escapes.get(next) ?? next);
+  return isHexadecimal ? 3 : 1;
 }
+
+const isWordEnd = (line: Buffer, index: number): boolean =>
+  index >= line.length || isWhitespace(line[index] as number);
 
 /** True for a space, and for the codes of \t, \n, \v, \f and \r. */
 export const isWhitespace = (code: number): boolean => code === 32 || (code >= 9 && code <= 13);

@@ -189,35 +189,28 @@ export class RequestParser {
   }
 
   #readInline(): boolean {
-    const from = Math.max(this.#offset, this.#searchOffset);
     const to = Math.min(this.#end, this.#offset + this.limits.inlineBytesMax);
-    const lfIndex = this.#bytes.subarray(from, to).indexOf(lf);
-    if (lfIndex < 0) {
+    let lineEnd = Math.max(this.#offset, this.#searchOffset);
+    while (lineEnd < to && this.#bytes[lineEnd] !== lf) lineEnd++;
+    if (lineEnd >= to) {
       if (to < this.#end) throw new ProtocolError('too big inline request');
       this.#searchOffset = to;
       return false;
     }
-    const line = this.#bytes.toString('latin1', this.#offset, from + lfIndex);
-    this.#offset = from + lfIndex + 1;
-    this.#setInlineCommand(splitInline(line));
+    const line = this.#bytes.subarray(this.#offset, lineEnd);
+    this.#offset = lineEnd + 1;
+    this.args.resetTo(Buffer.allocUnsafe(line.length));
+    splitInline(line, this.args.bytes, this.#addWord);
     return true;
   }
 
-  #setInlineCommand(words: readonly string[]): void {
-    const bytes = Buffer.from(words.join(''), 'latin1');
-    this.args.resetTo(bytes);
-    let start = 0;
-    for (const [i, word] of words.entries()) {
-      const end = start + word.length;
-      if (i > 0) this.args.add(start, end);
-      else {
-        this.#hasCommandName = true;
-        this.nameStart = start;
-        this.nameEnd = end;
-      }
-      start = end;
-    }
-  }
+  /** Records the range in `args.bytes` of the command's name or of its next argument. */
+  readonly #addWord = (start: number, end: number): void => {
+    if (this.#hasCommandName) return this.args.add(start, end);
+    this.#hasCommandName = true;
+    this.nameStart = start;
+    this.nameEnd = end;
+  };
 
   /** Drops the input buffer, so that an idle connection does not retain it. */
   #releaseBuffer(): void {
