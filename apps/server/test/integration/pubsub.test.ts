@@ -202,7 +202,7 @@ test('a costly pattern never refuses a write with a notification', async () => {
 test('costly patterns never refuse PUBLISH, whose count becomes an upper bound', async () => {
   const original = new Database();
   register(original, `1 x 1 OPEN p*${'b'.repeat(8_000)} 2`);
-  const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(300)} 1`));
+  const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(150)} 1`));
   original.replica.executeNow(burst);
   for (const database of [original, await original.copy()]) {
     expect(String(database.replica.executeNow(burst))).toBe(`:0\r\n${':2\r\n'.repeat(19)}`);

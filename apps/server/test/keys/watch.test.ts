@@ -49,7 +49,7 @@ test('EXEC with an argument discards the transaction', async () => {
 });
 
 test('an expiry is noticed before the key is removed, and after it is forgotten', async () => {
-  const database = new Database();
+  const database = Database.inUse();
   const { keyspace } = database.machine;
   const version = keyspace.versionOf('k');
   database.run('SET', 'k', 1, 'PX', 5);
@@ -68,7 +68,7 @@ test('an expiry is noticed before the key is removed, and after it is forgotten'
 });
 
 test('other keys that come and go do not count, unless too many are flushed', () => {
-  const database = new Database();
+  const database = Database.inUse();
   const { keyspace } = database.machine;
   const version = keyspace.versionOf('k');
   database.run('DEL', ...createKeys(database, rememberedKeysMin));
