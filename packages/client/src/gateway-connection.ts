@@ -22,7 +22,7 @@ import {
   type Hello,
   type LeaderHint,
   type RequestBody,
-  readClientMessage,
+  readMessageFromClient,
   type SessionKey,
 } from './client-messages.ts';
 import { replicaSideTimeoutMs } from './client-options.ts';
@@ -117,7 +117,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     // The connection may exceed the budget by this much, so that the largest message always fits.
     const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
     this.#account = context.budget.open(
-      { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
+      {
+        measure: () => this.#measureMemory(),
+        isLoggedIn: () => this.#principal !== undefined,
+        evict: (reason) => this.#evict(reason),
+      },
       overBudgetBytesMax,
     );
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
@@ -126,7 +130,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   frame(bytes: Uint8Array): void {
-    const message = readClientMessage(bytes);
+    const message = readMessageFromClient(bytes);
     if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
     const principal = this.#principal;
     if (principal === undefined)
