@@ -61,7 +61,7 @@ async function startGroup() {
   await leader.campaign();
   const untilAlarms = (...members: number[]) =>
     until('the alarms', () =>
-      [...cluster.replicas.values()].every((one) => `${fullMembersOf(one)}` === `${members}`),
+      [...cluster.replicas.values()].every((one) => fullMembersOf(one).join() === members.join()),
     );
   const fillSmallHeap = async (): Promise<void> => {
     machineOf(3).otherBytes = 50 * MiB;

@@ -1,4 +1,5 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
+import type { Alarm } from './alarm.ts';
 import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { ElectionControls, ElectionOptions } from './election-api.ts';
@@ -215,46 +216,6 @@ export interface PeerReport {
   readonly executedThrough: Slot;
   /** The text that the peer passed to `setMetadata`. Only members receive it. */
   readonly metadata: string | undefined;
-}
-
-/** A condition that needs an operator. It is logged when it begins and when it ends. */
-export interface Alarm {
-  /**
-   * - `diverged`: `member` differs from a quorum in its results or state. If replicas differ and
-   *   no quorum agrees on one state, a replica raises this alarm about itself, and rejects reads
-   *   and new commands with RSL_DIVERGED.
-   * - `clock-skew`: `member` and a quorum disagree on the time by more than `clockSkewMsMax`.
-   * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
-   *   machine sees) follows one of the slower clocks.
-   * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
-   * - `layers-differ`: `member` and this replica have different `layers`.
-   * - `other-group`: the connected replica `member` belongs to another group of the same name.
-   * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
-   * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
-   *   members have changed, update `peers`.
-   * - `log-full`: this replica's log has less free space than `logReserveBytes`.
-   * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
-   * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
-   * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
-   * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
-   */
-  readonly kind:
-    | 'diverged'
-    | 'clock-skew'
-    | 'clocks-disagree'
-    | 'time-ahead'
-    | 'layers-differ'
-    | 'other-group'
-    | 'not-admitted'
-    | 'unknown-members'
-    | 'log-full'
-    | 'heap-full'
-    | 'snapshot-large'
-    | 'snapshot-space'
-    | 'timer-stuck';
-  readonly member?: ReplicaId;
-  /** What is wrong and what to do. */
-  readonly message: string;
 }
 
 /** The status of a replica at one instant, as a JSON-serializable object. */

@@ -3,7 +3,8 @@
  * becomes an uncaught exception.
  */
 import { EventEmitter, errorMonitor } from 'node:events';
-import type { Alarm, ReplicaEvents } from './api.ts';
+import type { Alarm } from './alarm.ts';
+import type { ReplicaEvents } from './api.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { callListener } from '../system/guarded-logger.ts';

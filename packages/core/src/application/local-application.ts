@@ -5,7 +5,8 @@
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import type { Alarm, CallOptions, CommandList, ResultListener } from '../api/api.ts';
+import type { Alarm } from '../api/alarm.ts';
+import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {

@@ -68,7 +68,7 @@ class ProcessHeap implements Heap {
  */
 async function collectIncrementally(): Promise<unknown> {
   // Hide the warning that the function is experimental, on which an operator cannot act.
-  const { emitWarning } = process;
+  const emitWarning = Reflect.get(process, 'emitWarning');
   process.emitWarning = () => {};
   try {
     return vm.measureMemory({ execution: 'eager' });

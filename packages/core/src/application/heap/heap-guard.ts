@@ -4,7 +4,7 @@
  * *window* that the fullest heap has room for. Both happen before a command enters the log, so
  * replicas cannot come to differ. See docs/decisions/0054.
  */
-import type { Alarm } from '../../api/api.ts';
+import type { Alarm } from '../../api/alarm.ts';
 import type { HeapNews } from '../../boundary.ts';
 import type { HeapReport } from '../../codec/status-codec.ts';
 import { RslError } from '../../errors/errors.ts';
