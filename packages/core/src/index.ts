@@ -5,6 +5,7 @@
  */
 export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/election-api.ts';
 export type { ElectionStatus } from './paxos/election/policy.ts';
+export type { Alarm } from './api/alarm.ts';
 export * from './api/api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export type {
