@@ -12,6 +12,8 @@ import {
   encodeClientMessage,
   type ClientMessage,
   clientProtocolVersion,
+  closingCondition,
+  noLeaderCondition,
   readClientMessage,
   type GroupIdentity,
   type LeaderHint,
@@ -26,13 +28,19 @@ import {
   type CredentialOptions,
   exposedPasswordError,
 } from './access/credentials.ts';
+import { KnownMembers } from './known-members.ts';
 import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
   /** The handshake completed. */
   up(welcome: Welcome): void;
-  /** The connection was lost. Outstanding requests will get no response. */
-  down(reason: string): void;
+  /**
+   * The connection was lost. Outstanding requests will get no response. `isReplicaGone` means that
+   * the replica may have crashed or may hang.
+   */
+  down(reason: string, isReplicaGone: boolean): void;
+  /** While this returns true, the client does not move to the leader. */
+  mustStay?(): boolean;
   /** A replica refused the login, or every address belongs to another group or protocol. */
   refused(): void;
   message(message: ClientMessage): void;
@@ -79,18 +87,22 @@ export class ReplicaConnection {
   #replicaId = 0;
   /** A phrase for error messages that describes the replica, such as "is the leader". */
   #replicaDescription = '';
+  /** True if the replica has announced that it is closing the connection. */
+  #isReplicaClosing = false;
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
   #lastLeaderWarnedAbout = '';
   /** The ID of the group that this client uses, once a replica has reported one. */
   #groupId: string | undefined;
+  #knownMembers: KnownMembers;
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
     this.#addressLog = new AddressLog(options.group, options.addresses);
+    this.#knownMembers = new KnownMembers(options.addresses.length);
   }
 
   get address(): string | undefined {
@@ -99,6 +111,11 @@ export class ReplicaConnection {
 
   get isUp(): boolean {
     return this.#isUp;
+  }
+
+  /** False if the connected replica has reported that it knows no leader. */
+  get hasLeader(): boolean {
+    return this.#replicaDescription !== noLeaderCondition;
   }
 
   get partialFrameBytes(): number {
@@ -162,6 +179,8 @@ export class ReplicaConnection {
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
+    this.#isReplicaClosing = condition === closingCondition;
+    if (this.#isReplicaClosing) return;
     this.#replicaDescription = condition;
     this.#recordReplicaReached();
     this.#leaderAddress = address;
@@ -170,7 +189,7 @@ export class ReplicaConnection {
 
   #switchToLeader(nowMs: number): void {
     const leader = this.#leaderAddress;
-    if (this.#options.connectTo === 'any') return;
+    if (this.#options.connectTo === 'any' || this.#options.on.mustStay?.() === true) return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
     if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
@@ -205,7 +224,10 @@ export class ReplicaConnection {
     const { addresses, connector, group, timings } = this.#options;
     this.#address =
       this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
-    if (this.#redirectAddress === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    if (this.#redirectAddress === '') {
+      this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+      this.#knownMembers.onDial();
+    }
     this.#redirectAddress = '';
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
@@ -230,13 +252,17 @@ export class ReplicaConnection {
   }
 
   /**
-   * Starts the handshake, unless that would send the password unencrypted. This is checked both at
-   * dial time and now, because the connector's TLS settings may have changed in between.
+   * Starts the handshake, unless the server is not a member, or the password would travel
+   * unencrypted. The latter is checked both at dial time and now, because the connector's TLS
+   * settings may have changed in between.
    */
   #sendHello(wasSafeAtDial: boolean): void {
     const { auth, group } = this.#options;
     if (!wasSafeAtDial || !isSafeToDial(this.#address, this.#options))
       return this.#failLogin(exposedPasswordError(this.#address));
+    const serverIds = this.#connection?.memberIdsIn?.(group) ?? [];
+    const objection = this.#knownMembers.findObjection(serverIds);
+    if (objection) return this.disconnect(objection.text, { isRefusal: objection.isFinal });
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
     try {
@@ -251,11 +277,17 @@ export class ReplicaConnection {
   #onClosed(error: Error | undefined): void {
     const { clock, timings } = this.#options;
     const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
-    if (error === undefined) this.disconnect('the other side closed the connection');
+    const isReplicaGone = !this.#isReplicaClosing;
+    if (error === undefined)
+      this.disconnect('the other side closed the connection', { isReplicaGone });
     else {
       // Strip the address, because `AddressLog` already prefixes each reason with it.
       const reason = error.message.replace(`${this.#address}: `, '');
-      this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
+      this.disconnect(reason, {
+        error,
+        isRefusal: !this.#isUp && isOtherProtocol(error),
+        isReplicaGone,
+      });
     }
     if (wasStable) this.#dialAnother();
   }
@@ -277,6 +309,7 @@ export class ReplicaConnection {
     if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
     if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
       if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
+      if (message.members !== undefined) this.#knownMembers.onReported(message.members);
     }
     if (message.kind !== 'welcome') {
       if (!this.#isUp) throw frameError(`received ${message.kind} before a welcome`);
@@ -308,6 +341,7 @@ export class ReplicaConnection {
         { event: 'group-restored', previous, groupId },
         'moving to a group that was restored from a backup; it may lack recent commands',
       );
+      this.#knownMembers = new KnownMembers(this.#options.addresses.length);
     }
     this.#groupId = groupId;
     return true;
@@ -341,7 +375,10 @@ export class ReplicaConnection {
   }
 
   /** Closes the connection and schedules the next attempt, with backoff. */
-  disconnect(reason: string, { error = new Error(reason), isRefusal = false } = {}): void {
+  disconnect(
+    reason: string,
+    { error = new Error(reason), isRefusal = false, isReplicaGone = false } = {},
+  ): void {
     const { clock, on, random, timings } = this.#options;
     const nowMs = clock.nowMs();
     const wasUp = this.#isUp;
@@ -361,7 +398,7 @@ export class ReplicaConnection {
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
-    if (wasUp) on.down(reason);
+    if (wasUp) on.down(reason, isReplicaGone);
     if (haveAllRefused) on.refused();
   }
 }

@@ -5,6 +5,7 @@
  */
 export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/election-api.ts';
 export type { ElectionStatus } from './paxos/election/policy.ts';
+export type { Alarm } from './api/alarm.ts';
 export * from './api/api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export type {
@@ -68,6 +69,8 @@ export type {
 export type { Slot } from './paxos/slot.ts';
 export type { Role } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
+export type { Heap, HeapUsage } from './ports/heap.ts';
+export { processHeap, type ProcessLimits, readProcessLimits } from './system/process-heap.ts';
 export type { Logger } from './ports/logger.ts';
 export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';

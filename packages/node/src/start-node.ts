@@ -12,7 +12,13 @@ import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
 import { combineTlsControls, type Network, resolveNetwork } from './network.ts';
-import { checkNodeOptions, defaultGroup, resolveMachine, forwardedOptionsOf } from './options.ts';
+import {
+  checkNodeOptions,
+  defaultGroup,
+  resolveHeap,
+  resolveMachine,
+  forwardedOptionsOf,
+} from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
@@ -62,6 +68,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     group,
     self: id,
     stateMachine,
+    heap: resolveHeap(options),
     log,
     transport: network.transport,
     layers: [snapshots, membershipLayer],

@@ -22,11 +22,25 @@ export interface StatusRequestId {
   readonly sentAtWallMs: number;
 }
 
+/** The state of a replica's JavaScript heap after it executed `slot`. */
+export interface HeapReport {
+  readonly slot: Slot;
+  /** How far the heap may grow before commands must wait. */
+  readonly roomBytes: number;
+  /** True if the live objects exceed the limit, so that commands must be refused. */
+  readonly isFull: boolean;
+}
+
 export interface StatusRequest {
   readonly kind: 'status-request';
   readonly id: StatusRequestId;
   /** The requester already has the recipient's checksums up to this slot. 0 if it has none. */
   readonly checksumsThrough: Slot;
+  /**
+   * The requester's heap, if it watches it. This is part of the request, not of the reply, so that
+   * a replica can announce a change at once.
+   */
+  readonly heap?: HeapReport | undefined;
 }
 
 /** What a replica supports. It is fixed until the replica restarts. */
@@ -65,12 +79,21 @@ export interface StatusReply extends Capabilities {
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
   writeRequestId(request.id, out);
   out.u64(request.checksumsThrough);
+  out.u8(request.heap === undefined ? 0 : 1);
+  if (request.heap === undefined) return;
+  out.u64(request.heap.slot);
+  out.u64(request.heap.roomBytes);
+  out.u8(request.heap.isFull ? 1 : 0);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
   const [id, checksumsThrough] = [readRequestId(reader), reader.u64()];
+  const heap =
+    reader.u8() === 1
+      ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
+      : undefined;
   reader.skip(reader.remaining);
-  return { kind: 'status-request', id, checksumsThrough };
+  return { kind: 'status-request', id, checksumsThrough, heap };
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
@@ -119,7 +142,7 @@ const readElection = (reader: ByteReader): ElectionStatus => ({
   priority: reader.i16(),
   canLead: reader.u8() === 1,
   electionTimeoutMsMin: reader.u32(),
-  withholdsVotesFrom: Array.from({ length: reader.u16() }, () => reader.u16()),
+  withholdsVotesFrom: reader.list(reader.u16(), () => reader.u16()),
   leaderCookie: readCookie(reader),
 });
 
@@ -136,7 +159,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     firstSlot: reader.u64(),
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
-    layers: Array.from({ length: reader.u8() }, readName),
+    layers: reader.list(reader.u8(), readName),
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,

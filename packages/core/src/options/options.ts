@@ -1,4 +1,5 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
+import { findAddressProblem } from '../codec/membership-codec.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
@@ -97,6 +98,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   canLead: true,
   acceptLeader: true,
   isolation: true,
+  heap: true,
   logger: true,
   clock: true,
   random: true,
@@ -285,6 +287,8 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
     ) {
       throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
+    const problem = findAddressProblem(Object.entries(addresses));
+    if (problem !== undefined) throw new InvalidOptionError(option, `ID ${id} ${problem}`);
   }
 }
 
