@@ -24,6 +24,7 @@ import { BundleBudget, formatTooCostly } from './bundle-budget.ts';
 import {
   estimateCommand,
   estimateNextCommands,
+  estimateQueuedCommand,
   needsWorkEstimate,
   isFarFromMemoryLimit,
   isFastCommandById,
@@ -261,7 +262,7 @@ export class BundleExecutor {
       throw new CommandError('ERR Command not allowed inside a transaction');
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args)) return;
-    estimateCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
+    estimateQueuedCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
     this.#budget.checkNext(work, keyspace);
     this.#charge();
     const { allowance } = keyspace.scripts;
