@@ -1,8 +1,9 @@
 /** Measures the V8 heap of this thread, and finds out how far it can grow. */
 import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+// These are namespace imports, because other runtimes may lack some of the names.
+import * as v8 from 'node:v8';
 import * as vm from 'node:vm';
-import { resourceLimits } from 'node:worker_threads';
+import * as threads from 'node:worker_threads';
 import type { Heap, HeapUsage } from '../ports/heap.ts';
 
 const MiB = 1024 * 1024;
@@ -23,9 +24,12 @@ export function readProcessLimits(): ProcessLimits {
   // Command-line flags come last, because they override NODE_OPTIONS.
   const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
   // `--max-old-space-size` overrides a worker's own limit.
-  const workerMiB = resourceLimits.maxOldGenerationSizeMb;
+  const workerMiB = threads.resourceLimits.maxOldGenerationSizeMb;
   const workerFlag = workerMiB === undefined ? '' : `--max-old-space-size=${workerMiB} `;
-  const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, workerFlag + flags);
+  const heapBytes = oldGenerationBytesOf(
+    v8.getHeapStatistics().heap_size_limit,
+    workerFlag + flags,
+  );
   // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
   const containerBytes = process.constrainedMemory() || Infinity;
   return { heapBytes, systemBytes: Math.min(containerBytes, totalmem()) };
@@ -44,13 +48,16 @@ class ProcessHeap implements Heap {
 
   measure(): HeapUsage {
     let [oldBytes, youngBytes] = [0, 0];
-    for (const space of getHeapSpaceStatistics()) {
+    for (const space of v8.getHeapSpaceStatistics()) {
       if (space.space_name.startsWith('new_')) youngBytes += space.space_used_size;
       else oldBytes += space.space_used_size;
     }
     // Buffers are outside the heap, so only the system's memory limits them. If a larger share of
     // that memory is in use than of the heap, report the larger share.
-    const externalBytes = Math.max(0, getHeapStatistics().external_memory - uncountedExternalBytes);
+    const externalBytes = Math.max(
+      0,
+      v8.getHeapStatistics().external_memory - uncountedExternalBytes,
+    );
     const systemShare = (oldBytes + externalBytes) / this.#systemBytes;
     return { oldBytes: Math.max(oldBytes, Math.floor(systemShare * this.sizeBytes)), youngBytes };
   }
