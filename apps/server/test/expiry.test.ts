@@ -137,7 +137,8 @@ test('setting time back revives no key, even one that has expired but is not yet
   const database = new Database();
   const nowMs = database.replica.timeMs;
   const keys = Array.from({ length: 20_001 }, (_, i) => `key-${i}`);
-  database.replica.executeNow(bundleOf(...keys.map((key) => `SET ${key} 1 PX 100`)));
+  for (let i = 0; i < keys.length; i += 4_000)
+    database.runBundle(...keys.slice(i, i + 4_000).map((key) => `SET ${key} 1 PX 100`));
   // The reset is the first that the state machine sees of the later time.
   database.replica.timeMs += yearMs;
   database.replica.setTimeBack(nowMs);
