@@ -49,6 +49,8 @@ import { checkSynchronous } from './synchronous.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
+/** Decoding a larger command can take as long as a heartbeat interval. */
+const slowCommandBytes = 128 * 1024;
 const callFailed = Symbol('call failed');
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;
@@ -219,6 +221,7 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
+    if (batch.end(i) - batch.start(i) > slowCommandBytes) batch.warnOfSlowExecution?.();
     let decoded: Invocation | CoalescedCalls;
     try {
       decoded = this.codec.decodeCallOrMulticall(batch.bytes, batch.start(i), batch.end(i));
