@@ -1,7 +1,7 @@
 /** Key expiry in the state machine. */
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { bundleOf, Database } from './database.ts';
+import { Database } from './database.ts';
 import { respError } from './resp-reader.ts';
 
 test('keys expire by replicated time, not by the local clock', () => {

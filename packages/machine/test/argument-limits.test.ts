@@ -6,7 +6,7 @@ import { packTokens, tags } from '../src/values/tokens.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 import { collidingKeys, encodeCall, worstRefused } from './values/worst-arguments.ts';
 
-const row = z.object(Object.fromEntries([...'abcdefghij'].map((name) => [name, z.string()])));
+const row = z.object(Object.fromEntries('abcdefghij'.split('').map((name) => [name, z.string()])));
 const endless = {
   '~standard': {
     validate(value: unknown) {
@@ -21,17 +21,15 @@ const definition = defineMachine({
   schemas: { rows: z.array(row), endless },
   roles: { take: 'admin' },
   commands: {
-    take: (state, _: unknown) => (state.calls += 1),
+    take: (state, value: unknown) => (state.calls += Number(value !== undefined)),
     rows: (_, rows) => rows.length,
     endless: () => 0,
   },
   queries: { echo: (_, value: unknown) => value },
 });
-const { codec, commandRole, query } = ((machine) => ({
-  codec: machine.codec,
-  commandRole: machine.commandRole,
-  query: (bytes: Uint8Array) => machine.query?.(bytes),
-}))(definition.create({ checks: false }));
+const machine = definition.create({ checks: false });
+const { codec } = machine;
+const query = (bytes: Uint8Array) => machine.query?.(bytes);
 const validate = (bytes: Uint8Array) => codec.validateCommand?.(bytes);
 const encode = (args: unknown, name = 'take'): Uint8Array => codec.encodeCommand({ name, args });
 const roundTrip = (args: unknown): unknown => codec.decodeCommand?.(encode(args)).args;
@@ -132,7 +130,7 @@ test.each([
 
 test('the name and the role of a call are known without decoding its argument', () => {
   const withGarbage = (name: string) => Uint8Array.of(...packTokens([name, 0]).slice(0, -1), 0xc1);
-  expect(commandRole?.(withGarbage('take'))).toBe('admin');
+  expect(machine.commandRole?.(withGarbage('take'))).toBe('admin');
   const unknown = errorWith('RSL_VERSION_NOT_ACTIVE', 'named other');
   expect(() => validate(withGarbage('other'))).toThrow(unknown);
   expect(() => query(withGarbage('other'))).toThrow(unknown);

@@ -2,7 +2,7 @@
 import { defineMachine, startNode } from '@rsl/node';
 import { z } from 'zod';
 
-const row = z.object(Object.fromEntries([...'abcdefghij'].map((name) => [name, z.string()])));
+const row = z.object(Object.fromEntries('abcdefghij'.split('').map((name) => [name, z.string()])));
 
 const machine = defineMachine({
   state: () => ({ calls: 0 }),
@@ -12,13 +12,13 @@ const machine = defineMachine({
     takeRecords: z.array(z.record(z.string(), z.number())),
   },
   commands: {
-    take: (state, _: unknown) => (state.calls += 1),
+    take: (state) => (state.calls += 1),
     takeAny: (state) => (state.calls += 1),
     takeRows: (state) => (state.calls += 1),
     takeRecords: (state) => (state.calls += 1),
   },
   queries: {
-    take: (state, _: unknown) => state.calls,
+    take: (state) => state.calls,
     /** Stands for a query that scans a large state. */
     scan() {
       let sum = 0;

@@ -107,7 +107,12 @@ const request = (
 const repeat = (length: number, item: unknown[]) => () =>
   container(tags.array, Array<unknown[]>(length).fill(item));
 const emptyObject = [null, tags.object, 0];
-const validRow = [null, tags.object, 20, ...[...'abcdefghij'].flatMap((name) => [name, 'text'])];
+const validRow = [
+  null,
+  tags.object,
+  20,
+  ...'abcdefghij'.split('').flatMap((name) => [name, 'text']),
+];
 const withIndexes = (...names: number[]): unknown[] =>
   container(
     tags.object,
