@@ -7,7 +7,7 @@ import { hasRole } from '@rsl/core/protocol';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { execCommandId, narrowToNextCommand } from './framing.ts';
+import { execCommandId, narrowToNextCommand, skipWatchedKeys } from './framing.ts';
 
 /**
  * A bundle executes without yielding. Its size alone does not limit that time enough, because a
@@ -34,9 +34,9 @@ export function findBundleExcess(commandCount: number, argumentCount: number): s
   );
 }
 
-/** True for reads, and for `pure` commands such as PING, which use no state at all. */
+/** True for the commands that a query may contain. A query cannot obtain the current time. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
-  kind === 'read' || kind === 'pure';
+  kind === 'read' || kind === 'read-script' || kind === 'pure';
 
 export interface BundleSummary {
   /** The highest application version that a command needs. Undefined if a command is unknown. */
@@ -87,11 +87,7 @@ function inspectNext(cursor: Cursor, summary: BundleSummary, isInTransaction: bo
 }
 
 function inspectTransaction(cursor: Cursor, summary: BundleSummary): void {
-  for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys--) {
-    cursor.skip(cursor.readVarint()); // The key.
-    cursor.readVarint(); // Its version.
-    summary.argumentCount++;
-  }
+  summary.argumentCount += skipWatchedKeys(cursor);
   for (let commands = cursor.readVarint(); commands > 0; commands--) {
     inspectNext(cursor, summary, /* isInTransaction */ true);
   }

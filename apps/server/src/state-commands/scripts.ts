@@ -7,15 +7,11 @@ import { parseInteger } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { scriptLimits } from '../state/scripts/script-state.ts';
 import { CommandError, LimitError, findSubcommandError, type StateCommand } from './command.ts';
-import { checkScript, runScript } from './scripts/run-script.ts';
+import { checkScript, checkStepsLeft, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
 const noFixedKeyPositions = [0, 0, 0] as const;
 
-/**
- * Even a read-only script is a `write`, because it changes replicated state: the script cache, and
- * the budget that limits how much work scripts may do.
- */
 const defaults = {
   kind: 'write',
   version: 1,
@@ -23,7 +19,7 @@ const defaults = {
   group: 'scripting',
 } as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
-const sha1HexLength = 40;
+export const sha1HexLength = 40;
 const noScript = 'NOSCRIPT No matching script. Please use EVAL.';
 
 const evalVariants = [
@@ -92,13 +88,14 @@ function createEval(
   return {
     ...defaults,
     ...variant,
+    kind: isReadOnly ? 'read-script' : 'write',
     arity: -3,
     flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
-    role: isReadOnly ? 'read-only' : 'read-write',
     differenceFromRedis:
       'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
     estimate: 'argument-size-only', // A script is charged while it runs.
     execute(keyspace, args, reply) {
+      checkStepsLeft(keyspace);
       const sha = shaOf(args);
       if (sha.length !== sha1HexLength) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
@@ -152,6 +149,7 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 function loadScript(keyspace: Keyspace, args: Args): string {
+  checkStepsLeft(keyspace);
   const [sha, source] = [sha1OfArg(args, 1), args.text(1)];
   checkScript(keyspace, source);
   if (keyspace.scripts.load(sha, source)) return sha;

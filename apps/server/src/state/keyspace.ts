@@ -123,7 +123,7 @@ export class Keyspace {
     this.#bytesMaxWithUndoLog =
       Math.max(usedBytes, memoryLimits.hardLimitBytes) + memoryLimits.undoLogBytes;
     undoLog.begin();
-    scripts.meter.begin();
+    scripts.allowance.begin();
     try {
       run();
       undoLog.commit();

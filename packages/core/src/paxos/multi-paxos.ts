@@ -127,6 +127,7 @@ export class MultiPaxos implements Protocol {
         ? proposer.nextHeartbeatMs
         : this.#electionHold.firstCheckAtMs,
       followers: proposer.followers,
+      createDecisionNotice: proposer.createDecisionNotice,
     };
   }
 
@@ -159,6 +160,8 @@ export class MultiPaxos implements Protocol {
       case 'executed':
         this.#executionGrace.onExecuted(this.#settings.timings.electionTimeoutMsMin, nowMs);
         return this.executor.onExecuted(input.through);
+      case 'slow-execution':
+        return this.#onSlowExecution(input.tookMs, nowMs);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
       case 'log-stall':
@@ -182,9 +185,7 @@ export class MultiPaxos implements Protocol {
       case 'closing':
         return void (this.willingness.isClosing = true);
       case 'connection':
-        if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
-        else this.proposer.progressOf(input.peer)?.onReconnected();
-        return this.#transfer.onConnection(input.peer, input.up, nowMs);
+        return this.#onConnection(input, nowMs);
       case 'loading':
         // While it loads a snapshot, the replica neither executes nor leads.
         this.executor.isPaused = input.isLoading;
@@ -203,6 +204,12 @@ export class MultiPaxos implements Protocol {
       default:
         return unreachable(input);
     }
+  }
+
+  #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
+    if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
+    else this.proposer.progressOf(input.peer)?.onReconnected();
+    this.#transfer.onConnection(input.peer, input.up, nowMs);
   }
 
   #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
@@ -283,6 +290,14 @@ export class MultiPaxos implements Protocol {
     const isProgressing = this.proposer.resend1a(this.#out);
     if (!isProgressing) return this.#startPreVote(nowMs);
     this.#extendCampaign(nowMs);
+  }
+
+  /** The other replicas are executing the same slots, and may take longer, so wait for them. */
+  #onSlowExecution(tookMs: number, nowMs: number): void {
+    const { electionTimeoutMsMin, heartbeatMs } = this.#settings.timings;
+    if (tookMs < heartbeatMs) return;
+    const graceMs = this.#executionGrace.onSlowExecution(tookMs, electionTimeoutMsMin, nowMs);
+    this.election.hold(graceMs, nowMs);
   }
 
   #extendCampaign(nowMs: number): void {
