@@ -165,7 +165,7 @@ export class KeyValueMachine implements StateMachine {
     cursor: Cursor,
     reply: ReplySink,
     conditions: ReadConditions,
-  ): Pick<UnloggedRead, 'scriptSteps' | 'unmetCondition'> {
+  ): Pick<UnloggedRead, 'steps' | 'unmetCondition'> {
     const read = this.#read.reset(conditions);
     const { offset } = cursor;
     const replyStart = reply.length;

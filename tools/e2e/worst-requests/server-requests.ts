@@ -105,6 +105,7 @@ const parsing: readonly Row[] = [
   ['a pipeline of invalid timeouts', line('BLPOP k -1e4900', 10_000)],
   ['a pipeline of failing writes', line('INCR k', 100_000), list(10_000)],
   ['a pipeline of failing reads', text(() => `READONLY\n${'ZCOUNT k 0x1 a\n'.repeat(50_000)}`)],
+  ['a pipeline of ranges', line('ZLEXCOUNT k [a [b', 50_000), sortedSet(200_000)],
   ['a transaction of failing writes', transaction('INCR k', queuedMax), list(10_000)],
   ['a transaction of failing estimates', transaction('ZPOPMIN k', 5_990), list(10_000)],
   ['a transaction of ranges', transaction('ZRANGEBYLEX k [b [a', 6_000), sortedSet(200_000)],

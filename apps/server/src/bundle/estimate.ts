@@ -17,12 +17,11 @@ const hasFlagById = (flag: string): readonly boolean[] =>
 
 /** Whether each command may increase memory use (Redis's `denyoom` flag), by command ID. */
 const canGrowById = hasFlagById('denyoom');
-/**
- * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is not treated as fast,
- * because it formats a score for each argument, which takes much longer than reading the argument.
- */
+/** Redis calls these fast, but they format or search far longer than they read their arguments. */
+const slowCommandNames = ['zmscore', 'zcount', 'zlexcount'];
+/** Whether each command has Redis's `fast` flag and is really fast, by command ID. */
 export const isFastCommandById = hasFlagById('fast').map(
-  (isFast, id) => isFast && stateCommandById[id]?.name !== 'zmscore',
+  (isFast, id) => isFast && !slowCommandNames.includes(stateCommandById[id]?.name ?? ''),
 );
 
 const scratchArgs = new Args();

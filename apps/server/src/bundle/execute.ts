@@ -187,6 +187,8 @@ export class BundleExecutor {
    */
   #replyWithError(error: unknown, offset: number): void {
     const reply = this.#reply;
+    const { unloggedRead } = this.keyspace.scripts;
+    if (unloggedRead !== undefined) unloggedRead.errorCount++;
     const errors = this.#isSkippableRead ? undefined : this.#results;
     if (error instanceof CommandError || error instanceof MalformedError) {
       const { message } = error;

@@ -520,11 +520,12 @@ export class Pipeline implements ResultListener {
     reply.version = run.bundle.version;
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
-      const steps = this.#machine.estimateRead(cursor);
-      if (!allowance.tryCharge(steps)) return this.#deferReads(run);
+      const estimate = this.#machine.estimateRead(cursor);
+      if (!allowance.tryCharge(estimate)) return this.#deferReads(run);
       const replyStart = reply.length;
-      const { scriptSteps, unmetCondition } = this.#machine.read(cursor, reply, conditions);
-      allowance.chargeResult(reply.length - replyStart, scriptSteps);
+      const { steps, unmetCondition } = this.#machine.read(cursor, reply, conditions);
+      const extraSteps = Math.max(0, steps - estimate);
+      allowance.chargeResult(cursor.offset - run.offset, reply.length - replyStart, extraSteps);
       if (reply.overflowed) return this.#callbacks.onReplyOverflow();
       if (unmetCondition === 'allowsCostlyScripts') return this.#deferReads(run);
       if (unmetCondition === 'hasCurrentTime') return this.#refreshTime(run);

@@ -15,6 +15,10 @@ const cheapStepsMax = 256;
 const longTurnMs = 20;
 const pauseMsMax = 1_000;
 
+/** A request costs more per byte than a reply, because it can name a key in every two bytes. */
+const stepsOfBytes = (requestBytes: number, replyBytes: number): number =>
+  requestBytes / 4 + replyBytes / bytesPerStep;
+
 export interface ReadAllowance {
   /**
    * A script's cost cannot be estimated, so only the queue may run costly scripts. It runs one per
@@ -23,8 +27,11 @@ export interface ReadAllowance {
   readonly allowsCostlyScripts: boolean;
   /** Charges for a read with an estimated cost of `steps`, or returns false if it must wait. */
   tryCharge(steps: number): boolean;
-  /** Charges for the work that is known only after a read. */
-  chargeResult(replyBytes: number, scriptSteps: number): void;
+  /**
+   * Charges for the work that is known only after a read. `extraSteps` is the work beyond the
+   * estimate, which covers neither scripts nor errors, and stops before matching a pattern.
+   */
+  chargeResult(requestBytes: number, replyBytes: number, extraSteps: number): void;
 }
 
 /** The allowance for queued reads in one turn. Accepts reads of any cost until it is used up. */
@@ -38,8 +45,8 @@ class QueuedReadAllowance implements ReadAllowance {
     return true;
   }
 
-  chargeResult(replyBytes: number, scriptSteps: number): void {
-    this.spentSteps += replyBytes / bytesPerStep + scriptSteps;
+  chargeResult(requestBytes: number, replyBytes: number, extraSteps: number): void {
+    this.spentSteps += stepsOfBytes(requestBytes, replyBytes) + extraSteps;
   }
 }
 
@@ -61,8 +68,8 @@ class ReadScheduler implements ReadAllowance {
     return fits;
   }
 
-  chargeResult(replyBytes: number, scriptSteps: number): void {
-    this.#spend(replyBytes / bytesPerStep + scriptSteps);
+  chargeResult(requestBytes: number, replyBytes: number, extraSteps: number): void {
+    this.#spend(stepsOfBytes(requestBytes, replyBytes) + extraSteps);
   }
 
   /** Calls `resume` in a later turn, in FIFO order. `resume` must resolve after doing its reads. */

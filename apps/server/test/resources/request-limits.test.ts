@@ -107,6 +107,26 @@ test('a long pipeline of commands that need no replica lets the event loop turn'
   expect(inTurnMax).toBeLessThanOrEqual(512);
 });
 
+test.each([
+  ['match a slow pattern', `KEYS *${'a'.repeat(10)}b`, 6, 2],
+  ['fail', 'LLEN aaa', 4_000, 2_000],
+])('reads that %s are spread over turns of the event loop', async (_, line, count, perTurnMax) => {
+  const client = await connect();
+  await client.call('MSET', 'a'.repeat(100_000), '', 'aaa', '');
+  const command = stateCommandNamed(line.slice(0, 4));
+  const execute = command.execute.bind(command);
+  let [inTurn, inTurnMax] = [0, 0];
+  const spy = vi.spyOn(command, 'execute').mockImplementation((...args) => {
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    inTurnMax = Math.max(inTurnMax, inTurn);
+    execute(...args);
+  });
+  onTestFinished(() => spy.mockRestore());
+  client.send(`${line}\n`.repeat(count));
+  expect(await client.replies(count)).toHaveLength(count);
+  expect(inTurnMax).toBeLessThanOrEqual(perTurnMax);
+});
+
 test('CONFIG GET refuses patterns that would take long to match', async () => {
   const client = await connect();
   expect(await client.call('CONFIG', 'GET', `*[${'0'.repeat(20_000)}]`)).toEqual(

@@ -11,6 +11,8 @@ import { type ScriptAllowance, scriptWorkLimits } from './script-meter.ts';
  */
 export const unloggedScriptStepsMax = 1_000_000;
 
+const stepsPerError = 100;
+
 /** What the caller provides. A read that needs more has no effect, and can be repeated. */
 export interface ReadConditions {
   /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
@@ -27,10 +29,17 @@ export class UnloggedRead implements ScriptAllowance {
   unmetCondition: keyof ReadConditions | undefined;
   /** The steps that the read's scripts have taken. */
   scriptSteps = 0;
+  /** The number of the read's commands that have failed. */
+  errorCount = 0;
   isThrottled = false;
   #conditions: ReadConditions = { hasCurrentTime: false, allowsCostlyScripts: false };
   /** The part of `stepsMax` that the current script or transaction has not used. */
   #stepsLeft = 0;
+
+  /** All work so far, including that of errors, which `workMeter` does not limit. */
+  get steps(): number {
+    return this.workMeter.steps + stepsPerError * this.errorCount;
+  }
 
   get stepsLeft(): number {
     const { allowsCostlyScripts } = this.#conditions;
@@ -45,7 +54,7 @@ export class UnloggedRead implements ScriptAllowance {
   reset(conditions: ReadConditions): this {
     this.#conditions = conditions;
     this.unmetCondition = undefined;
-    this.scriptSteps = 0;
+    this.scriptSteps = this.errorCount = 0;
     return this;
   }
 
