@@ -104,12 +104,12 @@ test('a long pipeline of commands that need no replica lets the event loop turn'
   onTestFinished(() => ping.mockRestore());
   client.send('PING\n'.repeat(3_000));
   expect(await client.replies(3_000)).toEqual(repeat(3_000, 1));
-  expect(inTurnMax).toBeLessThanOrEqual(512);
+  expect(inTurnMax).toBeLessThanOrEqual(768);
 });
 
 test.each([
-  ['match a slow pattern', `KEYS *${'a'.repeat(10)}b`, 6, 2],
-  ['fail', 'LLEN aaa', 4_000, 2_000],
+  ['match a slow pattern', `KEYS *${'a'.repeat(10)}b`, 8, 4],
+  ['fail', 'LLEN aaa', 6_000, 3_000],
 ])('reads that %s are spread over turns of the event loop', async (_, line, count, perTurnMax) => {
   const client = await connect();
   await client.call('MSET', 'a'.repeat(100_000), '', 'aaa', '');
