@@ -27,6 +27,8 @@ export interface ClientConnectionOwner {
   onClientConnected(client: TcpClientConnection): void;
   /** Called when the replica starts to wait for a client's login, and again after the login. */
   onLoginStateChange?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
+  /** Called for each frame from a client that has not logged in. The first holds its password. */
+  onLoginAttempt?(connection: Connection<ClientHello>): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
@@ -102,6 +104,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     return this.#phase === 'open' && this.#queue?.send(parts) === true;
   }
 
+  memberIdsIn(group: string): readonly number[] {
+    return this.#connection?.security?.memberIdsIn(group) ?? [];
+  }
+
   get queuedBytes(): number {
     return this.#phase === 'open' ? (this.#queue?.queuedBytes ?? 0) : 0;
   }
@@ -172,6 +178,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   }
 
   onFrame(frame: Uint8Array): void {
+    if (this.#isAwaitingLogin && this.#connection) this.#owner.onLoginAttempt?.(this.#connection);
     try {
       this.#events?.frame(frame);
     } catch (error) {
