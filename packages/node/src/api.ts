@@ -8,6 +8,7 @@ import type {
   ExecutedSlot,
   ExecutedStreamOptions,
   Factory,
+  Heap,
   Replica,
   ReplicaEvents,
   ReplicaId,
@@ -53,7 +54,7 @@ export type CommandResultOf<M> = M extends Machine
 /** The options that `startNode` passes to `startReplica` as they are. */
 export type SharedReplicaOptions = Omit<
   ReplicaOptions<unknown, unknown>,
-  'group' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
+  'group' | 'heap' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
 >;
 
 /** The options of `snapshots()` from @rsl/snapshot, except that `store` is optional. */
@@ -136,6 +137,12 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * environment variables, arguments, keys or application data.
    */
   readonly reports?: ReportOptions | false;
+  /**
+   * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's
+   * heap, unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine
+   * bounds its own size, or pass a `Heap` to simulate one. See docs/guide/large-state.md.
+   */
+  readonly heap?: Heap | false;
 }
 
 /**
