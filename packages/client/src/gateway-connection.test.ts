@@ -530,3 +530,35 @@ test('refuses a frame with more commands than a session may have in flight', () 
   handshake();
   expect(() => receive(commands(1, ...Array<string>(4_097).fill('')))).toThrow(/4097 commands/);
 });
+
+test('a connection with many waiting queries delays another by one turn at most', async () => {
+  const shared = createShared();
+  const [greedy, other] = [
+    createFixture(999, undefined, shared),
+    createFixture(999, undefined, shared),
+  ];
+  for (const { handshake } of [greedy, other]) handshake();
+  greedy.state.callMs = other.state.callMs = 10;
+  for (let number = 1; number <= 100; number += 1) greedy.receive(queries(number, 1));
+  await settle();
+  other.receive(commands(1, 'a'));
+  while (other.proposed.length === 0 && shared.deferred.length > 0) {
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+  }
+  expect([other.proposed.length, greedy.state.queryCount]).toEqual([1, 2]);
+});
+
+test('validates at most 256 commands at once, and lets none overtake a refused part', () => {
+  const { handshake, proposed, receive, sent, state } = createFixture(9_999);
+  handshake();
+  receive(commands(1, ...Array<string>(600).fill('')));
+  expect(proposed.map(({ commands: part }) => part.length)).toEqual([256, 256, 88]);
+  // There is room again after the first refusal.
+  const overloaded = new OverloadedError('pendingCommandsMax', 'full');
+  const get = () => (sent.at(-1)?.kind === 'failed' ? undefined : overloaded);
+  Object.defineProperty(state, 'proposeError', { get });
+  receive(commands(601, ...Array<string>(600).fill('')));
+  expect(proposed).toHaveLength(3);
+  expect(sent.filter(({ kind }) => kind === 'failed')).toHaveLength(600);
+});

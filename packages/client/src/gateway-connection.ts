@@ -70,8 +70,9 @@ const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
 /** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
-/** Commands are validated in parts of about this size, between which the work can pause. */
-const validatedPartBytes = 8 * 1024;
+/** Commands are validated in parts of at most this size, between which the work can pause. */
+const partBytesMax = 8 * 1024;
+const partCommandsMax = 256;
 /** A hello has no request number, so the reply to a failed login uses this one. */
 const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
@@ -108,6 +109,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   #messageBytes = 0;
   /** The resume callbacks of query requests that are waiting for `#unsent` to empty. */
   #waitingQueries: (() => void)[] = [];
+  #lastTurn = Promise.resolve();
   /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
 
@@ -375,9 +377,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   #proposePart(commands: SubBatch, from: number, timeoutMs: number, principal: Principal): number {
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as NonNullable<typeof header.session>;
-    const endMax = (offsets[from] as number) + validatedPartBytes;
+    const endMax = (offsets[from] as number) + partBytesMax;
     let to = from + 1;
-    while (to < header.count && (offsets[to + 1] as number) <= endMax) to += 1;
+    const toMax = Math.min(header.count, from + partCommandsMax);
+    while (to < toMax && (offsets[to + 1] as number) <= endMax) to += 1;
     this.#updatePending(to - from);
     const firstSequence = session.firstSequence + from;
     const range = {
@@ -386,12 +389,16 @@ export class GatewayConnection implements ClientConnectionEvents {
       acknowledged: session.acknowledged,
       isExclusive: header.placement === 'exclusive',
     };
+    let overload: unknown;
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),
       resultRange: (i: number, result: Uint8Array, start: number, end: number) =>
         this.#onResult(session, firstSequence + i, result, start, end),
-      error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
+      error: (i: number, error: unknown) => {
+        if (isRslError(error, 'RSL_OVERLOADED')) overload = error;
+        this.#onFailed(session, firstSequence + i, error);
+      },
     };
     try {
       this.#checkSession(range.session, principal);
@@ -401,7 +408,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }
-    return to;
+    if (overload === undefined) return to;
+    // The client will resend this part. Refuse the later ones too, or they would overtake it.
+    this.#updatePending(header.count - to);
+    for (let i = to; i < header.count; i += 1) results.error(i - from, overload);
+    return header.count;
   }
 
   #onResult(
@@ -494,7 +505,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     // response, and unsent responses would pile up in memory.
     for (let hasTurn = false; this.#unsent.length > 0 || (share.mustWait && !hasTurn); ) {
       hasTurn = this.#unsent.length === 0;
-      if (hasTurn) await share.turn();
+      if (hasTurn) await this.#queueForTurn();
       else await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
       // This throws if the replica has diverged or stopped during the wait.
       await replica.barrier('local', barrierOptions);
@@ -508,6 +519,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     const slot = replica.executedThrough;
     this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
     this.#account.update();
+  }
+
+  /** Lets only one query request at a time wait for the listener, so that connections alternate. */
+  #queueForTurn(): Promise<void> {
+    const { share } = this.#context;
+    this.#lastTurn = this.#lastTurn.then(() => (this.#isClosed ? undefined : share.turn()));
+    return this.#lastTurn;
   }
 
   /** Resumes the oldest waiting query request. When that request completes, it resumes the next. */

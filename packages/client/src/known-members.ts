@@ -43,7 +43,7 @@ export class KnownMembers {
     const text =
       `has the certificate of member ${ids.join(' and ')}, but configuration ` +
       `${latest.configuration} has only the members ${latest.ids.join(', ')}`;
-    const advice = '. If that member has been added again, create a new client';
+    const advice = '. If it was added again or restored from a backup, create a new client';
     return { text: isFinal ? text + advice : text, isFinal };
   }
 }

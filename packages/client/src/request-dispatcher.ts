@@ -239,7 +239,7 @@ export class RequestDispatcher<C, R> {
   }
 
   #onUp(welcome: Welcome): void {
-    // The replica accepts all commands of a frame or none, so a frame must fit into its queue.
+    // The replica refuses commands that do not fit into its queue, so a frame must fit.
     this.#frameBytesMax = Math.min(
       this.#options.limits.frameCommandBytesMax,
       welcome.pendingBytesMax,

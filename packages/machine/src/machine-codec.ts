@@ -21,12 +21,7 @@ import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type HandlerTable } from './handler-table.ts';
-import {
-  applySchema,
-  applySchemaInTime,
-  untimedSchemaTokensMax,
-  validateArgument,
-} from './schemas.ts';
+import { applySchemaWithinLimits, validateArgument } from './schemas.ts';
 
 export type { Invocation };
 
@@ -69,9 +64,9 @@ function unpackCall(bytes: Uint8Array, start: number, end: number): unknown[] {
   return unpackTokens(bytes, start, end);
 }
 
-function orUnreadable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T {
+function orUnreadable<T>(decode: () => T): T {
   try {
-    return decode(bytes);
+    return decode();
   } catch (cause) {
     throw commandUnreadableError(cause);
   }
@@ -107,13 +102,13 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /** Validates a remote client's command, and returns the bytes to propose. */
   validateCommand(bytes: Uint8Array): Uint8Array {
-    const name = orUnreadable(callNameOf, bytes);
+    const name = orUnreadable(() => callNameOf(bytes));
     const handler = this.#commands?.get(name);
-    const { args } = orUnreadable((call) => this.decodeCommand(call), bytes);
+    const tokens = orUnreadable(() => unpackCall(bytes, 0, bytes.length));
+    const { args } = orUnreadable(() => this.#readCall(tokens));
     if (handler !== undefined) checkArgument(handler, args);
     if (handler?.schema === undefined) return bytes;
-    const isLarge = tokenCountAt(bytes, 0) > untimedSchemaTokensMax;
-    const validArgs = isLarge ? applySchemaInTime(handler, args) : applySchema(handler, args);
+    const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);
     return packTokens(this.tokenizeCall(name, validArgs));
   }
 

@@ -1,7 +1,9 @@
 /** Validates the argument of a command with its schema, before the command enters the log. */
 import { type Context, createContext, Script } from 'node:vm';
 import { InvalidOptionError, RslError } from '@rsl/core';
+import { ClassTable } from './values/class-table.ts';
 import { propertyPath } from './values/contents.ts';
+import { readValue } from './values/value-codec.ts';
 import { checkArgument, type Handler } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
 
@@ -14,7 +16,7 @@ export function validateArgument(handler: Handler, args: unknown): unknown {
 const shownIssuesMax = 5;
 
 /** Returns the schema's output. Throws RSL_INVALID_ARGUMENT. */
-export function applySchema({ name, schema }: Handler, args: unknown): unknown {
+function applySchema({ name, schema }: Handler, args: unknown): unknown {
   let result;
   try {
     result = schema?.['~standard'].validate(args) ?? { value: args };
@@ -41,21 +43,46 @@ export function applySchema({ name, schema }: Handler, args: unknown): unknown {
   throw new RslError('RSL_INVALID_ARGUMENT', `invalid argument for ${name}: ${issues.join('; ')}`);
 }
 
-/** An argument of up to this many tokens cannot have enough invalid parts to need a time limit. */
-export const untimedSchemaTokensMax = 1_024;
-/** Several times what zod needs for the largest valid argument. */
+/**
+ * Like `applySchema`, for an untrusted argument that was decoded from the call `tokens`. Throws
+ * RSL_COMMAND_TOO_LARGE if the schema would be too expensive. A schema reports every problem that
+ * it finds, and Standard Schema has no way to stop at the first. For 300 KB of empty objects, zod
+ * needs 500 MB to list the ten fields that each one lacks.
+ */
+export function applySchemaWithinLimits(
+  handler: Handler,
+  args: unknown,
+  tokens: readonly unknown[],
+  classes: ClassTable,
+): unknown {
+  const apply = tokens.length > untimedTokensMax ? applySchemaInTime : applySchema;
+  let binaryBytes = 0;
+  for (const token of tokens) if (token instanceof Uint8Array) binaryBytes += token.length;
+  if (binaryBytes > listedElementsMax) {
+    const standIns = new BinaryStandIns(classes);
+    try {
+      apply(handler, readValue(tokens, 1, standIns, /* isArgument */ true));
+    } catch {
+      // The schema may have recognized a stand-in. Its verdict on the real argument follows.
+    }
+    if (standIns.listedElements > listedElementsMax)
+      throw tooExpensiveError(handler, 'would check each byte of binary data as a property');
+  }
+  return apply(handler, args);
+}
+
+/** The schema of an argument with up to this many tokens runs without a time limit. */
+const untimedTokensMax = 1_024;
+/** About three times what zod needs for the largest valid array of records. */
 const schemaTimeoutMs = 100;
 /** A pause of the process or of the garbage collector can use up one attempt. */
 const schemaAttempts = 2;
+/** How many elements of binary values a schema may list, as it does if it expects an object. */
+const listedElementsMax = 8_192;
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;
 
-/**
- * Like `applySchema`, but interrupts a schema that takes too long. A schema reports every problem
- * that it finds, and Standard Schema has no way to stop at the first. For 300 KB of empty objects,
- * zod needs 500 MB to list the ten fields that each one lacks.
- */
-export function applySchemaInTime(handler: Handler, args: unknown): unknown {
+function applySchemaInTime(handler: Handler, args: unknown): unknown {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
   context['run'] = () => applySchema(handler, args);
   try {
@@ -69,9 +96,43 @@ export function applySchemaInTime(handler: Handler, args: unknown): unknown {
   } finally {
     context['run'] = undefined;
   }
-  throw new RslError(
-    'RSL_INVALID_ARGUMENT',
-    `the schema of ${handler.name} did not finish within ${schemaTimeoutMs} ms, so the argument ` +
-      'is too large or has too many invalid parts; split the call',
-  );
+  throw tooExpensiveError(handler, `did not finish within ${schemaTimeoutMs} ms`);
 }
+
+/**
+ * Decodes each binary value as a proxy that counts its elements instead of listing them. A time
+ * limit would not help, because V8 cannot be interrupted while it lists a million keys.
+ */
+class BinaryStandIns extends ClassTable {
+  listedElements = 0;
+  readonly #classes: ClassTable;
+
+  constructor(classes: ClassTable) {
+    super();
+    this.#classes = classes;
+  }
+
+  override instantiate(name: string): object {
+    return this.#classes.instantiate(name);
+  }
+
+  override adaptBinary(binary: object): object {
+    // With `binary` as its target, the proxy would list the elements to check the trap's result.
+    return new Proxy(Object.create(Object.getPrototypeOf(binary) as object) as object, {
+      get(_, key) {
+        const value: unknown = Reflect.get(binary, key);
+        return typeof value === 'function' && key !== 'constructor' ? value.bind(binary) : value;
+      },
+      ownKeys: () => {
+        this.listedElements += (binary as Partial<Uint8Array>).length ?? 0;
+        return [];
+      },
+    });
+  }
+}
+
+const tooExpensiveError = ({ name }: Handler, problem: string): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    `the schema of ${name} ${problem}; check the argument's type, or split the call`,
+  );

@@ -7,6 +7,7 @@ import { errorWith, MachineGroup, Solo } from './fixture.ts';
 import { collidingKeys, encodeCall, worstRefused } from './values/worst-arguments.ts';
 
 const row = z.object(Object.fromEntries('abcdefghij'.split('').map((name) => [name, z.string()])));
+const blob = z.object({ data: z.instanceof(Buffer).refine((data) => ArrayBuffer.isView(data)) });
 const endless = {
   '~standard': {
     validate(value: unknown) {
@@ -18,12 +19,14 @@ const endless = {
 
 const definition = defineMachine({
   state: () => ({ calls: 0 }),
-  schemas: { rows: z.array(row), endless },
+  schemas: { rows: z.array(row), endless, strict: z.strictObject({}), blob },
   roles: { take: 'admin' },
   commands: {
     take: (state, value: unknown) => (state.calls += Number(value !== undefined)),
     rows: (_, rows) => rows.length,
     endless: () => 0,
+    strict: () => 0,
+    blob: () => 0,
   },
   queries: { echo: (_, value: unknown) => value },
 });
@@ -69,10 +72,11 @@ test.each<[string, () => unknown]>([
     'args has more than 300000 items',
     () => Object.fromEntries(times(150_000, (i) => [`k${i}`, 0])),
   ],
-  ['args[1955] is one of too many objects', () => times(2_000, () => ({ 1023: 0 }))],
-  ['args has more than 64 keys', () => new Set(times(65, (i) => BigInt(i) << 64n))],
-  ['args.a has more than 64 keys', () => ({ a: new Set(collidingKeys(65, 6, (i) => i)) })],
-  ['64 keys', () => new Map(collidingKeys(65, 6, (i) => i + 0.5).map((key) => [key, 0]))],
+  ['args[1953] is one of too many objects', () => times(2_000, () => ({ 1023: 0 }))],
+  ['args has too many keys', () => new Set(times(65, (i) => BigInt(i) << 64n))],
+  ['args.a has too many keys', () => ({ a: new Set(collidingKeys(65, 6, (i) => i)) })],
+  ['too many keys', () => new Map(collidingKeys(65, 6, (i) => i + 0.5).map((key) => [key, 0]))],
+  ['too many keys', () => new Set(times(300, (i) => `${i * 16_384}`))],
   ['args has a key of more than', () => ({ [longKey]: 0 })],
   ['args[0] has a key of more than', () => [new Map([[longKey, 0]])]],
   ['args is a bigint', () => 1n << 70_000n],
@@ -101,6 +105,8 @@ test.each<[string, () => unknown]>([
   ['64-bit IDs', () => new Set(times(20_000, (i) => BigInt(i) << 40n))],
   ['an object keyed by IDs', () => Object.fromEntries(times(20_000, (i) => [7 * i, i]))],
   ['counts by status', () => times(4_000, (i) => ({ 200: i, 404: 0, total: i }))],
+  ['amounts by year', () => times(20_000, (i) => ({ 2023: i, 2024: 0 }))],
+  ['days in seconds, as text', () => new Set(times(4_096, (i) => `${i * 86_400}`))],
   ['the highest indexes', () => ({ [2 ** 30]: 1, [2 ** 32 - 2]: 2, [2 ** 32]: 3, '1e3': 4 })],
   ['the deepest nesting', () => chain(256, 1).at(-1)],
 ])('%s can be an argument', (_, create) => {
@@ -139,7 +145,7 @@ test('the name and the role of a call are known without decoding its argument', 
 test('a schema is interrupted if it takes too long for a large argument', () => {
   expect(() =>
     validate(encodeCall('endless', [null, tags.array, 2_000, ...times(2_000, Number)])),
-  ).toThrow(errorWith('RSL_INVALID_ARGUMENT', 'the schema of endless did not finish'));
+  ).toThrow(errorWith('RSL_COMMAND_TOO_LARGE', 'the schema of endless did not finish'));
   const emptyRows = [
     null,
     tags.array,
@@ -147,8 +153,16 @@ test('a schema is interrupted if it takes too long for a large argument', () => 
     ...times(99_000, () => [null, tags.object, 0]).flat(),
   ];
   expect(() => validate(encodeCall('rows', emptyRows))).toThrow(
-    errorWith('RSL_INVALID_ARGUMENT', 'rows'),
+    errorWith('RSL_COMMAND_TOO_LARGE', 'rows'),
   );
+});
+
+test('a schema may take a large buffer, but not list its bytes as properties', () => {
+  const data = Buffer.alloc(1_000_000, 1);
+  const asObject = encodeCall('strict', [null, tags.binary, 'Buffer', data]);
+  expect(() => validate(asObject)).toThrow(errorWith('RSL_COMMAND_TOO_LARGE', 'each byte'));
+  const command = Buffer.from(encode({ data }, 'blob'));
+  expect(command.equals(validate(command) as Uint8Array)).toBe(true);
 });
 
 test('a refused argument fails only its own call, and stays out of the log', async () => {

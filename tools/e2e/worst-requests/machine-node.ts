@@ -8,11 +8,13 @@ const machine = defineMachine({
   state: () => ({ calls: 0 }),
   schemas: {
     takeAny: z.unknown(),
+    takeStrict: z.strictObject({}),
     takeRows: z.array(row),
     takeRecords: z.array(z.record(z.string(), z.number())),
   },
   commands: {
     take: (state) => (state.calls += 1),
+    takeStrict: (state) => (state.calls += 1),
     takeAny: (state) => (state.calls += 1),
     takeRows: (state) => (state.calls += 1),
     takeRecords: (state) => (state.calls += 1),

@@ -132,6 +132,12 @@ export const machineTarget: Target<MachineGroup> = {
       request(`schema, ${title}`, ['propose', 'takeAny'], argument),
     ),
     request('schema, valid rows', ['propose', 'takeRows'], repeat(13_000, validRow)),
+    request('schema, a buffer as an object', ['propose', 'takeStrict'], () => [
+      null,
+      tags.binary,
+      'Buffer',
+      new Uint8Array(1_000_000),
+    ]),
     request('schema, empty rows', ['propose', 'takeRows'], repeat(99_000, emptyObject)),
     request('schema, small invalid calls', ['propose', 'takeRows'], repeat(340, emptyObject), 250),
     request('schema, copied indexes', ['propose', 'takeRecords'], repeat(1_950, withIndexes(1023))),

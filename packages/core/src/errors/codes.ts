@@ -107,7 +107,7 @@ const descriptions = {
   },
   RSL_COMMAND_TOO_LARGE: {
     outcome: 'not-executed',
-    meaning: 'A command is larger than `commandBytesMax`.',
+    meaning: 'A command is larger than `commandBytesMax`, or too expensive for its schema.',
     action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {

@@ -22,27 +22,35 @@ export const argumentTokensMax = 300_000;
  */
 export const keyLengthMax = 16_383;
 
-/** The number of keys of a `Map` or `Set` that may fall into one bucket of its hash table. */
+/** The number of numbers and bigints in a `Map` or `Set` that may share a hash bucket. */
 export const bucketKeysMax = 64;
+/**
+ * How many keys like "1024" count as one. Older releases of Node hash
+ * such a string by its value, so ordinary ones, such as multiples of 86,400, collide more often.
+ */
+const indexKeysPerNumber = 4;
 
 /**
- * For a property whose name is an integer below this, V8 may allocate an array that reaches up to
- * that index: `{ 1023: 0 }` takes 12 KB. The reader avoids that, but a schema or a handler that
- * copies the object does not.
+ * For a property whose name is an integer, V8 may allocate an array that reaches up to that index:
+ * `{ 1023: 0 }` takes 12 KB. It does so if the first such name is below `firstIndexMax`, and
+ * tolerates any gaps below `smallIndexMax`. The reader avoids those arrays, but a schema or a
+ * handler that copies the object does not.
  */
+const firstIndexMax = 1_024;
 const smallIndexMax = 5_000;
-/** The limit on the sum, over all objects, of the largest such name. It amounts to 24 MB. */
-const smallIndexSumMax = 2_000_000;
+/** The limit on the total length of those arrays. It amounts to 24 MB. */
+const arrayLengthSumMax = 2_000_000;
 
 /** Each `problem` completes a sentence about the value that has it. */
 export const tooManyTokensProblem =
-  ` has more than ${argumentTokensMax} items (an object counts as 3); split the call, or send ` +
+  ` has more than ${argumentTokensMax} items (most objects count as 3); split the call, or send ` +
   'bulk data as a string or a Buffer';
 export const tooDeepProblem = ` is nested more than ${argumentDepthMax} levels deep, or is a cycle`;
 export const snapshotMapProblem = ' is a SnapshotMap, which an argument cannot hold; use a Map';
 export const longBigintProblem = ` is a bigint of more than ${keyLengthMax} hexadecimal digits`;
 const longKeyProblem = ` has a key of more than ${keyLengthMax} characters`;
-const collisionProblem = ` has more than ${bucketKeysMax} keys whose hashes collide; use strings`;
+const collisionProblem =
+  ' has too many keys whose hashes collide; use strings that are not integers';
 const smallIndexProblem = ' is one of too many objects with integers as property names; use a Map';
 
 /** True for every name that is an array index. */
@@ -56,18 +64,26 @@ export function startsWithDigit(name: string): boolean {
 export const isOrdinaryName = (name: string): boolean =>
   name.length <= keyLengthMax && !startsWithDigit(name);
 
-/** Checks the property names of one argument. */
-export class NameChecker {
-  #smallIndexSum = 0;
+/** What a `NameChecker` needs to remember about one object. Both numbers start at 0. */
+export interface IndexRecord {
+  largestSmallIndex: number;
+  /** The length of the array that a copy of the object would get. */
+  arrayLength: number;
+}
 
-  /** `object` is the record that the caller keeps for the object that has this property. */
-  problemOf(name: string, object: { largestSmallIndex: number }): string | undefined {
+/** Checks the property names of one argument, in any order. */
+export class NameChecker {
+  #arrayLengthSum = 0;
+
+  problemOf(name: string, object: IndexRecord): string | undefined {
     if (name.length > keyLengthMax) return longKeyProblem;
     const index = Number(name);
-    if (!(index > object.largestSmallIndex && index < smallIndexMax)) return undefined;
-    this.#smallIndexSum += index - object.largestSmallIndex;
-    object.largestSmallIndex = index;
-    return this.#smallIndexSum > smallIndexSumMax ? smallIndexProblem : undefined;
+    if (!(index < smallIndexMax)) return undefined;
+    object.largestSmallIndex = Math.max(object.largestSmallIndex, index);
+    if (index >= firstIndexMax && object.arrayLength === 0) return undefined;
+    this.#arrayLengthSum += object.largestSmallIndex + 1 - object.arrayLength;
+    object.arrayLength = object.largestSmallIndex + 1;
+    return this.#arrayLengthSum > arrayLengthSumMax ? smallIndexProblem : undefined;
   }
 }
 
@@ -80,18 +96,24 @@ export class NameChecker {
  */
 export function keysProblemOf(items: readonly unknown[], stride: 1 | 2): string | undefined {
   const count = items.length / stride;
-  let buckets: Uint8Array | undefined;
+  let buckets: Uint16Array | undefined;
   for (let i = 0; i < items.length; i += stride) {
     const key = items[i];
     if (typeof key === 'string' && key.length > keyLengthMax) return longKeyProblem;
-    if (count <= bucketKeysMax || (typeof key !== 'number' && typeof key !== 'bigint')) continue;
+    if (count <= bucketKeysMax) continue;
+    const isNumber = typeof key === 'number' || typeof key === 'bigint';
+    if (!isNumber && !isIndexKey(key)) continue;
     // V8 has half as many buckets as the power of two that holds the keys.
-    buckets ??= new Uint8Array(1 << (31 - Math.clz32(count - 1)));
-    if (((buckets[v8HashOf(key) & (buckets.length - 1)] as number) += 1) > bucketKeysMax)
-      return collisionProblem;
+    buckets ??= new Uint16Array(1 << (31 - Math.clz32(count - 1)));
+    const bucket = (isNumber ? v8HashOf(key) : Number(key)) & (buckets.length - 1);
+    const weight = ((buckets[bucket] as number) += isNumber ? indexKeysPerNumber : 1);
+    if (weight > bucketKeysMax * indexKeysPerNumber) return collisionProblem;
   }
   return undefined;
 }
+
+const isIndexKey = (key: unknown): boolean =>
+  typeof key === 'string' && startsWithDigit(key) && `${Number(key) >>> 0}` === key;
 
 const scratch = new DataView(new ArrayBuffer(8));
 

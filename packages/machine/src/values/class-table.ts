@@ -84,6 +84,11 @@ export class ClassTable {
     return this.#types.get(prototype) ?? typeInOtherRealm(prototype as object);
   }
 
+  /** Returns what a decoded binary value becomes. */
+  adaptBinary(binary: object): object {
+    return binary;
+  }
+
   /** Creates an instance without running its constructor. */
   instantiate(name: string): object {
     const prototype = this.#prototypes.get(name);

@@ -63,7 +63,7 @@ class TreeSource implements ObjectSource {
 export type ValueName = 'args' | 'result' | 'error' | 'error.data';
 
 /**
- * An argument of this `ValueWriter.weight` exceeds any size limit. Without a bound, an array that
+ * An argument of this `ValueWriter.weight` has over 16 MiB, the highest limit. Without a bound, an array that
  * holds one large buffer many times would exhaust the caller's memory while it is being copied.
  */
 const argumentWeightMax = 32 * 1024 * 1024;

@@ -7,6 +7,7 @@
  */
 import {
   argumentDepthMax,
+  type IndexRecord,
   isOrdinaryName,
   keyLengthMax,
   keysProblemOf,
@@ -22,7 +23,7 @@ import { SnapshotMap } from './snapshot-map.ts';
 import { integrityLevels, tags } from './tokens.ts';
 
 /** An object whose items are still being read. A key counts as an item. */
-interface OpenContainer {
+interface OpenContainer extends IndexRecord {
   readonly target: object;
   readonly tag: number;
   /** One of `integrityLevels`. */
@@ -34,7 +35,6 @@ interface OpenContainer {
   key: unknown;
   /** The items of a `Set` or `Map` in an argument. They are inserted once all have been checked. */
   readonly heldItems: unknown[] | undefined;
-  largestSmallIndex: number;
   /** The number of property names that start with a digit. Infinity after `makeSparse`. */
   indexCount: number;
 }
@@ -180,6 +180,7 @@ export class ValueReader {
       presetLength: tag === tags.array ? (target as unknown[]).length : 0,
       heldItems: isArgument && (tag === tags.set || tag === tags.map) ? [] : undefined,
       largestSmallIndex: 0,
+      arrayLength: 0,
       indexCount: 0,
     });
     return target;
@@ -216,7 +217,7 @@ export class ValueReader {
         const create = binaryTypes.get(this.#nextString());
         if (create === undefined) throw malformed('an unknown binary type');
         // Copy the bytes, because the token is a view of a log buffer or a network buffer.
-        return create(new Uint8Array(this.#nextBytes()).buffer);
+        return this.#classes.adaptBinary(create(new Uint8Array(this.#nextBytes()).buffer));
       }
       default:
         throw malformed(`the unknown tag ${tag}`);

@@ -7,6 +7,7 @@ import { RslError } from '@rsl/core';
 import {
   argumentDepthMax,
   argumentTokensMax,
+  type IndexRecord,
   isOrdinaryName,
   keyLengthMax,
   keysProblemOf,
@@ -32,13 +33,12 @@ export interface ObjectSource {
 }
 
 /** A container that is partly written. */
-interface Frame {
+interface Frame extends IndexRecord {
   readonly contents: Contents;
   /** The position of the next item. */
   next: number;
   /** True once `visitUnwritten` has reported the remaining items. */
   isVisited: boolean;
-  largestSmallIndex: number;
 }
 
 /**
@@ -178,7 +178,13 @@ export class ValueWriter {
     // Write the item count. Each entry of a `SnapshotMap` view is two items: key and value.
     tokens.push(view === undefined ? items.length : 2 * view.size);
     if (items.length > 0 || view !== undefined)
-      this.#stack.push({ contents, next: 0, isVisited: false, largestSmallIndex: 0 });
+      this.#stack.push({
+        contents,
+        next: 0,
+        isVisited: false,
+        largestSmallIndex: 0,
+        arrayLength: 0,
+      });
   }
 
   #writeBinary({ items, memory, name }: Contents): void {

@@ -70,12 +70,17 @@ export const worstAccepted: Readonly<Record<string, () => Tokens>> = {
     const set = setOf(collidingKeys(bucketKeysMax, 5, (i) => i));
     return arrayOf(() => set);
   },
+  'colliding digits': () => setOf(Array.from({ length: 100_000 }, (_, i) => `${i * 128}`)),
   'a set of fractions': () => setOf(Array.from({ length: 110_000 }, (_, i) => i + 0.5)),
 };
 
 /** The arguments that are not, each with a part of the error's message. */
 export const worstRefused: Readonly<Record<string, readonly [() => Tokens, string]>> = {
   'too many objects like { 1023: 0 }': [() => arrayOf(() => objectWith(['1023'])), 'integers as'],
+  'too many objects with their indexes out of order': [
+    () => arrayOf(() => objectWith(['4700', '2500', '1000']), 5_000),
+    'integers as',
+  ],
   'too many tokens': [() => arrayOf(() => [null, tags.map, 0], Infinity), 'more than 300000'],
   'colliding integers': [() => setOf(collidingKeys(2_000, 10, (i) => i)), 'collide'],
   'colliding bigints': [
