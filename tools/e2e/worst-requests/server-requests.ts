@@ -225,7 +225,7 @@ const largeEffects: readonly Row[] = [
   ['SRANDMEMBER', line('SRANDMEMBER k -158000'), set(100_000)],
   ['SRANDMEMBER of distinct members', line('SRANDMEMBER k 70000'), set(500_000)],
   ['SRANDMEMBER beyond the limit', line('SRANDMEMBER k -9223372036854775807'), set(10_000)],
-  ['SPOP', line('SPOP k 54000'), set(500_000)],
+  ['SPOP', line('SPOP k 29000'), set(500_000)],
   ['SUNION of one key', line(`SUNION${' k'.repeat(20)}`), set(10_000)],
   ['SUNION', line('SUNION k'), set(190_000)],
   ['SUNIONSTORE', line('SUNIONSTORE other k'), set(120_000)],

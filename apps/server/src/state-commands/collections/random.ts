@@ -14,6 +14,8 @@ import { estimateValueReply, positionsFrom } from './listing.ts';
 import { tryChargeSteps, type Planner, zeroCostPlan, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
+/** Removing a random member of a large set also moves another, and misses the CPU's caches. */
+const stepsPerPop = 5 * stepsTo.changeHashTable;
 
 /**
  * Picks up to `count` distinct positions below `size`. If `count` is negative, picks `-count`
@@ -106,7 +108,7 @@ export const planRandomPop: Planner = (keyspace, args) => {
       if (!isWithinWorkLimit) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
-        work.itemSteps += stepsTo.changeHashTable + Math.floor(member.length / bytesPerStep);
+        work.itemSteps += stepsPerPop + Math.floor(member.length / bytesPerStep);
       }
     },
     execute(reply) {
