@@ -12,7 +12,7 @@ import {
 } from '@rsl/core';
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
-import { execCommandId, narrowToNextCommand, skipWatchedKeys } from './bundle/framing.ts';
+import { execCommandId, narrowToNextCommand } from './bundle/framing.ts';
 import { inspectBundle } from './bundle/inspect-bundle.ts';
 import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesNeededFor } from './memory/memory-plan.ts';
@@ -141,18 +141,15 @@ export class KeyValueMachine implements StateMachine {
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;
     const id = narrowToNextCommand(cursor);
-    const work = this.#readWork.reset(/* stepsAvailable */ 0);
-    let fixedSteps = stateCommandById[id]?.kind === 'read-script' ? scriptStepsMin : 0;
-    if (id === execCommandId) {
-      // Estimates omit the work on arguments and watched keys, so count one step per byte.
-      fixedSteps = cursor.end - cursor.offset;
-      skipWatchedKeys(cursor);
-      estimateNextCommands(cursor, cursor.readVarint(), this.keyspace, work);
-    }
+    const commandBytes = cursor.end - cursor.offset;
     cursor.offset = offset;
     cursor.end = end;
+    // Count one step per byte of a transaction. Estimating its commands would take too long.
+    if (id === execCommandId) return commandBytes;
     if (isFastCommandById[id] === true) return 0;
-    if (id !== execCommandId) estimateNextCommands(cursor, 1, this.keyspace, work);
+    const work = this.#readWork.reset(/* stepsAvailable */ 0);
+    estimateNextCommands(cursor, 1, this.keyspace, work);
+    const fixedSteps = stateCommandById[id]?.kind === 'read-script' ? scriptStepsMin : 0;
     return fixedSteps + (work.steps > workLimits.stepsMax ? 0 : work.itemSteps);
   }
 
