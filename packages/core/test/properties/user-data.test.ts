@@ -36,24 +36,30 @@ function withProperties(object: object, entries: readonly [string, unknown][]): 
   return object;
 }
 
-const { value } = fc.letrec((tie) => {
-  const entries = fc.array(fc.tuple(text, tie('value')), { maxLength: 4 });
-  return {
-    value: fc.oneof(
-      { maxDepth: 3 },
-      // Tags, counts, result kinds and the markers of a multicall are small integers, null or true.
-      fc.oneof(text, fc.integer({ min: -3, max: 18 }), fc.constantFrom(null, undefined, true, -0)),
-      bytes.map((array) => array.slice()),
-      fc.array(tie('value'), { maxLength: 4 }),
-      entries.map((list) => withProperties({}, list)),
-      entries.map((list) => withProperties(Object.create(null), list)),
-      entries.map((list) => withProperties(new Derived(), list)),
-      entries.map((list) => new Map(list)),
-      entries.map((list) => new SnapshotMap(list)),
-    ),
-  };
-});
-const entries = fc.array(fc.tuple(text, value), { maxLength: 6 });
+/** An argument cannot hold a `SnapshotMap`, so the caller chooses the types of maps. */
+const valueWith = (...mapTypes: (new (entries: [string, unknown][]) => object)[]) =>
+  fc.letrec((tie) => {
+    const entries = fc.array(fc.tuple(text, tie('value')), { maxLength: 4 });
+    return {
+      value: fc.oneof(
+        { maxDepth: 3 },
+        // Tags, counts, result kinds and the markers of a multicall are small integers, null or true.
+        fc.oneof(
+          text,
+          fc.integer({ min: -3, max: 18 }),
+          fc.constantFrom(null, undefined, true, -0),
+        ),
+        bytes.map((array) => array.slice()),
+        fc.array(tie('value'), { maxLength: 4 }),
+        entries.map((list) => withProperties({}, list)),
+        entries.map((list) => withProperties(Object.create(null), list)),
+        entries.map((list) => withProperties(new Derived(), list)),
+        ...mapTypes.map((MapType) => entries.map((list) => new MapType(list))),
+      ),
+    };
+  }).value;
+const value = valueWith(Map);
+const entries = fc.array(fc.tuple(text, valueWith(Map, SnapshotMap)), { maxLength: 6 });
 
 type Dictionary = Record<string, unknown>;
 const definition = {
@@ -83,7 +89,7 @@ test.each([
 ])('any key and value survive a snapshot of a machine with %s', async (_, machine) => {
   const property = fc.asyncProperty(entries, async (list) => {
     const source = new Solo(machine.create());
-    for (const entry of list) await source.commands.set(entry);
+    for (const [key, item] of list) source.machine.state[key] = item;
     const restored = await new Solo(machine.create()).restoreFrom(source);
     expectSame(restored.machine.state, withProperties(Object.create(null), list));
     expect(restored.save()).toEqual(source.save());
