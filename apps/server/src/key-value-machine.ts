@@ -13,7 +13,7 @@ import {
 import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
 import { execCommandId, narrowToNextCommand, skipWatchedKeys } from './bundle/framing.ts';
-import { inspectBundle } from './bundle/inspect-bundle.ts';
+import { inspectBundle, noBundleLimits } from './bundle/inspect-bundle.ts';
 import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesNeededFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
@@ -237,7 +237,8 @@ export class KeyValueMachine implements StateMachine {
   #confirmFormat(batch: Batch, index: number): void {
     const [start, end] = [batch.start(index), batch.end(index)];
     try {
-      const isKnown = this.commandVersion(batch.bytes, start, end) !== undefined;
+      const cursor = this.#cursor.reset(batch.bytes, start, end);
+      const isKnown = inspectBundle(cursor, noBundleLimits).version !== undefined;
       const respVersion = batch.bytes[start];
       this.#isFormatConfirmed =
         isKnown && end - start > 1 && (respVersion === 2 || respVersion === 3);

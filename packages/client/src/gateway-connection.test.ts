@@ -169,6 +169,14 @@ test("welcomes a client of the same group and sends the leader's address", () =>
   ]);
 });
 
+test('announces that it closes a connection, so that the client suspects no crash', () => {
+  const { flow, gateway, handshake, sent } = createFixture();
+  handshake();
+  gateway.end();
+  expect(sent.at(-1)).toMatchObject({ kind: 'leader', condition: 'is closing the connection' });
+  expect(flow).toEqual(['close']);
+});
+
 test('refuses a client with another group or protocol version', () => {
   for (const other of [{ group: 'other' }, { version: 2 }]) {
     const { flow, sent, receive, state } = createFixture();

@@ -19,6 +19,7 @@ import {
   encodeClientMessage,
   type ClientMessage,
   clientProtocolVersion,
+  closingCondition,
   type Hello,
   type LeaderHint,
   type RequestBody,
@@ -181,6 +182,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   end(): void {
     if (this.#isClosed) return;
     this.closed();
+    // Announce the close, so that the client does not suspect its queries of crashing the replica.
+    if (this.#principal !== undefined)
+      this.#send({ kind: 'leader', address: '', condition: closingCondition });
     this.#context.connection.close();
   }
 

@@ -5,8 +5,9 @@
  * the query must see.
  *
  * A query can crash or hang the replica that runs it. A query that was in flight when a replica
- * went away is therefore a *suspect*, and fails if that happens again. Suspects are resent a few at
- * a time, so that the others are not in flight together with the one that is at fault.
+ * went away is therefore a *suspect*, and fails if that happens to another replica, or to the same
+ * one after a restart. Suspects are resent a few at a time, so that the others are not in flight
+ * together with the one that is at fault.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
@@ -46,13 +47,16 @@ export interface SentBatch {
 /** The suspects are resent in about this many requests, so up to this many are each sent alone. */
 const suspectRequestsMax = 64;
 
+/** A replica can restart unnoticed, so a suspect also fails after this many losses of one run. */
+const lossesMax = 4;
+
 type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
 
 export class PendingQueries {
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
   readonly #unsent: QueriesByLevel = new Map();
-  readonly #suspects = new Set<PendingQuery>();
+  readonly #suspects = new Map<PendingQuery, { readonly run: number; losses: number }>();
   readonly #unsentSuspects: QueriesByLevel = new Map();
   #suspectsPerRequest = 1;
   /** The number of the last request with suspects. */
@@ -161,15 +165,18 @@ export class PendingQueries {
     return true;
   }
 
-  /** Fails the suspects in flight, and makes suspects of the other queries in flight. */
-  onReplicaGone(reason: string): void {
+  /** Makes suspects of the queries in flight, or fails them. `run` identifies a replica's run. */
+  onReplicaGone(reason: string, run: number): void {
     const inFlight = [...this.#sent.values()].flatMap((batch) =>
       batch.queries.filter(({ container }) => container === batch),
     );
-    const repeated = inFlight.filter((query) => this.#suspects.has(query));
+    const repeated: PendingQuery[] = [];
     for (const query of inFlight) {
       this.#detach(query);
-      this.#suspects.add(query);
+      const suspect = this.#suspects.get(query) ?? { run, losses: 0 };
+      suspect.losses += 1;
+      if (suspect.run !== run || suspect.losses >= lossesMax) repeated.push(query);
+      this.#suspects.set(query, suspect);
       this.#enqueue(query);
     }
     this.#suspectsPerRequest = Math.ceil(this.#suspects.size / suspectRequestsMax);
@@ -350,8 +357,9 @@ function requestFor(
 const abandonedError = (reason: string): RslError =>
   new RslError(
     'RSL_QUERY_ABANDONED',
-    `two replicas went away while running this query (the second: ${reason}), so it is not sent ` +
-      'again; before you retry, check in their logs whether the query made them crash or hang',
+    `the connection was lost repeatedly while this query was in flight (last: ${reason}), so the ` +
+      'query is not sent again. The network may be at fault; before you retry, check in the ' +
+      "replicas' logs that the query did not make them crash or hang",
   );
 
 const overloadedError = (limit: string, max: number): RslError =>

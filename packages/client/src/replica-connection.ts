@@ -35,10 +35,11 @@ export interface ReplicaConnectionEvents {
   /** The handshake completed. */
   up(welcome: Welcome): void;
   /**
-   * The connection was lost. Outstanding requests will get no response. `isReplicaGone` means that
-   * the replica may have crashed or may hang.
+   * The connection was lost. Outstanding requests will get no response. `lostRun` is defined if the
+   * replica may have crashed or may hang. It is the same number as last time, unless this is
+   * another replica, or the replica was unreachable in between and so may have restarted.
    */
-  down(reason: string, isReplicaGone: boolean): void;
+  down(reason: string, lostRun: number | undefined): void;
   /** While this returns true, the client does not move to the leader. */
   mustStay?(): boolean;
   /** A replica refused the login, or every address belongs to another group or protocol. */
@@ -89,6 +90,9 @@ export class ReplicaConnection {
   #replicaDescription = '';
   /** True if the replica has announced that it is closing the connection. */
   #isReplicaClosing = false;
+  /** The replica that was lost last, until a dial of its address fails. */
+  #lostReplica: { readonly id: number; readonly address: string } | undefined;
+  #lostRunCount = 0;
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
@@ -398,7 +402,14 @@ export class ReplicaConnection {
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
-    if (wasUp) on.down(reason, isReplicaGone);
+    if (wasUp) on.down(reason, isReplicaGone ? this.#recordLostRun() : undefined);
+    else if (this.#address === this.#lostReplica?.address) this.#lostReplica = undefined;
     if (haveAllRefused) on.refused();
+  }
+
+  #recordLostRun(): number {
+    if (this.#lostReplica?.id !== this.#replicaId) this.#lostRunCount += 1;
+    this.#lostReplica = { id: this.#replicaId, address: this.#address };
+    return this.#lostRunCount;
   }
 }

@@ -5,8 +5,10 @@ import { bytes, createConnectedFixtureAt, text } from '../test/request-dispatche
 import { closingCondition, noLeaderCondition } from './client-messages.ts';
 import { executeQueryBatch } from './query-batch.ts';
 
-async function createFixture(...queries: string[]) {
-  const fixture = await createConnectedFixtureAt(['a', 'b', 'c']);
+const createFixture = (...queries: string[]) => createFixtureAt(['a', 'b', 'c'], queries);
+
+async function createFixtureAt(addresses: string[], queries: string[]) {
+  const fixture = await createConnectedFixtureAt(addresses);
   const { dispatcher, outcomes, replicas, turn, wait } = fixture;
   for (const query of queries) {
     dispatcher.addQuery({
@@ -30,7 +32,7 @@ async function createFixture(...queries: string[]) {
         if (body.what === 'watch')
           old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
     }
-    replicas.last.acceptConnection();
+    replicas.last.acceptConnection('', 7 + (addresses.length > 1 ? replicas.all.length : 0));
   }
   async function crash(): Promise<void> {
     const old = replicas.last;
@@ -111,4 +113,29 @@ test('the client moves to the leader only once the suspect in flight is answered
   await answer();
   await wait(20);
   expect(replicas.last.address).toBe('leader');
+});
+
+test.each([
+  [3, 'ok'],
+  [4, 'RSL_QUERY_ABANDONED'],
+])('after %i lost connections to a replica that stays up, a query ends with %s', async (n, end) => {
+  const { answer, crash, outcomes, turn } = await createFixtureAt(['a'], ['x']);
+  for (let i = 0; i < n; i += 1) {
+    await crash();
+    await turn();
+  }
+  await answer();
+  expect(outcomes).toEqual([`x: ${end}`]);
+});
+
+test('a query fails at its second crash of a replica that was seen to be down', async () => {
+  const { crash, outcomes, replicas, turn, wait } = await createFixtureAt(['a'], ['bad']);
+  const first = replicas.last;
+  first.on.closed(undefined);
+  while (replicas.last === first) await wait(100);
+  await crash(); // The dial fails.
+  await turn();
+  expect(outcomes).toEqual([]);
+  await crash();
+  expect(outcomes).toEqual(['bad: RSL_QUERY_ABANDONED']);
 });

@@ -97,7 +97,7 @@ export class RequestDispatcher<C, R> {
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
       up: (welcome: Welcome) => this.#onUp(welcome),
-      down: (reason: string, isReplicaGone: boolean) => this.#onDown(reason, isReplicaGone),
+      down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
       // Leaving would hide whether the replica survives the query.
       mustStay: () => this.#queries.hasSuspectInFlight,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
@@ -232,10 +232,10 @@ export class RequestDispatcher<C, R> {
     return number;
   };
 
-  #onDown(reason: string, isReplicaGone: boolean): void {
+  #onDown(reason: string, lostRun: number | undefined): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#probe.reset();
-    if (isReplicaGone) this.#queries.onReplicaGone(reason);
+    if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
   }
 
   #onUp(welcome: Welcome): void {

@@ -20,12 +20,7 @@ import {
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
-import {
-  closingCondition,
-  connectionLimitsOf,
-  type LeaderHint,
-  noLeaderCondition,
-} from './client-messages.ts';
+import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 import { WorkShare } from './work-share.ts';
 
@@ -200,7 +195,7 @@ class Gateway<C, R> implements ClientServer {
 
   async #close(): Promise<void> {
     this.#unsubscribe();
-    for (const connection of this.#connections) endGracefully(connection);
+    for (const connection of this.#connections) connection.end();
     await this.#listener.close();
   }
 
@@ -225,8 +220,7 @@ class Gateway<C, R> implements ClientServer {
    */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
-    for (const connection of this.#connections)
-      if (!connection.isWatching) endGracefully(connection);
+    for (const connection of this.#connections) if (!connection.isWatching) connection.end();
   }
 
   #sendStatusToWatchers(): void {
@@ -235,12 +229,6 @@ class Gateway<C, R> implements ClientServer {
     const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
     for (const connection of watchers) connection.sendStatus(bytes);
   }
-}
-
-/** Announces the close, so that the client does not suspect its queries of crashing the replica. */
-function endGracefully(connection: GatewayConnection): void {
-  connection.sendLeaderHint({ kind: 'leader', address: '', condition: closingCondition });
-  connection.end();
 }
 
 const isNotAdmitted = ({ alarms }: ReplicaStatus): boolean =>

@@ -26,11 +26,11 @@ export class FakeReplica {
     this.on.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
   }
 
-  acceptConnection(leader = ''): void {
+  acceptConnection(leader = '', replica = 7): void {
     this.on.open();
     this.send({
       kind: 'welcome',
-      replica: 7,
+      replica,
       leader,
       condition: 'is up',
       commandBytesMax: 1_000,

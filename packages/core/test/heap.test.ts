@@ -7,12 +7,16 @@ import { bytesOf, Cluster, clock, proposeAll, textOf, until } from './cluster.ts
 const MiB = 1024 * 1024;
 const full = 'RSL_HEAP_FULL';
 
-/** A state machine and its heap. The command `grow` allocates 1 MiB, and `clear` frees it all. */
+/**
+ * A state machine and its heap. The command `grow` allocates 1 MiB, `clear` frees it all, and
+ * `litter` leaves garbage.
+ */
 class GrowingMachine extends DigestMachine implements Heap {
   readonly sizeBytes: number;
   stateBytes = 0;
   otherBytes = 0;
   garbageBytes = 0;
+  saveBytes = 0;
   peakBytes = 0;
 
   constructor(sizeBytes: number) {
@@ -24,6 +28,7 @@ class GrowingMachine extends DigestMachine implements Heap {
     for (let i = 0; i < batch.count; i += 1) {
       const command = textOf(batch.bytes.subarray(batch.start(i), batch.end(i)));
       if (command.startsWith('grow')) this.stateBytes += MiB;
+      if (command === 'litter') this.garbageBytes += 8 * MiB;
       if (command === 'clear') {
         this.garbageBytes += this.stateBytes;
         this.stateBytes = 0;
@@ -163,4 +168,27 @@ test('commands wait for a silent member that may have no room, but not for ever'
   await until('1 s later', () => clock.nowMs() > startMs + 1_000);
   expect(machineOf(1).stateBytes).toBeLessThan(70 * MiB);
   expect(new Set(await outcomes)).toEqual(new Set(['ok']));
+});
+
+test('a silent member does not delay commands that leave only garbage', async () => {
+  const { cluster, leader, machineOf } = await startGroup();
+  machineOf(1).otherBytes = 320 * MiB;
+  for (let i = 0; i < 2; i += 1) await outcomeOf(leader, 'other');
+  const idleSinceMs = clock.nowMs();
+  await until('the reports', () => clock.nowMs() > idleSinceMs + 1_500);
+  await outcomeOf(leader, 'other');
+  cluster.shouldDeliver = (from, to) => from !== 3 && to !== 3;
+  const startMs = clock.nowMs();
+  for (let i = 0; i < 100; i += 1) await outcomeOf(leader, 'litter');
+  // The clock is simulated.
+  expect(clock.nowMs() - startMs).toBeLessThan(1_000);
+});
+
+test('the memory of saves does not count, up to a third of the heap', async () => {
+  const { leader, machineOf, untilAlarms } = await startGroup();
+  Object.assign(machineOf(3), { otherBytes: 70 * MiB, saveBytes: 50 * MiB, garbageBytes: 9 * MiB });
+  await until('a collection', () => machineOf(3).garbageBytes === 0);
+  expect(await outcomeOf(leader, 'other')).toBe('ok');
+  machineOf(3).otherBytes = 80 * MiB;
+  await untilAlarms(3);
 });

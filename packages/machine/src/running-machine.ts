@@ -6,6 +6,7 @@ import {
   ApplicationError,
   type Batch,
   type BatchResults,
+  type Heap,
   InvalidOptionError,
   type Replica,
   type Role,
@@ -96,6 +97,8 @@ export class RunningMachine implements StateMachine {
    * interrupts the change and stops the replica.
    */
   #isMutatingState = false;
+  /** True from when `load` drops the old state until it has loaded a new one. */
+  #isStateReleased = false;
 
   constructor(
     definition: AnyDefinition,
@@ -374,6 +377,8 @@ export class RunningMachine implements StateMachine {
   #runQuery({ name, args }: Invocation): unknown {
     const handler = this.#queries.get(name);
     const { run, version } = handler;
+    if (this.#isStateReleased)
+      throw new RslError('RSL_QUERY_FAILED', 'the replica has yet to load a snapshot; use another');
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
@@ -419,7 +424,7 @@ export class RunningMachine implements StateMachine {
 
   // ---- snapshots
 
-  save(): Iterable<Uint8Array> {
+  save(_version: number, heap?: Heap): Iterable<Uint8Array> {
     const { save } = this.#definition;
     const version = this.#stateVersion;
     const versioned =
@@ -427,8 +432,8 @@ export class RunningMachine implements StateMachine {
         ? { state: this.#state, version }
         : { state: { saved: save(this.#state) }, version, slot: this.#slot };
     return this.#checks === undefined
-      ? saveState(versioned, this.#classes, workBetweenPauses)
-      : saveVerified(versioned, this.#classes);
+      ? saveState(versioned, this.#classes, workBetweenPauses, heap)
+      : saveVerified(versioned, this.#classes, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -451,6 +456,7 @@ export class RunningMachine implements StateMachine {
       this.#slot = slot;
     }
     this.#isMutatingState = false;
+    this.#isStateReleased = false;
     this.#lastBatchSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
@@ -458,8 +464,8 @@ export class RunningMachine implements StateMachine {
 
   /** Drops the state that a snapshot is about to replace, since the heap may not hold both. */
   #releaseState(): void {
-    if (this.#isMutatingState) return;
-    this.#isMutatingState = true;
+    if (this.#isStateReleased) return;
+    this.#isStateReleased = true;
     this.#state = this.#definition.state() as object;
   }
 }

@@ -107,3 +107,14 @@ test.each(['command', 'hook'])(
     await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));
   },
 );
+
+test('a query does not see the empty state that a broken-off load leaves', async () => {
+  const source = new Solo(list.create({ checks: false }));
+  await source.machine.editOffline((state) => Object.assign(state, { pad: 'x'.repeat(300_000) }));
+  const solo = new Solo(list.create({ checks: false }));
+  const loading = solo.restoreFrom(
+    Object.assign(new Solo(list.create()), { save: () => source.save().subarray(0, -1) }),
+  );
+  await expect(loading).rejects.toThrow('incomplete');
+  await expect(solo.queries.count()).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'snapshot'));
+});

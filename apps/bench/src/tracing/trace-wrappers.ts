@@ -104,7 +104,7 @@ export function traceStateMachine(
       if (tracer.isEnabled) recordSampledCommands(batch, tracer, samplingInterval);
     },
     endSlot: (context) => machine.endSlot?.(context),
-    save: (version) => machine.save(version),
+    save: (version, heap) => machine.save(version, heap),
     load: (chunks, version) => machine.load(chunks, version),
   };
 }

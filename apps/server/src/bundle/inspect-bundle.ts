@@ -22,11 +22,21 @@ export const bundleLimits = {
    * at the work limit, but other commands are refused one by one, which takes time too.
    */
   fullAtCommands: 4_096,
-} as const;
+};
+
+/** For a bundle that is already in the log, and must execute whatever the limits are now. */
+export const noBundleLimits: typeof bundleLimits = {
+  commandsMax: Infinity,
+  argumentsMax: Infinity,
+  fullAtCommands: Infinity,
+};
 
 /** Returns the reason why a bundle with these totals is refused, if it is. */
-export function findBundleExcess(commandCount: number, argumentCount: number): string | undefined {
-  const { argumentsMax, commandsMax } = bundleLimits;
+export function findBundleExcess(
+  commandCount: number,
+  argumentCount: number,
+  { argumentsMax, commandsMax } = bundleLimits,
+): string | undefined {
   if (commandCount <= commandsMax && argumentCount <= argumentsMax) return undefined;
   return (
     `a request may have at most ${commandsMax} commands, including EXEC, and ${argumentsMax} ` +
@@ -50,9 +60,9 @@ export interface BundleSummary {
 
 /**
  * Reads a whole bundle from `cursor`, without decoding any argument. Throws MalformedError if the
- * bytes are invalid or exceed `bundleLimits`.
+ * bytes are invalid or exceed `limits`.
  */
-export function inspectBundle(cursor: Cursor): BundleSummary {
+export function inspectBundle(cursor: Cursor, limits = bundleLimits): BundleSummary {
   const summary: BundleSummary = {
     version: 1,
     role: 'read-only',
@@ -62,34 +72,43 @@ export function inspectBundle(cursor: Cursor): BundleSummary {
   };
   cursor.readByte(); // The RESP version.
   while (cursor.offset < cursor.end) {
-    const { fullAtCommands } = bundleLimits;
+    const { fullAtCommands } = limits;
     if (summary.commandCount >= fullAtCommands)
       throw new MalformedError(`a bundle has more than ${fullAtCommands} commands; split it`);
-    inspectNext(cursor, summary, /* isInTransaction */ false);
+    inspectNext(cursor, summary, limits, /* isInTransaction */ false);
   }
   return summary;
 }
 
-function inspectNext(cursor: Cursor, summary: BundleSummary, isInTransaction: boolean): void {
+function inspectNext(
+  cursor: Cursor,
+  summary: BundleSummary,
+  limits: typeof bundleLimits,
+  isInTransaction: boolean,
+): void {
   const outerEnd = cursor.end;
   const id = narrowToNextCommand(cursor);
   const { end } = cursor;
   summary.commandCount++;
-  if (id === execCommandId && !isInTransaction) inspectTransaction(cursor, summary);
+  if (id === execCommandId && !isInTransaction) inspectTransaction(cursor, summary, limits);
   else {
     addRequirements(stateCommandById[id], summary);
     for (; cursor.offset < end; summary.argumentCount++) cursor.skip(cursor.readVarint());
   }
-  const excess = findBundleExcess(summary.commandCount, summary.argumentCount);
+  const excess = findBundleExcess(summary.commandCount, summary.argumentCount, limits);
   if (excess !== undefined) throw new MalformedError(excess);
   cursor.offset = end;
   cursor.end = outerEnd;
 }
 
-function inspectTransaction(cursor: Cursor, summary: BundleSummary): void {
+function inspectTransaction(
+  cursor: Cursor,
+  summary: BundleSummary,
+  limits: typeof bundleLimits,
+): void {
   summary.argumentCount += skipWatchedKeys(cursor);
   for (let commands = cursor.readVarint(); commands > 0; commands--) {
-    inspectNext(cursor, summary, /* isInTransaction */ true);
+    inspectNext(cursor, summary, limits, /* isInTransaction */ true);
   }
 }
 

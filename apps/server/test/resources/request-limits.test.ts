@@ -38,6 +38,13 @@ test.each([
   }
 });
 
+test('a logged bundle executes even if it exceeds the limits for new ones', () => {
+  lowerLimits();
+  const database = new Database();
+  database.runBundle(...repeat(11, 'INCR a'));
+  expect(database.machine.keyspace.usedBytes).toBeGreaterThan(0);
+});
+
 test('only a transaction may continue once a bundle is full', async () => {
   const { machine } = new Database();
   const pings = repeat(bundleLimits.fullAtCommands - 1, 'PING');

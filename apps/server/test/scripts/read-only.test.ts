@@ -131,7 +131,9 @@ test('endless read-only scripts let other clients run, and use none of their bud
   const replies = client.pipeline(endless, endless, endless, ['SET', 'k', 'done']);
   await vi.waitUntil(() => machine.refusals['too-costly'] > 0, { interval: 1, timeout: 60_000 });
   expect(await other.call('EVAL', `${costly} return 7`, 0)).toBe(7);
-  expect((await replies)[2]).toEqual(errorWith('more than 1000000 steps'));
+  expect((await replies)[2]).toEqual(
+    errorWith('more than 1000000 steps of work, the limit for reads'),
+  );
   expect(machine.refusals).toEqual({ busy: 0, memory: 0, 'too-costly': 3 });
   expect(machine.keyspace.scripts.meter.levels.costly).toBeLessThan(200_000);
 });

@@ -176,7 +176,7 @@ export class LocalApplication implements Application, ProposalSink {
     // The library's own control commands are allowed even after a divergence.
     if (tag?.session !== controlMarker) this.throwIfDiverged();
     const refusal = this.#heapGuard?.refusal;
-    if (refusal !== undefined && !this.#fitInFullHeap(commands, tag)) throw refusal;
+    if (refusal !== undefined && !this.#areAllAllowedWhileFull(commands, tag)) throw refusal;
     if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
@@ -192,6 +192,7 @@ export class LocalApplication implements Application, ProposalSink {
   /** Starts to refuse commands while `heap`, or the heap of another voter, is full. */
   guardHeap(heap: Heap, engine: Engine): void {
     if (this.#closed !== undefined) return;
+    this.state.heap = heap;
     this.#heapGuard = new HeapGuard({
       ...this.#options,
       heap,
@@ -214,16 +215,20 @@ export class LocalApplication implements Application, ProposalSink {
     this.#heapGuard?.onNews(member, news);
   }
 
-  #fitInFullHeap(commands: CommandList, tag: ProposalTag | undefined): boolean {
+  #areAllAllowedWhileFull(commands: CommandList, tag: ProposalTag | undefined): boolean {
     for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
       const sequence = (tag?.firstSessionSequence ?? 0) + i;
-      if (!this.#fitsInFullHeap(commandAt(commands, i), tag?.session, sequence)) return false;
+      if (!this.#isAllowedWhileFull(commandAt(commands, i), tag?.session, sequence)) return false;
     }
     return true;
   }
 
   /** True for the library's own commands, retries that only get a result, and freeing commands. */
-  #fitsInFullHeap(command: Uint8Array, session: ProposalTag['session'], sequence: number): boolean {
+  #isAllowedWhileFull(
+    command: Uint8Array,
+    session: ProposalTag['session'],
+    sequence: number,
+  ): boolean {
     if (session === controlMarker) return true;
     const status = session && this.#runner.sessions.find(sessionIdOf(session))?.statusOf(sequence);
     if (status === 'executed' || status === 'gone') return true;
@@ -242,7 +247,7 @@ export class LocalApplication implements Application, ProposalSink {
       const { session, sessionSequenceDelta } = pending.ring.callOf(sequence);
       const command = pending.ring.commandAt(sequence);
       const isKept =
-        mayExecute || this.#fitsInFullHeap(command, session, sequence + sessionSequenceDelta);
+        mayExecute || this.#isAllowedWhileFull(command, session, sequence + sessionSequenceDelta);
       return isKept ? undefined : refusal;
     });
   }

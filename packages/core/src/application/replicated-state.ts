@@ -13,6 +13,7 @@ import type { SessionLookup } from '../api/api.ts';
 import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ReplicatedState } from '../ports/layer.ts';
+import type { Heap } from '../ports/heap.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 import { encodeImageHeader, type ImageHeader, ImageReader } from './image.ts';
@@ -22,6 +23,8 @@ export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
   readonly #machine: Pick<StateMachine, 'load' | 'open' | 'save'>;
   #isLoading = false;
+  /** The heap that the replica watches, if any. */
+  heap: Heap | undefined;
 
   constructor(runner: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'open' | 'save'>) {
     this.#runner = runner;
@@ -95,7 +98,7 @@ export class LocalReplicatedState implements ReplicatedState {
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
     const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
     const encoded = encodeImageHeader(header);
-    return new ImageStream(encoded, this.#machine.save(settings.applicationVersion));
+    return new ImageStream(encoded, this.#machine.save(settings.applicationVersion, this.heap));
   }
 
   async load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void> {

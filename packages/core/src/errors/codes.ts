@@ -93,7 +93,7 @@ const descriptions = {
   },
   RSL_QUERY_ABANDONED: {
     outcome: 'none',
-    meaning: 'Two replicas crashed or stopped responding while they ran this query for a client.',
+    meaning: 'A client repeatedly lost its connection while this query was in flight.',
     action:
       "Look in the replicas' logs for the cause. Retry only if it was not the query, which could " +
       'otherwise stop further replicas.',

@@ -4,6 +4,11 @@
 export interface Heap {
   /** The size in bytes at which the process runs out of memory. */
   readonly sizeBytes: number;
+  /**
+   * The estimated part of the usage that saving snapshots has allocated. A state machine adds and
+   * subtracts its share. Up to a third of `sizeBytes`, it does not count towards the heap's limit.
+   */
+  saveBytes?: number;
   /** Returns the current usage. Called a few hundred times per second under load. */
   measure(): HeapUsage;
   /** Starts a full garbage collection, and resolves when it has ended. Never rejects. */

@@ -3,6 +3,7 @@ import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
+import type { Heap } from './heap.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
@@ -156,9 +157,10 @@ export interface StateMachine {
    * `save` again before it has read an earlier result to the end, so results must be independent.
    *
    * `version` is the group's application version. If it is 2, save in the format of version 2, even
-   * if this code supports version 3. All replicas must save the same bytes.
+   * if this code supports version 3. All replicas must save the same bytes. `heap` is the
+   * heap that the replica watches, if any, for a machine that needs much memory to save.
    */
-  save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  save(version: number, heap?: Heap): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the entire state with one that `save(version)` produced. */
   load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void>;
   /**

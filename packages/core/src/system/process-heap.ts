@@ -37,6 +37,7 @@ export function readProcessLimits(): ProcessLimits {
 
 class ProcessHeap implements Heap {
   readonly sizeBytes: number;
+  saveBytes = 0;
   readonly #systemBytes: number;
   #collection: Promise<void> | undefined;
 

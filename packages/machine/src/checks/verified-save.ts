@@ -1,7 +1,7 @@
 /** Saves a state, and checks that a replica that loads the snapshot gets the same state. */
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
-import { RslError } from '@rsl/core';
+import { type Heap, RslError } from '@rsl/core';
 import type { ClassTable } from '../values/class-table.ts';
 import { saveState, StateLoader, type VersionedState } from '../values/state-codec.ts';
 import {
@@ -25,10 +25,11 @@ import { runDeterministically } from './determinism.ts';
 export function* saveVerified(
   saved: VersionedState,
   classes: ClassTable,
+  heap?: Heap,
 ): Generator<Uint8Array, void, void> {
-  const expectedDigest = verifyRoundTrip(saved, classes);
+  const expectedDigest = verifyRoundTrip(saved, classes, heap);
   const hash = createHash('sha256');
-  for (const part of saveState(saved, classes)) {
+  for (const part of saveState(saved, classes, undefined, heap)) {
     hash.update(part);
     yield part;
   }
@@ -43,10 +44,10 @@ export function* saveVerified(
 /**
  * Saves and restores the state, and throws if the copy differs. Returns the saved bytes' digest.
  */
-function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
+function verifyRoundTrip(saved: VersionedState, classes: ClassTable, heap?: Heap): string {
   const hash = createHash('sha256');
   const loader = new StateLoader(classes);
-  for (const part of saveState(saved, classes)) {
+  for (const part of saveState(saved, classes, undefined, heap)) {
     hash.update(part);
     loader.add(part);
   }

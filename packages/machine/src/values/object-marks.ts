@@ -1,10 +1,33 @@
 /**
  * Maps objects to integers (*marks*) without stalling the event loop. A growing `Map` or `WeakMap`
  * rehashes all of its entries at once. So after `marksInMapMax` objects, each further mark is
- * stored on the object itself, in a private field that no other code can see.
+ * stored on the object itself, in a private field that no other code can see. The field
+ * stays for the life of the object, so its memory is reported in `Heap.saveBytes`.
  */
+import { processHeap } from '@rsl/core';
 
 export const marksInMapMax = 32_768;
+
+/** For an object without a spare slot, V8 allocates this much, which holds three fields. */
+const fieldBytes = 40;
+/** One in this many new fields stands for all. A prime does not follow the shape of the entries. */
+const sampleInterval = 251;
+let newFieldCount = 0;
+
+function addSamples(count: number): void {
+  const heap = processHeap();
+  if (heap) heap.saveBytes = (heap.saveBytes ?? 0) + count * sampleInterval * fieldBytes;
+}
+
+const samples = new FinalizationRegistry<undefined>(() => addSamples(-1));
+
+/** Call this before adding a field to `object`. */
+function countNewField(object: object): void {
+  newFieldCount = (newFieldCount + 1) % sampleInterval;
+  if (newFieldCount !== 0 || allFields.some((field) => field.get(object) >= 0)) return;
+  samples.register(object, undefined);
+  addSamples(1);
+}
 
 /**
  * A base class whose constructor returns its argument. A subclass then adds its private fields to
@@ -34,9 +57,10 @@ function createFieldClass() {
     /** Returns false if the field cannot be added. */
     static set(object: object, value: number): boolean {
       if (#value in object) object.#value = value;
-      else if (canMarkFrozenObjects || Object.isExtensible(object))
+      else if (canMarkFrozenObjects || Object.isExtensible(object)) {
+        countNewField(object);
         new Field(object).#value = value;
-      else return false;
+      } else return false;
       return true;
     }
   };
@@ -60,6 +84,13 @@ type Field = ReturnType<typeof createFieldClass>;
  * `ObjectMarks` instances in use at one time.
  */
 const idleFields: Field[] = [];
+const allFields: Field[] = [];
+
+function createField(): Field {
+  const field = createFieldClass();
+  allFields.push(field);
+  return field;
+}
 
 export class ObjectMarks {
   readonly #mapped = new Map<object, number>();
@@ -74,7 +105,7 @@ export class ObjectMarks {
 
   /** Sets the object's mark, which must not be negative. */
   set(object: object, mark: number): void {
-    if (this.#mapped.size >= marksInMapMax) this.#field ??= idleFields.pop() ?? createFieldClass();
+    if (this.#mapped.size >= marksInMapMax) this.#field ??= idleFields.pop() ?? createField();
     this.#highestMark = Math.max(this.#highestMark, mark);
     const field = this.#field;
     if (field?.set(object, field.base + mark) !== true) this.#mapped.set(object, mark);

@@ -43,10 +43,19 @@ const bytesOfCopy = ({ items }: Contents): number => 256 + 12 * items.length;
 const bytesBetweenHeapChecks = 1024 * 1024;
 /** The copies may always use this share of the heap. */
 const copiesShare = 1 / 16;
-/** They may use more until this share of the heap is in use, at which replicas refuse commands. */
-const usedShareMax = 0.4;
+/**
+ * They may use more until this share of the heap is in use. The rest is for the marks of the
+ * remaining objects. The usage includes garbage, but a replica collects that much earlier.
+ */
+const usedShareMax = 0.7;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+function isNearlyExhausted(heap: Heap): boolean {
+  // New copies are young objects, and will all survive.
+  const { oldBytes, youngBytes } = heap.measure();
+  return oldBytes + youngBytes > usedShareMax * heap.sizeBytes;
+}
 
 const neverStop = (): boolean => false;
 
@@ -89,12 +98,16 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     const bytes = this.#copiedBytes;
     if (heap !== undefined && bytes >= this.#copiedBytesAtHeapCheck + bytesBetweenHeapChecks) {
       this.#copiedBytesAtHeapCheck = bytes;
-      this.isOutOfHeap ||=
-        bytes > copiesShare * heap.sizeBytes &&
-        heap.measure().oldBytes > usedShareMax * heap.sizeBytes;
+      this.isOutOfHeap ||= bytes > copiesShare * heap.sizeBytes && isNearlyExhausted(heap);
     }
     return this.isOutOfHeap;
   };
+
+  #addCopiedBytes(bytes: number): void {
+    const heap = this.#heap;
+    this.#copiedBytes += bytes;
+    if (heap !== undefined) heap.saveBytes = (heap.saveBytes ?? 0) + bytes;
+  }
 
   #captureIfUnmarked(value: unknown, shouldStop: () => boolean): void {
     try {
@@ -130,7 +143,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     const contents = this.#captured[index] as Contents;
     this.#captured[index] = undefined;
     this.#freeIndexes.push(index);
-    this.#copiedBytes -= bytesOfCopy(contents);
+    this.#addCopiedBytes(-bytesOfCopy(contents));
     return contents;
   }
 
@@ -151,7 +164,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     const contents = readContents(object, this.#classes, this);
     const index = this.#freeIndexes.pop() ?? this.#captured.length;
     this.#captured[index] = contents;
-    this.#copiedBytes += bytesOfCopy(contents);
+    this.#addCopiedBytes(bytesOfCopy(contents));
     this.#marks.set(object, capturedMark(index));
     return contents;
   }
@@ -160,5 +173,6 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   close(): void {
     for (const contents of this.#captured) contents?.view?.close();
     this.#marks.release();
+    this.#addCopiedBytes(-this.#copiedBytes);
   }
 }

@@ -9,7 +9,7 @@
  * which keeps the table of names small.
  */
 import { put32, u32At } from '@rsl/bytes';
-import { type Heap, processHeap } from '@rsl/core';
+import type { Heap } from '@rsl/core';
 import type { ClassTable } from './class-table.ts';
 import { PointInTimeSource } from './point-in-time-source.ts';
 import { packTokens, unpackTokens } from './tokens.ts';
@@ -49,7 +49,7 @@ export function* saveState(
   { state, version, slot }: VersionedState,
   classes: ClassTable,
   stepWeight = partWeight,
-  heap: Heap | undefined = processHeap(),
+  heap?: Heap,
 ): Generator<Uint8Array, void, void> {
   const source = new PointInTimeSource(classes, heap);
   const parts: Uint8Array[] = [];

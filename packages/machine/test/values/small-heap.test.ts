@@ -19,3 +19,18 @@ test('a save without room for copies gives the same bytes, whatever changes late
   expect(chunks.filter(({ length }) => length === 0)).toEqual([]);
   expect(Buffer.concat(chunks).equals(expected)).toBe(true);
 });
+
+test('a save keeps pausing while the heap has room, and accounts for its copies', () => {
+  const state = { items: Array.from({ length: 10_000 }, (_, i) => ({ i, tags: [i] })) };
+  const heap = {
+    sizeBytes: 20_000_000,
+    saveBytes: 0,
+    measure: () => ({ oldBytes: 12_000_000, youngBytes: 0 }),
+    collectGarbage: async () => {},
+  };
+  const chunks = saveState({ state, version: 1 }, classes, /* stepWeight */ 100, heap);
+  expect(chunks.next().value).toHaveLength(0);
+  expect(heap.saveBytes).toBeGreaterThan(5_000_000);
+  chunks.return();
+  expect(heap.saveBytes).toBe(0);
+});

@@ -8,6 +8,7 @@ import { LuaEngine, type ScriptRun } from '../../lua/lua-engine.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { outOfMemory, overloaded } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
 import { scriptLimits, type ScriptState } from '../../state/scripts/script-state.ts';
 import { framingBytes } from '../../state/work.ts';
 import { CommandError, LimitError } from '../command.ts';
@@ -90,8 +91,11 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
 function onStepsExhausted({ allowance, unloggedRead }: ScriptState): LimitError {
   unloggedRead?.onExhausted();
   if (allowance.isThrottled) return new LimitError(overloaded, 'busy');
+  const need = `it needs more than ${allowance.stepsMax} steps of work`;
+  if (unloggedRead === undefined) return createStopError(`${need}; do less at a time`);
   return createStopError(
-    `it needs more than ${allowance.stepsMax} steps of work; do less at a time`,
+    `${need}, the limit for reads (a transaction without writes is one read); do less at a time, ` +
+      `or use EVAL without the flag no-writes, which allows ${scriptWorkLimits.stepsMax}`,
   );
 }
 

@@ -34,7 +34,7 @@ export class UnloggedRead implements ScriptAllowance {
   isThrottled = false;
   #conditions: ReadConditions = { hasCurrentTime: false, allowsCostlyScripts: false };
   /** The part of `stepsMax` that the current script or transaction has not used. */
-  #stepsLeft = 0;
+  #unusedSteps = 0;
 
   /** All work so far, including that of errors, which `workMeter` does not limit. */
   get steps(): number {
@@ -45,7 +45,7 @@ export class UnloggedRead implements ScriptAllowance {
     const { allowsCostlyScripts } = this.#conditions;
     const readStepsMax = allowsCostlyScripts ? this.stepsMax : scriptWorkLimits.cheapStepsMax;
     const allowedSteps = readStepsMax - this.scriptSteps;
-    return Math.max(0, Math.min(this.#stepsLeft, allowedSteps, this.workMeter.stepsAvailable));
+    return Math.max(0, Math.min(this.#unusedSteps, allowedSteps, this.workMeter.stepsAvailable));
   }
 
   /** Only scripts are limited here. A transaction's other commands have the limit of all reads. */
@@ -65,18 +65,18 @@ export class UnloggedRead implements ScriptAllowance {
   }
 
   begin(): void {
-    this.#stepsLeft = this.stepsMax;
+    this.#unusedSteps = this.stepsMax;
     this.isThrottled = this.stepsLeft < this.stepsMax;
   }
 
   chargeScript(steps: number): void {
     this.scriptSteps += steps;
-    this.#stepsLeft -= steps;
+    this.#unusedSteps -= steps;
     this.workMeter.steps += steps;
   }
 
   chargeOtherWork(steps: number): void {
-    this.#stepsLeft -= steps;
+    this.#unusedSteps -= steps;
   }
 
   onExhausted(): void {

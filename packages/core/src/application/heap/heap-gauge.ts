@@ -4,13 +4,15 @@
  * the usage suggests that the answer may have changed.
  */
 import type { Clock } from '../../ports/clock.ts';
-import type { Heap } from '../../ports/heap.ts';
+import type { Heap, HeapUsage } from '../../ports/heap.ts';
 
 /**
  * The limit, as a share of the heap. The rest is for commands in flight, for saving a snapshot, and
  * for loading one, whose objects can be larger than those that the commands created.
  */
 const limitShare = 0.4;
+/** The memory of saves does not count as usage, up to this share of the heap. */
+const saveShareMax = 1 / 3;
 /** Commands wait while the usage, including garbage, is above this share of the heap. */
 const ceilingShare = 0.6;
 /** Just below the limit, the usage must grow by this share of the heap between two collections. */
@@ -33,7 +35,8 @@ export class HeapGauge {
   readonly #heap: Heap;
   readonly #clock: Clock;
   readonly #onCollected: () => void;
-  #usedBytes = 0;
+  /** The usage, including garbage, at the last update. */
+  usedBytes = 0;
   #isCollecting = false;
   #collectedAtMs = -Infinity;
   #collectionMs = 0;
@@ -49,7 +52,7 @@ export class HeapGauge {
   /** How far the heap may grow before commands must wait. */
   get roomBytes(): number {
     if (this.state !== 'ok') return 0;
-    return Math.max(0, Math.floor(ceilingShare * this.#heap.sizeBytes) - this.#usedBytes);
+    return Math.max(0, Math.floor(ceilingShare * this.#heap.sizeBytes) - this.usedBytes);
   }
 
   onExecuted(): void {
@@ -57,17 +60,23 @@ export class HeapGauge {
   }
 
   /** Records the usage, including garbage, and starts a collection if one is due. */
-  update(usedBytes: number): void {
-    this.#usedBytes = usedBytes;
+  update(usage: HeapUsage): void {
+    const usedBytes = this.#countedBytesOf(usage);
+    this.usedBytes = usedBytes;
     this.liveBytes = Math.min(this.liveBytes, usedBytes);
     if (usedBytes <= this.limitBytes) this.state = 'ok';
-    else if (!this.#isCollecting && this.#isCollectionDue()) void this.#collect();
+    else if (this.#isCollectionDue()) void this.collect();
+  }
+
+  #countedBytesOf({ oldBytes }: HeapUsage): number {
+    const { saveBytes = 0, sizeBytes } = this.#heap;
+    return Math.max(0, oldBytes - Math.floor(Math.min(saveBytes, saveShareMax * sizeBytes)));
   }
 
   #isCollectionDue(): boolean {
     if (this.state === 'suspect') return true;
     if (this.state === 'ok')
-      return this.#usedBytes > this.liveBytes + collectionStepShare * this.#heap.sizeBytes;
+      return this.usedBytes > this.liveBytes + collectionStepShare * this.#heap.sizeBytes;
     // A slot may have freed memory. Without one, the program or a finished save may have.
     const waitMs = this.#hasExecutedSinceCollection
       ? this.#collectionMs
@@ -75,7 +84,9 @@ export class HeapGauge {
     return this.#clock.nowMs() - this.#collectedAtMs >= waitMs;
   }
 
-  async #collect(): Promise<void> {
+  /** Starts a collection, unless one is running. */
+  async collect(): Promise<void> {
+    if (this.#isCollecting) return;
     const startMs = this.#clock.nowMs();
     this.#isCollecting = true;
     this.#hasExecutedSinceCollection = false;
@@ -83,7 +94,7 @@ export class HeapGauge {
     this.#isCollecting = false;
     this.#collectedAtMs = this.#clock.nowMs();
     this.#collectionMs = this.#collectedAtMs - startMs;
-    this.liveBytes = this.#heap.measure().oldBytes;
+    this.liveBytes = this.#countedBytesOf(this.#heap.measure());
     if (this.liveBytes > this.limitBytes) this.state = this.state === 'ok' ? 'suspect' : 'full';
     this.#onCollected();
   }

@@ -2,7 +2,7 @@
  * Keeps commands from exhausting the heap of any voter. While a heap is full, this replica refuses
  * new commands, except those that free memory. Before that, it limits the commands in flight to a
  * *window* that the fullest heap has room for. Both happen before a command enters the log, so
- * replicas cannot come to differ. See docs/decisions/0054.
+ * replicas cannot come to differ. See "When the heap fills up" in docs/guide/large-state.md.
  */
 import type { Alarm } from '../../api/alarm.ts';
 import type { HeapNews } from '../../boundary.ts';
@@ -31,7 +31,7 @@ export interface HeapGuardOptions {
 const checkIntervalMs = 250;
 /** The heap is also measured around one slot in each period of this length. */
 const slotSampleIntervalMs = 5;
-/** The other members get a report whenever the heap has grown by this share of its size. */
+/** The other members get a report whenever the usage has changed by this share of its size. */
 const reportStepShare = 1 / 32;
 /** The commands in one window may use this share of the room, since all members send commands. */
 const windowShare = 1 / 4;
@@ -65,12 +65,15 @@ export class HeapGuard {
   #sampledAtMs = -Infinity;
   /** The usage before the executing slot, if that slot is sampled. */
   #usageBeforeSlot: HeapUsage | undefined;
-  #lastUrgentReport: { readonly roomBytes: number; readonly grownBytes: number } | undefined;
+  #lastUrgentReport: { readonly roomBytes: number; readonly usedBytes: number } | undefined;
 
   constructor(options: HeapGuardOptions) {
     this.#options = options;
-    this.#gauge = new HeapGauge(options.heap, options.clock, () => this.#check());
-    this.#peers = new PeerHeaps(options.heap.sizeBytes);
+    this.#gauge = new HeapGauge(options.heap, options.clock, () => {
+      this.#peers.onCollected(options.progress.executedThrough, this.#gauge.liveBytes);
+      this.#check();
+    });
+    this.#peers = new PeerHeaps(options.heap.sizeBytes, options.logger);
   }
 
   start(): void {
@@ -119,25 +122,32 @@ export class HeapGuard {
     this.#update(this.#options.heap.measure(), { isReportDue: true });
   }
 
-  #update({ oldBytes }: HeapUsage, { isReportDue = false } = {}): void {
+  #update(usage: HeapUsage, { isReportDue = false } = {}): void {
     if (this.#stopTimer === undefined) return;
+    const gauge = this.#gauge;
+    gauge.update(usage);
+    this.#peers.onMeasured(this.#options.progress.executedThrough, gauge.usedBytes);
+    if (this.#peers.isCollectionNeeded(gauge.usedBytes - gauge.liveBytes)) void gauge.collect();
+    this.#report(isReportDue);
+    this.#applyLimits();
+  }
+
+  #report(isReportDue: boolean): void {
     const { heap, progress, sendReport } = this.#options;
     const slot = progress.executedThrough;
-    this.#gauge.update(oldBytes);
-    this.#peers.onMeasured(slot, oldBytes);
-    const { roomBytes, state } = this.#gauge;
-    const { grownBytes } = this.#peers;
+    const { roomBytes, state, usedBytes } = this.#gauge;
     const last = this.#lastUrgentReport;
+    // A replica starts as a suspect. Its first collection must not make the other members wait.
+    if (last === undefined && state === 'suspect') return;
     // Repeat a report of a full heap, which would otherwise expire in an idle group without polls.
     const isUrgent =
       last === undefined ||
       (state === 'full' && isReportDue) ||
       (roomBytes === 0) !== (last.roomBytes === 0) ||
-      grownBytes - last.grownBytes >= reportStepShare * heap.sizeBytes;
-    if (isUrgent) this.#lastUrgentReport = { roomBytes, grownBytes };
+      Math.abs(usedBytes - last.usedBytes) >= reportStepShare * heap.sizeBytes;
+    if (isUrgent) this.#lastUrgentReport = { roomBytes, usedBytes };
     if (isUrgent || isReportDue)
       sendReport({ slot, roomBytes, isFull: state === 'full' }, isUrgent);
-    this.#applyLimits();
   }
 
   #applyLimits(): void {

@@ -1,0 +1,17 @@
+/** The memory that a save adds to a real heap does not count towards the limit. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { TestGroup } from '../test-group.ts';
+
+const program = fileURLToPath(new URL('../saving-process.ts', import.meta.url));
+
+test('a state below the limit accepts commands after a save', async () => {
+  const { dataDir, members } = (await TestGroup.create()).options(1, [1]);
+  const options = JSON.stringify({ id: 1, members, dataDir, checks: false });
+  const flags = [...process.execArgv, '--expose-gc', '--max-old-space-size=128'];
+  const running = promisify(execFile)(process.execPath, [...flags, program, options]);
+  onTestFinished(() => void running.child.kill('SIGKILL'));
+  expect(JSON.parse((await running).stdout)).toEqual({ isOverLimit: true });
+});
