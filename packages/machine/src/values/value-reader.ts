@@ -195,7 +195,7 @@ export class ValueReader {
   #create(tag: number): object {
     switch (tag) {
       case tags.object:
-        return {};
+        return this.#isArgument ? {} : createStateObject(this.#tokens[this.#position]);
       case tags.array:
         return this.#isArgument ? [] : createStateArray(this.#tokens[this.#position]);
       case tags.instance:
@@ -264,6 +264,25 @@ const createStateArray = (length: unknown): unknown[] =>
   Number.isInteger(length) && (length as number) > 0 && (length as number) <= 16
     ? new Array(length as number)
     : Array.of();
+
+/**
+ * A constructor of plain objects for each small number of items (names and values). V8 fits the
+ * instances of a constructor to their properties, whereas `{}` has room for four. Each is named
+ * `Object`, because V8 may put that name in an error message, which must not differ after a load.
+ */
+const smallObjectConstructors = new Map<unknown, new () => object>(
+  [2, 4, 6].map((itemCount) => {
+    const { Object: constructor } = { Object: function () {} };
+    constructor.prototype = Object.prototype;
+    return [itemCount, constructor as unknown as new () => object];
+  }),
+);
+
+/** Creates a plain object that will take no more memory than a literal with these items. */
+function createStateObject(itemCount: unknown): object {
+  const SmallObject = smallObjectConstructors.get(itemCount);
+  return SmallObject === undefined ? {} : new SmallObject();
+}
 
 function addItem(container: OpenContainer, item: unknown): void {
   const { heldItems, presetLength, tag, target } = container;

@@ -11,6 +11,8 @@ test('no value takes more than 256 times the bytes that it is decoded from', asy
   const multiples = JSON.parse(stdout) as Record<string, number>;
   for (const [name, multiple] of Object.entries(multiples))
     expect.soft(multiple, name).toBeLessThan(256);
+  // A loaded state must be no larger than the saved one. Objects made from `{}` would take 11.
+  expect(multiples['small objects']).toBeLessThan(9);
   // A lower value would be an error of measurement.
   expect(multiples['empty maps']).toBeGreaterThan(10);
 });

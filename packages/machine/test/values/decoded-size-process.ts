@@ -19,6 +19,7 @@ const repeat = (item: unknown[]) => () =>
 
 /** Values that a result or a state may hold, but an argument may not. */
 const others = {
+  'small objects': repeat([null, tags.object, 2, 'x', 0]),
   'plain objects': repeat([null, tags.object, 2, '1023', 0]),
   'objects with gaps': repeat([null, tags.object, 6, '0', 0, '1000', 0, '2000', 0]),
   'objects without a prototype': repeat([null, tags.nullPrototypeObject, 2, '1023', 0]),
