@@ -50,7 +50,7 @@ export class WorkShare {
     return new Promise((resolve) => void this.#waiting.push(resolve));
   }
 
-  /** Records work that began at `startMs` and has just ended. Gives the next turn if time is left. */
+  /** Records work that ran from `startMs` until now. Gives the next turn if time is left. */
   charge(startMs: number): void {
     this.#spentMs += this.clock.nowMs() - startMs;
     if (this.#spentMs < workSliceMs) this.#waiting.shift()?.();

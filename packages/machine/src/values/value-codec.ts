@@ -63,8 +63,8 @@ class TreeSource implements ObjectSource {
 export type ValueName = 'args' | 'result' | 'error' | 'error.data';
 
 /**
- * An argument of this `ValueWriter.weight` has over 16 MiB, the highest limit. Without a bound, an array that
- * holds one large buffer many times would exhaust the caller's memory while it is being copied.
+ * An argument of this `ValueWriter.weight` has over 16 MiB, the highest limit. Without a bound, an
+ * array that holds one large buffer many times would exhaust the caller's memory.
  */
 const argumentWeightMax = 32 * 1024 * 1024;
 
