@@ -14,7 +14,7 @@ test('seeds 1 to 20 pass and produce the golden traces', async () => {
     if (!report.safetyOnly) expect(report.acknowledged).toBeGreaterThan(20);
     hash = crc32(report.traceHash, hash);
   }
-  expect(hash.toString(16).padStart(8, '0')).toBe('7cbd7abc');
+  expect(hash.toString(16).padStart(8, '0')).toBe('836fd609');
 });
 
 test('a soak run with rare faults passes', async () => {

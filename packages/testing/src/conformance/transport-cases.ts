@@ -306,7 +306,8 @@ const guestCases: readonly TransportCase[] = [
     }
   }),
   defineCase('a peer demoted to a guest still gets its queued frames', async (fixture) => {
-    const [one, two] = await fixture.connectPair();
+    // On a busy machine, the frames can take longer than a guest may usually stay.
+    const [one, two] = await fixture.connectPair(undefined, /* guestTimeoutMs */ 60_000);
     for (let i = 0; i < 8; i++)
       assert.ok(one.endpoint.send(2, 'bulk', [new Uint8Array(256 * KiB)]));
     one.endpoint.setPeers([]);

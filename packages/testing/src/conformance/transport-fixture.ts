@@ -107,10 +107,13 @@ export class TransportFixture {
     return { local, transport, addresses, endpoint, events };
   }
 
-  async connectPair(limits?: Partial<Limits>): Promise<readonly [TestPeer, TestPeer]> {
-    const options = limits === undefined ? {} : { limits };
-    const a = await this.openPeer({ id: 1 }, options);
-    const b = await this.openPeer({ id: 2 }, options);
+  async connectPair(
+    limits?: Partial<Limits>,
+    guestTimeoutMs?: number,
+  ): Promise<readonly [TestPeer, TestPeer]> {
+    const open = async (id: number): Promise<TestPeer> =>
+      this.openPeer({ id }, { runsOn: await this.openTransport(limits, guestTimeoutMs) });
+    const [a, b] = [await open(1), await open(2)];
     connectAll(a, b);
     await waitUntilConnected(a, b);
     return [a, b];
