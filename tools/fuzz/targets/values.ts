@@ -16,7 +16,7 @@ import {
   load,
   save,
 } from '../../../packages/machine/test/values/fixture.ts';
-import { type Decoder, type FuzzTarget, oneOf } from '../target.ts';
+import { type Decoder, type FuzzTarget, type Measure, oneOf } from '../target.ts';
 
 const codec = new MachineCodec(classes);
 
@@ -29,7 +29,8 @@ const argumentSeeds = (): unknown[] => [
   [Object.assign(new Derived(), { a: 1 }), Object.create(null), JSON.parse('{"__proto__":1}')],
   new Map<unknown, unknown>([['a', new Set([1, {}])]]),
   new Set(Array.from({ length: 70 }, (_, i) => [i, i, i, i, i, i + 0.5, BigInt(i)][i % 7])),
-  Array.from({ length: 24 }, (_, i) => ({ [100 + i]: i })),
+  { 0: 'a', 10: 'b' },
+  { 200: 1 },
 ];
 
 function stateSeeds(): unknown[] {
@@ -42,6 +43,18 @@ function stateSeeds(): unknown[] {
 const assertSame = (actual: unknown, expected: unknown, kind: 'message' | 'state'): void =>
   equal(describeValue(actual, kind), describeValue(expected, kind));
 
+/**
+ * Decodes a small input many times, as if a frame were full of it. Otherwise it could be far too
+ * expensive for its size, and still stay within the fixed allowance.
+ */
+function measureMany<T>(input: Uint8Array, measure: Measure, decode: () => T): T {
+  const copies = input.length < 256 ? 16 : 1;
+  return measure(() => {
+    for (let i = 1; i < copies; i += 1) decode();
+    return decode();
+  }, copies * input.length);
+}
+
 function encodeMulticall(calls: readonly Invocation[]): Uint8Array {
   const writer = new ValueListWriter(true, Infinity);
   for (const { name, args } of calls)
@@ -53,8 +66,9 @@ function encodeMulticall(calls: readonly Invocation[]): Uint8Array {
 const calls: Decoder = {
   seeds: () => argumentSeeds().map((args) => codec.encodeCommand({ name: 'put', args })),
   run(input, measure) {
-    const valid = measure(() => codec.validateCommand(input));
-    const call = codec.decodeCommand(valid);
+    const call = codec.decodeCommand(
+      measureMany(input, measure, () => codec.validateCommand(input)),
+    );
     assertSame(codec.decodeCommand(codec.encodeCommand(call)).args, call.args, 'message');
   },
 };
@@ -78,7 +92,7 @@ const encodeResult = (kind: number, value: unknown): Uint8Array =>
 const results: Decoder = {
   seeds: () => stateSeeds().map((value) => encodeResult(resultKinds.value, value)),
   run(input, measure) {
-    const value = measure(() => codec.decodeResult(input));
+    const value = measureMany(input, measure, () => codec.decodeResult(input));
     assertSame(codec.decodeResult(encodeResult(resultKinds.value, value)), value, 'message');
   },
 };
