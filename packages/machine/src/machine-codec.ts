@@ -20,7 +20,7 @@ import {
 import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
-import { checkArgument, type HandlerTable } from './handler-table.ts';
+import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { applySchemaWithinLimits, validateArgument } from './schemas.ts';
 
 export type { Invocation };
@@ -64,13 +64,9 @@ function unpackCall(bytes: Uint8Array, start: number, end: number): unknown[] {
   return unpackTokens(bytes, start, end);
 }
 
-function orUnreadable<T>(decode: () => T): T {
-  try {
-    return decode();
-  } catch (cause) {
-    throw commandUnreadableError(cause);
-  }
-}
+/** Like `handlers.get(callNameOf(bytes))`, but faster if the name is encoded as usual. */
+export const handlerOfCall = (handlers: HandlerTable, bytes: Uint8Array): Handler =>
+  handlers.findEncoded(bytes, 0, bytes.length) ?? handlers.get(callNameOf(bytes));
 
 /** A call whose argument is already the output of its schema, which must not be applied twice. */
 export class ValidatedCall implements Invocation {
@@ -102,10 +98,17 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /** Validates a remote client's command, and returns the bytes to propose. */
   validateCommand(bytes: Uint8Array): Uint8Array {
-    const name = orUnreadable(() => callNameOf(bytes));
-    const handler = this.#commands?.get(name);
-    const tokens = orUnreadable(() => unpackCall(bytes, 0, bytes.length));
-    const { args } = orUnreadable(() => this.#readCall(tokens));
+    let handler: Handler | undefined;
+    let tokens: unknown[];
+    let command: Invocation;
+    try {
+      handler = this.#commands && handlerOfCall(this.#commands, bytes);
+      tokens = unpackCall(bytes, 0, bytes.length);
+      command = this.#readCall(tokens);
+    } catch (cause) {
+      throw isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
+    }
+    const { name, args } = command;
     if (handler !== undefined) checkArgument(handler, args);
     if (handler?.schema === undefined) return bytes;
     const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);

@@ -40,6 +40,7 @@ import {
   type CoalescedCalls,
   callNameOf,
   type ErrorFields,
+  handlerOfCall,
   type Invocation,
   isMulticall,
   MachineCodec,
@@ -362,7 +363,7 @@ export class RunningMachine implements StateMachine {
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    const handler = this.#queries.get(callNameOf(bytes));
+    const handler = handlerOfCall(this.#queries, bytes);
     const call = this.codec.decodeCommand(bytes);
     checkArgument(handler, call.args);
     try {
