@@ -21,6 +21,7 @@ export class WorkShare {
   readonly clock: Pick<Clock, 'defer' | 'nowMs'>;
   /** The time that has been charged to the current slice. */
   #spentMs = 0;
+  #chargedAtMs = 0;
   readonly #waiting: (() => void)[] = [];
   #isSliceScheduled = false;
 
@@ -52,7 +53,10 @@ export class WorkShare {
 
   /** Records work that ran from `startMs` until now. Gives the next turn if time is left. */
   charge(startMs: number): void {
-    this.#spentMs += this.clock.nowMs() - startMs;
+    // Deduct the time since the last work, so that a moderate load never has to wait.
+    const earlierMs = Math.max(0, this.#spentMs - (startMs - this.#chargedAtMs));
+    this.#chargedAtMs = this.clock.nowMs();
+    this.#spentMs = earlierMs + this.#chargedAtMs - startMs;
     if (this.#spentMs < workSliceMs) this.#waiting.shift()?.();
   }
 
