@@ -51,8 +51,8 @@ import { checkSynchronous } from './synchronous.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
-/** Decoding a larger command can take as long as a heartbeat interval. */
-const slowCommandBytes = 128 * 1024;
+/** Decoding a larger slot can take longer than a heartbeat interval. */
+const slowSlotBytes = 128 * 1024;
 const callFailed = Symbol('call failed');
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;
@@ -183,6 +183,7 @@ export class RunningMachine implements StateMachine {
   execute(batch: Batch, results: BatchResults): void {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
+    if (batch.bytes.length > slowSlotBytes) batch.warnOfSlowExecution?.();
     this.#migrate(batch);
     this.#runHook('beginSlot', batch, /* index */ 0, this.#definition.beginSlot);
     this.#isMutatingState = true;
@@ -225,7 +226,6 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    if (batch.end(i) - batch.start(i) > slowCommandBytes) batch.warnOfSlowExecution?.();
     let decoded: Invocation | CoalescedCalls;
     try {
       decoded = this.codec.decodeCallOrMulticall(batch.bytes, batch.start(i), batch.end(i));

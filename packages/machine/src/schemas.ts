@@ -73,7 +73,7 @@ export function applySchemaWithinLimits(
 
 /** The schema of an argument with up to this many tokens runs without a time limit. */
 const untimedTokensMax = 1_024;
-/** About three times what zod needs for the largest valid array of records. */
+/** Several times what zod needs for the largest valid array of records. */
 const schemaTimeoutMs = 100;
 /** A pause of the process or of the garbage collector can use up one attempt. */
 const schemaAttempts = 2;

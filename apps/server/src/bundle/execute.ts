@@ -39,6 +39,8 @@ const isInternalById = stateCommandById.map((command) => command?.name.startsWit
 
 /** A bundle of more steps than this may delay a heartbeat. So may any script. */
 const slowBundleSteps = 100_000;
+/** So may a larger slot, even if all of its commands are cheap. */
+const slowSlotBytes = 32 * 1024;
 
 export class BundleExecutor {
   keyspace = new Keyspace();
@@ -75,8 +77,9 @@ export class BundleExecutor {
    * Starts a slot. Divides the budget for cheap commands equally among the slot's bundles, so that
    * no bundle can starve another.
    */
-  beginSlot({ count: bundleCount, warnOfSlowExecution }: Batch): void {
+  beginSlot({ bytes, count: bundleCount, warnOfSlowExecution }: Batch): void {
     this.#warnOfSlowExecution = warnOfSlowExecution;
+    if (bytes.length > slowSlotBytes) warnOfSlowExecution?.();
     this.commandsInSlot = 0;
     this.#bundleCount = bundleCount;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;

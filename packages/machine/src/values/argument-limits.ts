@@ -9,12 +9,29 @@
  * The writer and the reader apply the same limits. They decide which commands in a log execute, so
  * they are part of the format. See docs/decisions/0045.
  */
+import { tags } from './tokens.ts';
 
 /** With deeper nesting, a recursive handler might overflow the stack on only some replicas. */
 export const argumentDepthMax = 256;
 
-/** The worst argument of this size decodes in a fraction of the default election timeout. */
-export const argumentTokensMax = 300_000;
+/**
+ * The worst argument of this size is decoded, validated and encoded again within the default
+ * election timeout.
+ */
+export const argumentTokensMax = 250_000;
+
+/**
+ * The tokens that are added to the count for each thing that V8 handles slowly: a binary value, a
+ * name that starts with a digit, and each property of an object beyond `fastPropertiesMax`.
+ */
+export const surchargeTokens = 4;
+const fastPropertiesMax = 16;
+
+/** The surcharge for an object, apart from its names. `itemCount` includes names and values. */
+export function surchargeOf(tag: number, itemCount: number): number {
+  if (tag === tags.binary) return surchargeTokens;
+  return tag < tags.object ? 0 : surchargeTokens * Math.max(0, itemCount / 2 - fastPropertiesMax);
+}
 
 /**
  * The length of a key, or of a bigint's hexadecimal digits. V8 hashes a longer string by its length
@@ -43,7 +60,7 @@ const arrayLengthSumMax = 2_000_000;
 
 /** Each `problem` completes a sentence about the value that has it. */
 export const tooManyTokensProblem =
-  ` has more than ${argumentTokensMax} items (most objects count as 3); split the call, or send ` +
+  ` has more than ${argumentTokensMax} items (some values count as several); split the call, or send ` +
   'bulk data as a string or a Buffer';
 export const tooDeepProblem = ` is nested more than ${argumentDepthMax} levels deep, or is a cycle`;
 export const snapshotMapProblem = ' is a SnapshotMap, which an argument cannot hold; use a Map';

@@ -4,9 +4,12 @@
  * tokens.ts). The results match those of `ValueWriter` and `ValueReader`, which handle all other
  * values, apply the limits on arguments and report all errors.
  */
-import { argumentTokensMax, isOrdinaryName } from './argument-limits.ts';
+import { isOrdinaryName } from './argument-limits.ts';
 import { isSingleToken, tags } from './tokens.ts';
 import { writePrimitive } from './value-writer.ts';
+
+/** An object with this many properties is still far below the limit on an argument's size. */
+const propertiesMax = 1_024;
 
 /** Returns `header` followed by the tokens of `value`, or undefined if `value` is not flat. */
 export function flatObjectTokens(header: unknown, value: unknown): unknown[] | undefined {
@@ -22,6 +25,7 @@ export function flatObjectTokens(header: unknown, value: unknown): unknown[] | u
 function encodeProperties(header: unknown, object: object): unknown[] | undefined {
   if (Object.getPrototypeOf(object) !== Object.prototype) return undefined;
   const keys = Object.getOwnPropertyNames(object);
+  if (keys.length > propertiesMax) return undefined;
   // Allocate the usual size up front. Growing the array with `push` takes about twice the memory.
   // oxlint-disable-next-line unicorn/no-new-array
   const tokens = new Array<unknown>(4 + 2 * keys.length);
@@ -49,7 +53,6 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
       position = tokens.length;
     }
   }
-  if (tokens.length > argumentTokensMax) return undefined;
   return Object.getOwnPropertySymbols(object).length === 0 ? tokens : undefined;
 }
 
@@ -88,6 +91,7 @@ const objectPrefixTokens = 3;
 function isFlatObject(tokens: readonly unknown[], position: number): boolean {
   const first = position + objectPrefixTokens;
   const count = tokens.length - first;
+  if (count > 2 * propertiesMax) return false;
   if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return false;
   if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return false;
   for (let i = first; i < tokens.length; i += 2) {

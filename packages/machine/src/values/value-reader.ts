@@ -7,6 +7,7 @@
  */
 import {
   argumentDepthMax,
+  argumentTokensMax,
   type IndexRecord,
   isOrdinaryName,
   keyLengthMax,
@@ -15,7 +16,10 @@ import {
   NameChecker,
   snapshotMapProblem,
   startsWithDigit,
+  surchargeOf,
+  surchargeTokens,
   tooDeepProblem,
+  tooManyTokensProblem,
 } from './argument-limits.ts';
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
@@ -45,6 +49,7 @@ export class ValueReader {
   readonly #classes: ClassTable;
   readonly #isArgument: boolean;
   #nameChecker: NameChecker | undefined;
+  #surcharge = 0;
   /**
    * All objects read so far, for resolving references. They are stored in pages, because growing
    * one huge array blocks the event loop.
@@ -76,8 +81,10 @@ export class ValueReader {
       // Keys and values alternate, so a property name comes next if `remaining` is even.
       if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
         const name = (parent.key = this.#nameOf(this.#readItem()));
-        if (this.#isArgument && !isOrdinaryName(name))
+        if (this.#isArgument && !isOrdinaryName(name)) {
           refuse((this.#nameChecker ??= new NameChecker()).problemOf(name, parent));
+          this.#addSurcharge(surchargeTokens);
+        }
         parent.remaining -= 1;
         continue;
       }
@@ -171,6 +178,7 @@ export class ValueReader {
     if (!isArgument) this.#assignNumber(target);
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
+    if (isArgument) this.#addSurcharge(surchargeOf(tag, remaining));
     this.#stack.push({
       target,
       tag,
@@ -184,6 +192,11 @@ export class ValueReader {
       indexCount: 0,
     });
     return target;
+  }
+
+  #addSurcharge(tokens: number): void {
+    this.#surcharge += tokens;
+    if (this.#tokens.length + this.#surcharge > argumentTokensMax) refuse(tooManyTokensProblem);
   }
 
   #assignNumber(object: object): void {

@@ -14,6 +14,8 @@ import {
   longBigintProblem,
   NameChecker,
   snapshotMapProblem,
+  surchargeOf,
+  surchargeTokens,
   tooDeepProblem,
   tooManyTokensProblem,
 } from './argument-limits.ts';
@@ -70,6 +72,7 @@ export class ValueWriter {
   #objectCount = 0;
   #overlaps: OverlapDetector | undefined;
   #nameChecker: NameChecker | undefined;
+  #surcharge = 0;
 
   /**
    * `rootName` is what error messages call the top-level value. If `isArgument` is true, the limits
@@ -115,7 +118,7 @@ export class ValueWriter {
         frame.next += 1;
         if (isName) this.#writePropertyName(item as string, frame);
         else this.write(item);
-        if (this.#isArgument && this.tokens.length > argumentTokensMax)
+        if (this.#isArgument && this.tokens.length + this.#surcharge > argumentTokensMax)
           this.#fail(tooManyTokensProblem, /* depth */ 0);
       } else if (!readMoreItems(frame)) stack.pop();
     }
@@ -147,6 +150,7 @@ export class ValueWriter {
     if (this.#isArgument && !isOrdinaryName(name)) {
       const problem = (this.#nameChecker ??= new NameChecker()).problemOf(name, frame);
       if (problem !== undefined) this.#fail(problem, this.#stack.length - 1);
+      this.#surcharge += surchargeTokens;
     }
     this.#writeName(name);
   }
@@ -170,6 +174,7 @@ export class ValueWriter {
     const problem =
       contents.problem ?? (this.#isArgument ? argumentProblemOf(contents) : undefined);
     if (problem !== undefined) this.#fail(problem);
+    if (this.#isArgument) this.#surcharge += surchargeOf(tag, items.length);
     if (integrity !== integrityLevels.none) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
