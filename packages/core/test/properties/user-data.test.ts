@@ -43,7 +43,7 @@ const valueWith = (...mapTypes: (new (entries: [string, unknown][]) => object)[]
     return {
       value: fc.oneof(
         { maxDepth: 3 },
-        // Tags, counts, result kinds and the markers of a multicall are small integers, null or true.
+        // Tags, counts, result kinds and multicall markers are small integers, null or true.
         fc.oneof(
           text,
           fc.integer({ min: -3, max: 18 }),

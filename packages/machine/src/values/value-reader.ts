@@ -285,7 +285,7 @@ const createStateArray = (length: unknown): unknown[] =>
  */
 const smallObjectConstructors = new Map<unknown, new () => object>(
   [2, 4, 6].map((itemCount) => {
-    const { Object: constructor } = { Object: function () {} };
+    const { Object: constructor } = { Object: function (this: void) {} };
     constructor.prototype = Object.prototype;
     return [itemCount, constructor as unknown as new () => object];
   }),
