@@ -33,7 +33,7 @@ import {
   parseSessionId,
 } from '../sessions/session-key.ts';
 import { type ProposalApi, timeoutOf } from '../proposals/proposal-api.ts';
-import { commandAt, commandCountOf } from '../proposals/command-list.ts';
+import { commandAt, commandCountOf, isPacked } from '../proposals/command-list.ts';
 import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
@@ -58,6 +58,7 @@ export class LocalSessionRelay implements SessionRelay {
   readonly #api: EncodedApi;
   readonly #machine: RelayMachine;
   readonly #codec: Decoder;
+  readonly #refsByBuffer = new WeakMap<Uint8Array, SessionRef>();
   readonly lookUp: (session: SessionId) => SessionLookup;
 
   constructor(api: EncodedApi, machine: RelayMachine, lookUp: SessionRelay['lookUp']) {
@@ -90,7 +91,7 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
     const options = timeoutMs === undefined ? {} : { timeoutMs: timeoutOf(timeoutMs) };
-    const sessionRef = { slot, offset, acknowledged };
+    const sessionRef = this.#shareRef({ slot, offset, acknowledged }, commands);
     const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { validateCommand, decodeCommand } = this.#codec;
@@ -99,6 +100,16 @@ export class LocalSessionRelay implements SessionRelay {
     const skipsValidation = (validateCommand ?? decodeCommand) === undefined;
     if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, /* from */ 0, commands);
     else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
+  }
+
+  /** Gives the parts of one client frame the same object, so that they can share a sub-batch. */
+  #shareRef(ref: SessionRef, commands: CommandList): SessionRef {
+    if (!isPacked(commands)) return ref;
+    const known = this.#refsByBuffer.get(commands.bytes);
+    const isSameSession = known?.slot === ref.slot && known.offset === ref.offset;
+    if (isSameSession && known.acknowledged === ref.acknowledged) return known;
+    this.#refsByBuffer.set(commands.bytes, ref);
+    return ref;
   }
 
   /** Like `validate`, but first checks that `role` allows the command. */
