@@ -159,7 +159,7 @@ test('a full member that has stopped blocks commands only long enough to restart
   expect(await outcomeOf(leader, 'grow')).toBe('ok');
 });
 
-test('commands wait for a silent member that may have no room, but not for ever', async () => {
+test('commands wait for a silent member that may have no room, but not forever', async () => {
   const { cluster, leader, machineOf } = await startGroup();
   await outcomeOf(leader, 'other');
   cluster.shouldDeliver = (from, to) => from !== 3 && to !== 3;
