@@ -2,7 +2,7 @@
  * Writes a diagnostic report when a node fails. A report is meant to be shared, so allowlists
  * select its contents. It has no environment variables, arguments, options or application data.
  */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
@@ -111,14 +111,14 @@ export class FailureReporter {
       // For example, failure-1-2025-01-31T120000.000Z.json.
       const prefix = `failure-${this.#source.id}-`;
       const file = join(directory, `${prefix}${time.replaceAll(':', '')}.json`);
-      mkdirSync(directory, { recursive: true, mode: 0o700 });
+      fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
       // Delete old reports first, to make room in case the disk is full.
-      const older = readdirSync(directory).filter(
+      const older = fs.readdirSync(directory).filter(
         (name) => name.startsWith(prefix) && name.endsWith('Z.json'),
       );
       const newestFirst = older.sort().reverse();
-      for (const name of newestFirst.slice(this.#keep - 1)) rmSync(join(directory, name));
-      writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
+      for (const name of newestFirst.slice(this.#keep - 1)) fs.rmSync(join(directory, name));
+      fs.writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
       this.#logger.error({ event: 'report', file }, 'wrote a diagnostic report');
     } catch (err) {
       this.#logger.warn({ err, directory }, 'failed to write a diagnostic report');

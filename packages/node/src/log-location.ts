@@ -2,7 +2,7 @@
  * Records the location of a node's log in `dataDir`. This detects a `log` option that was changed
  * without a migration, which would otherwise start the node with an empty log.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import fs from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
@@ -22,10 +22,10 @@ function locationOf(dataDir: string, { location = unknownLocation }: Factory<Log
 }
 
 function readLocation(dataDir: string): string | undefined {
-  if (existsSync(locationFileOf(dataDir)))
-    return readFileSync(locationFileOf(dataDir), 'utf8').trimEnd();
+  if (fs.existsSync(locationFileOf(dataDir)))
+    return fs.readFileSync(locationFileOf(dataDir), 'utf8').trimEnd();
   // Nothing is recorded, so check for a log in the default location by its `identity` file.
-  return existsSync(join(dataDir, defaultLocation, 'identity')) ? defaultLocation : undefined;
+  return fs.existsSync(join(dataDir, defaultLocation, 'identity')) ? defaultLocation : undefined;
 }
 
 /** Rejects with RSL_WRONG_STORE if `log` is empty, and the node last ran with another log. */
@@ -49,7 +49,7 @@ export async function checkLogLocation(
 async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promise<boolean> {
   const { location = '' } = factory;
   // Do not open a store that does not exist, because that would create it.
-  if (isAbsolute(location) && !existsSync(location)) return true;
+  if (isAbsolute(location) && !fs.existsSync(location)) return true;
   let log: LogStore | undefined;
   let recordCount = 0;
   try {
@@ -71,9 +71,9 @@ export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void
   const file = locationFileOf(dataDir);
   try {
     // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
-    if (!existsSync(dataDir) || readLocation(dataDir) === location) return;
-    writeFileSync(`${file}.new`, `${location}\n`, { flush: true, mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    if (!fs.existsSync(dataDir) || readLocation(dataDir) === location) return;
+    fs.writeFileSync(`${file}.new`, `${location}\n`, { flush: true, mode: 0o600 });
+    fs.renameSync(`${file}.new`, file);
   } catch (cause) {
     const message = `cannot write ${file} (${String(cause)}); check its directory and the disk`;
     throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });

@@ -1,5 +1,5 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
   IllegalChangeError,
@@ -136,7 +136,7 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
       } catch (error) {
         if (!isBlockedByOtherChange(error) || remainingMs() < 2 * retryDelayMs) throw error;
       }
-      await sleep(retryDelayMs);
+      await timers.setTimeout(retryDelayMs);
     }
   };
   return {

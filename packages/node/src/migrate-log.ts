@@ -1,5 +1,5 @@
 /** Moves the log of a stopped node to another store. */
-import { existsSync } from 'node:fs';
+import fs from 'node:fs';
 import * as core from '@rsl/core';
 import { checkInteger } from '@rsl/core/internal';
 import { describeValue } from './addresses.ts';
@@ -29,7 +29,7 @@ export interface MigrateLogOptions
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
   const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = options;
-  if (typeof dataDir !== 'string' || !existsSync(dataDir)) {
+  if (typeof dataDir !== 'string' || !fs.existsSync(dataDir)) {
     const reason = `expected the node's existing directory, got ${describeValue(dataDir)}`;
     throw new core.InvalidOptionError('dataDir', reason);
   }

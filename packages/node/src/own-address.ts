@@ -6,9 +6,9 @@
  * records its address options in `dataDir`, and acts only if they have changed since the previous
  * start.
  */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import fs from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
@@ -207,7 +207,7 @@ export class OwnAddressUpdater {
 
   /** Rejects if the replica stops. */
   #sleep(delayMs: number): Promise<void> {
-    return sleep(delayMs, undefined, { signal: this.#replica.ended });
+    return timers.setTimeout(delayMs, undefined, { signal: this.#replica.ended });
   }
 
   /**
@@ -225,8 +225,8 @@ export class OwnAddressUpdater {
       return;
     this.#fileContent = text;
     try {
-      writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
-      renameSync(`${this.#file}.new`, this.#file);
+      fs.writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
+      fs.renameSync(`${this.#file}.new`, this.#file);
     } catch (err) {
       // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
       if ((err as NodeJS.ErrnoException).code === 'ENOENT') return;
@@ -240,7 +240,7 @@ export class OwnAddressUpdater {
 function readHistory(file: string | undefined): AddressHistory | undefined {
   if (file === undefined) return undefined;
   try {
-    const { former, listed, listen } = JSON.parse(readFileSync(file, 'utf8')) as AddressHistory;
+    const { former, listed, listen } = JSON.parse(fs.readFileSync(file, 'utf8')) as AddressHistory;
     const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
     return isValid ? { listed, listen, former } : undefined;
   } catch {

@@ -1,7 +1,7 @@
 /** Bootstraps a simulated group, retrying until it succeeds, as an operator would. */
 import type { PeerAddress } from '@rsl/core';
 import type { SimProcess } from './process.ts';
-import type { SimWorld } from './world.ts';
+import type { SimWorld } from './system/world.ts';
 
 /** The codes of the errors that the simulator's injected faults can cause. */
 const retryableCodes = new Set(['RSL_BOOTSTRAP_INCOMPLETE', 'RSL_CLOSED', 'RSL_STORAGE_FAILED']);

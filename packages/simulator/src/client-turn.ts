@@ -12,7 +12,7 @@ import type { SeededRandom } from '@rsl/testing';
 import { check } from './checkers/check.ts';
 import type { SimProcess } from './process.ts';
 import type { SimSession, UnansweredCommand } from './session.ts';
-import type { SimWorld } from './world.ts';
+import type { SimWorld } from './system/world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { commandIdBytes, withCommandId } from './recording-state-machine.ts';
 

@@ -6,7 +6,7 @@ import { MemoryClientNetwork, type SeededRandom } from '@rsl/testing';
 import { callDeadlineMs } from './client-turn.ts';
 import { shouldClientAct } from './random-config.ts';
 import type { SimProcess } from './process.ts';
-import { ProcessClock, type SimWorld } from './world.ts';
+import { ProcessClock, type SimWorld } from './system/world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { withCommandId } from './recording-state-machine.ts';
 

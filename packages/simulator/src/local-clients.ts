@@ -4,7 +4,7 @@ import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
 import type { SimProcess } from './process.ts';
 import { shouldClientAct } from './random-config.ts';
 import { SimSession } from './session.ts';
-import type { SimWorld } from './world.ts';
+import type { SimWorld } from './system/world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 
 export interface LocalClientsOptions {

@@ -33,7 +33,7 @@ import {
 } from '@rsl/testing';
 import { exceededLogBound, type LogBounds } from './checkers/bounds.ts';
 import { MonotonicityChecker } from './checkers/monotonicity.ts';
-import { HostClock, ProcessClock, type SimWorld } from './world.ts';
+import { HostClock, ProcessClock, type SimWorld } from './system/world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
 /** An action of a process. The simulator may kill the process just before the action. */

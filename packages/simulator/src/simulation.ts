@@ -52,7 +52,7 @@ import { SimBootstrap } from './bootstrap.ts';
 import { LocalClients } from './local-clients.ts';
 import { memoryAddress, type SimLayerFactory, SimProcess } from './process.ts';
 import type { SimulationReport } from './simulation-report.ts';
-import { SimWorld } from './world.ts';
+import { SimWorld } from './system/world.ts';
 import { Trace } from './trace.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
 

@@ -14,7 +14,7 @@
  * If connecting fails with an unexpected error, the directory counts as locked. The lock works
  * across containers, but not across machines that share a directory.
  */
-import { randomBytes } from 'node:crypto';
+import crypto from 'node:crypto';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -43,7 +43,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 }
 
 async function acquireLock(directory: string, fd: number): Promise<DirectoryLock> {
-  const tempName = `lock.${randomBytes(8).toString('hex')}.new`;
+  const tempName = `lock.${crypto.randomBytes(8).toString('hex')}.new`;
   const server = await listen(directory, socketPath(directory, fd, tempName));
   try {
     removeStaleLocks(directory, await claimNumber(directory, fd, tempName));

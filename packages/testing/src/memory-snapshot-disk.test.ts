@@ -5,7 +5,7 @@ import type { OpenContext, SnapshotStore, SnapshotWriter } from '@rsl/core/proto
 import { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
 import { memorySnapshots, type IoDelay } from './memory-snapshot-store.ts';
 import { SeededRandom } from './seeded-random.ts';
-import { ProcessClock, SimWorld } from '../../simulator/src/world.ts';
+import { ProcessClock, SimWorld } from '../../simulator/src/system/world.ts';
 
 const membership = {
   group: 'feedfacefeedface',

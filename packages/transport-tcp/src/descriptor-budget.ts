@@ -6,7 +6,7 @@
  * descriptor, so a high number shows that all lower numbers are in use. The check therefore
  * accounts for every file and socket in the process, on any thread, without counting them.
  */
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import fs from 'node:fs';
 import { devNull } from 'node:os';
 import { chooseConnectionToEvict } from '@rsl/peering';
 
@@ -161,7 +161,7 @@ const descriptorOf = (socket: object): number =>
 
 function hasFreeDescriptor(): boolean {
   try {
-    closeSync(openSync(devNull, 'r'));
+    fs.closeSync(fs.openSync(devNull, 'r'));
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -176,7 +176,7 @@ function hasFreeDescriptor(): boolean {
 function readOpenFilesLimit(previous: number | undefined): number | undefined {
   if (process.platform !== 'linux') return previous ?? readLimitFromReport();
   try {
-    const soft = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
+    const soft = /^Max open files +(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'utf8'))?.[1];
     return soft === undefined ? Infinity : Number(soft);
   } catch {
     // Either no descriptor is free, or /proc is not mounted.

@@ -3,7 +3,7 @@
  * exists from the first step, so its owner can time it out or close it during any step.
  */
 import { EventEmitter } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import net, { type Socket } from 'node:net';
 import {
   DialError,
   type DialPhase,
@@ -123,7 +123,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
           onSecured: (session) => this.#onOpen(session),
           onRefused: (error) => this.#onRefused(error),
         })
-      : withHostLookup((lookup) => connect({ ...resolvedAddress, onread, lookup }));
+      : withHostLookup((lookup) => net.connect({ ...resolvedAddress, onread, lookup }));
     this.#socket = socket.setNoDelay(true).setKeepAlive(true, keepAliveDelayMs);
     socket.once('connect', () => {
       if (isTls) this.dialPhase = 'tls';

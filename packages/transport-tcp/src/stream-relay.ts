@@ -5,7 +5,7 @@
  * They hold the name of a BroadcastChannel instead.
  */
 import { Duplex } from 'node:stream';
-import { BroadcastChannel } from 'node:worker_threads';
+import threads from 'node:worker_threads';
 import type { CheckedClient } from './protocol-detector.ts';
 
 type RelayMessage = { readonly id: number } & (
@@ -108,7 +108,7 @@ export class RelayedStream extends Duplex {
 
 /** One thread's end of the relay. Only the end that has `onStream` accepts streams. */
 export class StreamRelay {
-  readonly #channel: BroadcastChannel;
+  readonly #channel: threads.BroadcastChannel;
   readonly #streams = new Map<number, RelayedStream>();
   #isClosed = false;
 
@@ -116,7 +116,7 @@ export class StreamRelay {
     name: string,
     onStream?: (stream: RelayedStream, remote: string, client?: CheckedClient) => void,
   ) {
-    this.#channel = new BroadcastChannel(name);
+    this.#channel = new threads.BroadcastChannel(name);
     this.#channel.onmessage = (event) => {
       const message = (event as { readonly data: RelayMessage }).data;
       if (this.#isClosed) return;

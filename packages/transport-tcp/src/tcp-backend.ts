@@ -1,5 +1,5 @@
 /** Dials and accepts TCP sockets, both between replicas and between clients and replicas. */
-import { createServer, type Server, type Socket } from 'node:net';
+import net, { type Server, type Socket } from 'node:net';
 import { listenError } from '@rsl/core/protocol';
 import {
   Connection,
@@ -190,7 +190,7 @@ export class SocketListener {
         time,
         count: (event) => counters.increment(event),
       });
-    this.#server = createServer({ ...socketOptions }, (socket) => this.#onSocket(socket));
+    this.#server = net.createServer({ ...socketOptions }, (socket) => this.#onSocket(socket));
   }
 
   listen({ host, port }: HostPort): Promise<HostPort> {

@@ -4,7 +4,7 @@
  * The transport's options reach the worker thread by cloning, so they cannot hold a MessagePort.
  * They hold the name of a BroadcastChannel instead.
  */
-import { BroadcastChannel } from 'node:worker_threads';
+import threads from 'node:worker_threads';
 
 type Methods<T> = { readonly [Name in keyof T]: (argument: never) => unknown };
 
@@ -22,13 +22,13 @@ const pendingCallsMax = 2_048;
  * must be cloneable.
  */
 export class ThreadCalls<Remote extends Methods<Remote>> {
-  readonly #channel: BroadcastChannel;
+  readonly #channel: threads.BroadcastChannel;
   readonly #pending = new Map<number, { resolve(value: never): void; reject(e: Error): void }>();
   #lastId = 0;
   #isClosed = false;
 
   constructor(name: string, methods: object) {
-    this.#channel = new BroadcastChannel(name);
+    this.#channel = new threads.BroadcastChannel(name);
     this.#channel.onmessage = (event) => {
       const message = (event as { readonly data: CallMessage }).data;
       if (message.kind === 'call') return void this.#serve(methods, message);

@@ -16,7 +16,7 @@ import type { Message } from '../paxos/messages.ts';
 import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/protocol.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
-import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/system/world.ts';
 import { resolveElectionPolicy } from '../options/election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';

@@ -9,7 +9,7 @@ import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.
 import { noOp } from '../paxos/value.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { silentLogger } from '../system/silent-logger.ts';
-import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/system/world.ts';
 import { serializeError } from './serialized-error.ts';
 import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { encodeSlotRecord } from './ring-records.ts';

@@ -8,7 +8,7 @@
  *   draft-<n>           temporary files, deleted at the next start
  *   lock.<n>            see @rsl/storage/directory-lock
  */
-import { randomInt } from 'node:crypto';
+import crypto from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -65,7 +65,7 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
     // Create a test file. Its name is random because the directory is not locked yet, so another
     // process may have temporary files here. After a crash, the next start deletes the file.
-    const testFile = tempFile(directory, randomInt(testFileNumberMin, testFileNumberEnd));
+    const testFile = tempFile(directory, crypto.randomInt(testFileNumberMin, testFileNumberEnd));
     files.close(files.open(testFile, 'create'));
     files.remove(testFile);
   } catch (cause) {

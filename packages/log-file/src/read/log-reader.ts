@@ -1,5 +1,5 @@
 /** Reads values by slot directly from the log's files (*segments*), independently of the writer. */
-import { open } from 'node:fs/promises';
+import fs from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, LogTruncatedError, type Slot } from '@rsl/core';
 import type { StoredValue } from '@rsl/core/protocol';
@@ -175,7 +175,7 @@ export async function readChunk({ segment, values, end }: Chunk): Promise<Stored
 
 async function readRange(file: string, from: number, to: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(to - from);
-  const handle = await open(file, 'r');
+  const handle = await fs.open(file, 'r');
   try {
     for (let filledBytes = 0; filledBytes < bytes.length; ) {
       const { bytesRead } = await handle.read(

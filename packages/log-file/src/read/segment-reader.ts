@@ -1,5 +1,5 @@
 /** Reads a segment (log file) sequentially, and verifies each write group (one atomic append). */
-import { type FileHandle, open } from 'node:fs/promises';
+import fs, { type FileHandle } from 'node:fs/promises';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
 import {
@@ -64,7 +64,7 @@ export class SegmentReader {
   }
 
   static async open(segment: Segment): Promise<SegmentReader> {
-    return new SegmentReader(await open(segment.file, 'r'), segment);
+    return new SegmentReader(await fs.open(segment.file, 'r'), segment);
   }
 
   close(): Promise<void> {

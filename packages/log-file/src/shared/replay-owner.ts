@@ -1,5 +1,5 @@
 /** Replays the records of one replica (the owner) from a log that many replicas share. */
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import type { LogRecordVisitor, SlotIndexEntry } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
@@ -76,7 +76,7 @@ async function replayAppends(
       replayAppend(reader.segment, owner, offset, reader.loadWriteGroup(offset), visit);
       if (reader.readCount >= readsPerYieldMax) {
         reader.readCount = 0;
-        await yieldToEventLoop();
+        await timers.setImmediate();
       }
     }
   } finally {

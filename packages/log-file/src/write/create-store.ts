@@ -1,6 +1,6 @@
 /** Creates a log store in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import { CorruptionError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { generateStoreId, unknownFileId } from '@rsl/storage';
@@ -47,7 +47,7 @@ export async function createStore(
     bytes: segmentBytes,
   };
   // Yield between steps, so that other replicas on this thread can keep sending heartbeats.
-  for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
+  for (const _ of taskSteps(files, preallocate)) await timers.setImmediate();
   const header = encodeSegmentHeader({
     sequence: 1,
     store,

@@ -2,7 +2,7 @@
  * Performs the log's writes, either on the calling thread or on a dedicated thread. A dedicated
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
-import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import threads, { type MessagePort } from 'node:worker_threads';
 import { workerEntryOf, resolveWorkerModule } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
@@ -110,7 +110,7 @@ const threadFile = resolveWorkerModule('./writer-thread.js', import.meta.url);
  * Responses use a message port, which keeps the process alive while a request is outstanding.
  */
 export class ThreadWriter implements Writer {
-  readonly #worker: Worker;
+  readonly #worker: threads.Worker;
   readonly #port: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(controlBytes));
   #onWritten: IoCallback | undefined;
@@ -120,11 +120,11 @@ export class ThreadWriter implements Writer {
 
   /** `file` is the thread's script. Tests pass an instrumented one. */
   constructor(durability: Durability, file: URL = threadFile) {
-    const { port1, port2 } = new MessageChannel();
+    const { port1, port2 } = new threads.MessageChannel();
     this.#port = port1;
     const workerData = { control: this.#control.buffer, port: port2, durability };
     const options = { workerData, transferList: [port2], name: 'rsl-log-writer' };
-    this.#worker = new Worker(workerEntryOf(file), options);
+    this.#worker = new threads.Worker(workerEntryOf(file), options);
     port1.on('message', (response: WriterResponse | typeof successfulWriteResponse) =>
       this.#onResponse(
         response === successfulWriteResponse ? { kind: 'write', failure: undefined } : response,

@@ -2,7 +2,7 @@
  * A transport between replicas over TCP or RDMA. It has one listener, one link (a pair of
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
-import { randomBytes } from 'node:crypto';
+import crypto from 'node:crypto';
 import { InvalidOptionError, type Limits } from '@rsl/core';
 import type { LocalIdentity, ProcessContext, Transport, TransportEvents } from '@rsl/core/protocol';
 import { checkInteger } from '@rsl/core/internal';
@@ -46,7 +46,7 @@ export class PeerTransport implements Transport {
     this.#limits = limits;
     // The secret proves this process's identity to peers. It must not come from `random`, which may
     // be seeded and therefore predictable.
-    const processSecret = randomBytes(8).toString('hex');
+    const processSecret = crypto.randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
       random,

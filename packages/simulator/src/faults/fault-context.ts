@@ -3,7 +3,7 @@ import type { MemoryNetwork, SeededRandom } from '@rsl/testing';
 import type { FaultKind, FaultProfile } from './fault-profile.ts';
 import type { ClockConfig } from '../random-config.ts';
 import type { SimProcess } from '../process.ts';
-import type { SimWorld } from '../world.ts';
+import type { SimWorld } from '../system/world.ts';
 import type { LossBudget } from './loss-budget.ts';
 
 /** How often each injector gets a chance to start a fault. */

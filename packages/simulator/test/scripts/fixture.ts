@@ -5,7 +5,7 @@
 import type { Batch, Limits, Replica, BatchResults, StoredPosition, Timings } from '@rsl/core';
 import { DigestMachine, MemoryDisk, MemoryNetwork, SeededRandom } from '@rsl/testing';
 import { memoryAddress, SimProcess } from '../../src/process.ts';
-import { SimWorld } from '../../src/world.ts';
+import { SimWorld } from '../../src/system/world.ts';
 import { CheckerSet } from '../../src/checkers/checker-set.ts';
 import { withCommandId } from '../../src/recording-state-machine.ts';
 import { FrameRules, kindOf } from './frame-rules.ts';

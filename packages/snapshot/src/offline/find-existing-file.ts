@@ -1,5 +1,5 @@
 /** The check that keeps a restore from mixing its files with existing data. */
-import { readdir, stat } from 'node:fs/promises';
+import fs from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
@@ -17,14 +17,14 @@ export const findExistingFile = (directory: string): Promise<string | undefined>
   findIn(directory, depthMax);
 
 async function findIn(directory: string, levelsLeft: number): Promise<string | undefined> {
-  const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
+  const names = await fs.readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw error;
   });
   for (const name of names) {
     if (name === 'lost+found') continue;
     const path = join(directory, name);
-    const stats = await stat(path).catch(() => undefined);
+    const stats = await fs.stat(path).catch(() => undefined);
     const found =
       levelsLeft > 0 && stats?.isDirectory() === true ? await findIn(path, levelsLeft - 1) : path;
     if (found !== undefined) return found;

@@ -1,5 +1,5 @@
 /** Restores a backup as the state from which a new group starts. */
-import { stat } from 'node:fs/promises';
+import fs from 'node:fs/promises';
 import { basename } from 'node:path';
 import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
@@ -70,7 +70,7 @@ export async function restoreAndRewrite(
 }
 
 async function findBackupFile(backup: string): Promise<string> {
-  const stats = await stat(backup).catch((cause: NodeJS.ErrnoException) => {
+  const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
     throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
   });

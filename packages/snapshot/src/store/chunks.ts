@@ -1,6 +1,6 @@
 /** Reads and writes the chunks of a snapshot file, with optional compression. */
 import { promisify } from 'node:util';
-import { deflateRaw, inflateRaw } from 'node:zlib';
+import zlib from 'node:zlib';
 import type { OpenFile } from './file-system.ts';
 import {
   chunkPrefixBytes,
@@ -39,7 +39,7 @@ export async function writeChunks(
 
 /** Deflates `content`. Returns it unchanged if deflating does not shrink it. */
 async function compress(content: Uint8Array): Promise<Uint8Array> {
-  const stored = await promisify(deflateRaw)(content, { level: deflateLevel });
+  const stored = await promisify(zlib.deflateRaw)(content, { level: deflateLevel });
   return stored.length < content.length ? stored : content;
 }
 
@@ -73,7 +73,7 @@ const allocateUninitialized = (bytes: number): Uint8Array =>
 
 async function decompress(stored: Uint8Array, bytes: number): Promise<Uint8Array | undefined> {
   try {
-    const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
+    const content = await promisify(zlib.inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
     // Convert the Buffer to a plain Uint8Array that does not share memory with other data.
     const ownsBuffer = content.buffer.byteLength === bytes;

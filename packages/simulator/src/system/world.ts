@@ -1,64 +1,38 @@
 /** Simulated time: a discrete event loop, and the clocks of simulated machines and processes. */
-import v8 from 'node:v8';
+import { setImmediate } from 'node:timers';
 import type { Clock } from '@rsl/core';
 import { EventQueue } from '@rsl/testing/internal';
 
-/** Options for a `SimWorld`. */
-export interface SimWorldOptions {
-  /**
-   * How pending promise callbacks get to run between events. `always` yields to Node's event loop
-   * after each event. `as-needed`, the default, is faster: it drains the microtask queue only if
-   * the event created or settled a promise. The simulation behaves the same in both modes.
-   */
-  readonly settle?: 'always' | 'as-needed';
-}
-
-/** Yields to the real event loop at least this often, so that signals and timers still run. */
-const eventsPerYieldMax = 20_000;
+/** The number of events that run in one pass of the real event loop. */
+const eventsPerPass = 64;
 
 /**
- * False on Bun and Deno, which lack V8's promise hooks. The simulation then yields after each
- * event.
+ * The clock whose callback is running, or has just run and left promise callbacks behind. It tells
+ * a simulated system call which process is calling.
  */
-const hasPromiseHooks = !('bun' in process.versions || 'deno' in process.versions);
+let activeClock: ProcessClock | undefined;
 
-/** Detects promise activity, which may have queued microtasks. False positives are possible. */
-class PromiseTracker {
-  /** Valid only while tracking. `SimWorld` clears this flag once the microtask queue is empty. */
-  mayHaveMicrotasks = true;
-  #stopHooks: readonly (() => void)[] = [];
+/** Returns the clock of the simulated process that is running, or undefined for any other code. */
+export const currentClock = (): ProcessClock | undefined => activeClock;
 
-  start(): void {
-    if (this.#stopHooks.length > 0) return;
-    const mark = (): void => void (this.mayHaveMicrotasks = true);
-    mark();
-    const { promiseHooks } = v8;
-    this.#stopHooks = [promiseHooks.onInit(mark), promiseHooks.onSettled(mark)] as (() => void)[];
-  }
-
-  stop(): void {
-    for (const stop of this.#stopHooks) stop();
-    this.#stopHooks = [];
-  }
-
-  get isTracking(): boolean {
-    return this.#stopHooks.length > 0;
-  }
+interface Run {
+  readonly untilMs: number;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
 }
 
-/** A discrete event loop. Events run in order of simulated time, then in order of scheduling. */
+/**
+ * A discrete event loop. Events run in order of simulated time, then in order of scheduling. Each
+ * is a `setImmediate` callback, so its promises settle before the next event, as in a real process.
+ */
 export class SimWorld {
   readonly #queue = new EventQueue();
-  readonly #tracker = new PromiseTracker();
-  readonly #settle: 'always' | 'as-needed';
+  #run: Run | undefined;
   #isStopped = false;
+  #isPassQueued = false;
   nowMs = 0;
   /** The number of events that have run. */
   steps = 0;
-
-  constructor(options: SimWorldOptions = {}) {
-    this.#settle = options.settle ?? 'as-needed';
-  }
 
   /** The number of scheduled events that have not run yet. */
   get pendingEvents(): number {
@@ -75,59 +49,49 @@ export class SimWorld {
     this.#isStopped = true;
   }
 
-  /** Runs all events up to `untilMs`, letting promises settle between them. */
-  async run(untilMs: number): Promise<void> {
+  /** Runs all events up to `untilMs`. Rejects if one of them throws. */
+  run(untilMs: number): Promise<void> {
     this.#isStopped = false;
-    if (this.#settle === 'as-needed' && hasPromiseHooks) this.#tracker.start();
-    try {
-      await new Promise<void>((resolve, reject) => {
-        const runUntilYield = (): void => {
-          try {
-            const scheduleResume = this.#runEvents(untilMs);
-            if (scheduleResume === undefined) resolve();
-            else scheduleResume(afterYield);
-          } catch (error) {
-            reject(error);
-          }
-        };
-        const afterYield = (): void => {
-          this.#tracker.mayHaveMicrotasks = false;
-          runUntilYield();
-        };
-        runUntilYield();
-      });
-      if (!this.#isStopped) this.nowMs = untilMs;
-    } finally {
-      this.#tracker.stop();
-    }
+    return new Promise((resolve, reject) => {
+      this.#run = { untilMs, resolve, reject };
+      if (!this.#isPassQueued) this.#queuePass();
+    });
   }
 
-  /**
-   * Runs events until it must yield. Returns how to yield (`setImmediate` or `afterMicrotasks`), or
-   * undefined if the run is over.
-   */
-  #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {
+  /** The callbacks of a pass are adjacent, so no other code runs while `activeClock` is set. */
+  #queuePass(): void {
+    this.#isPassQueued = true;
+    for (let i = 0; i < eventsPerPass; i += 1) setImmediate(this.#step);
+    setImmediate(this.#endPass);
+  }
+
+  readonly #endPass = (): void => {
+    activeClock = undefined;
+    this.#isPassQueued = false;
+    if (this.#run !== undefined) this.#queuePass();
+  };
+
+  readonly #step = (): void => {
     const queue = this.#queue;
-    const tracker = this.#tracker;
-    while (queue.size > 0 && queue.firstAtMs <= untilMs && !this.#isStopped) {
-      this.nowMs = queue.firstAtMs;
-      this.steps += 1;
-      queue.pop()();
-      if (!tracker.isTracking || this.steps % eventsPerYieldMax === 0) return setImmediate;
-      if (tracker.mayHaveMicrotasks) return afterMicrotasks;
+    const run = this.#run;
+    activeClock = undefined;
+    if (run === undefined) return;
+    if (queue.size === 0 || queue.firstAtMs > run.untilMs || this.#isStopped) {
+      if (!this.#isStopped) this.nowMs = run.untilMs;
+      this.#run = undefined;
+      return run.resolve();
     }
-    return undefined;
-  }
+    this.nowMs = queue.firstAtMs;
+    this.steps += 1;
+    try {
+      queue.pop()();
+    } catch (error) {
+      activeClock = undefined;
+      this.#run = undefined;
+      run.reject(error);
+    }
+  };
 }
-
-const resolved = Promise.resolve();
-
-/**
- * Calls `run` after all pending microtasks and `nextTick` callbacks, without waiting for the event
- * loop. This works because Node drains each of the two queues before it switches to the other.
- */
-const afterMicrotasks = (run: () => void): void =>
-  void resolved.then(() => process.nextTick(() => void resolved.then(run)));
 
 const wallStartMs = 1_700_000_000_000;
 
@@ -255,14 +219,20 @@ export class ProcessClock implements Clock {
   schedule(delayMs: number, run: () => void): void {
     this.#world.schedule(delayMs, () => {
       if (this.#isKilled) return;
-      if (this.blockedMs > 0) this.schedule(this.blockedMs, run);
-      else run();
+      if (this.blockedMs > 0) return this.schedule(this.blockedMs, run);
+      // oxlint-disable-next-line typescript/no-this-alias
+      activeClock = this;
+      run();
     });
   }
 
   /** Pauses the process for `forMs` from now, replacing any current pause. */
   pause(forMs: number): void {
     this.#pausedUntilMs = this.#world.nowMs + forMs;
+  }
+
+  get isKilled(): boolean {
+    return this.#isKilled;
   }
 
   /** Cancels all current and future callbacks. */

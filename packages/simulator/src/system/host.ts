@@ -1,0 +1,89 @@
+/** A simulated machine, and the processes that run on it. */
+import type { SeededRandom } from '@rsl/testing';
+import { Disk } from './disk.ts';
+import { OpenFiles } from './open-files.ts';
+import type { SimNetwork } from './network.ts';
+import { currentClock, HostClock, ProcessClock, type SimWorld } from './world.ts';
+
+/** Anything that the kernel releases when its process ends, such as a socket. */
+export interface KernelObject {
+  /** `isPowerLoss` means that the kernel has no chance to tell other hosts. */
+  release(isPowerLoss: boolean): void;
+}
+
+/** A machine. Its disk and its clock outlive its processes. */
+export class Host {
+  readonly world: SimWorld;
+  readonly network: SimNetwork;
+  readonly random: SeededRandom;
+  readonly clock: HostClock;
+  readonly disk: Disk;
+  readonly processes = new Set<HostProcess>();
+  ip: string;
+  /** False from a power loss until the next process starts. Such a host answers no packets. */
+  isPoweredOn = true;
+
+  constructor(network: SimNetwork, ip: string, random: SeededRandom, clockRate = 1) {
+    this.world = network.world;
+    this.network = network;
+    this.random = random;
+    this.clock = new HostClock(network.world, clockRate);
+    this.disk = new Disk(random.fork('disk'));
+    this.ip = ip;
+    network.hosts.push(this);
+  }
+
+  spawn(): HostProcess {
+    const process = new HostProcess(this);
+    this.isPoweredOn = true;
+    this.processes.add(process);
+    return process;
+  }
+
+  /** Ends all processes without a trace on the network, and loses or tears unsynced writes. */
+  losePower(): void {
+    this.isPoweredOn = false;
+    for (const process of this.processes) process.kill();
+    this.disk.losePower();
+  }
+}
+
+/**
+ * A process. Code that runs in one of its callbacks makes simulated system calls, and so do the
+ * promise callbacks that follow from it.
+ */
+export class HostProcess extends ProcessClock {
+  readonly host: Host;
+  readonly files: OpenFiles;
+  readonly kernelObjects = new Set<KernelObject>();
+  /** Wakes each of the process's sleeping threads. */
+  readonly threadWakers = new Set<() => void>();
+  /** True while a thread other than the main one runs, so that slow calls block no callbacks. */
+  isOnOtherThread = false;
+
+  constructor(host: Host) {
+    super(host.world, host.clock);
+    this.host = host;
+    this.files = new OpenFiles(this);
+  }
+
+  /** Calls `run` in this process. The promise never settles if the process ends first. */
+  call<T>(run: () => T | PromiseLike<T>): Promise<T> {
+    return new Promise<void>((resolve) => this.defer(resolve)).then(run);
+  }
+
+  /** Like SIGKILL: files and sockets are closed, and the page cache survives. */
+  override kill(): void {
+    super.kill();
+    this.host.processes.delete(this);
+    this.files.closeAll();
+    for (const object of this.kernelObjects) object.release(!this.host.isPoweredOn);
+    this.kernelObjects.clear();
+  }
+}
+
+/** Returns the simulated process that is running, or undefined for any other code. */
+export function currentProcess(): HostProcess | undefined {
+  const clock = currentClock();
+  return clock instanceof HostProcess ? clock : undefined;
+}

@@ -1,0 +1,93 @@
+/**
+ * The parts of `node:worker_threads` that a node uses by default. The only thread that can be
+ * started is the file log's writer, whose production loop runs here in steps.
+ */
+import { EventEmitter } from 'node:events';
+import { WriterLoop } from '@rsl/log-file/internal';
+import type { HostProcess } from './host.ts';
+
+const wakeUpMs = 0.05;
+
+export class SimMessagePort extends EventEmitter {
+  readonly #process: HostProcess;
+  /** The messages that wait for `receiveMessageOnPort`, because the port has no listener. */
+  readonly inbox: { readonly message: unknown }[] = [];
+  other: SimMessagePort = this;
+
+  constructor(process: HostProcess) {
+    super();
+    this.#process = process;
+  }
+
+  postMessage(message: unknown): void {
+    const { other } = this;
+    if (other.listenerCount('message') === 0) other.inbox.push({ message });
+    else this.#process.schedule(wakeUpMs, () => other.emit('message', message));
+  }
+
+  ref(): void {}
+
+  unref(): void {}
+
+  close(): void {}
+}
+
+export function createMessageChannel(process: HostProcess): object {
+  const [port1, port2] = [new SimMessagePort(process), new SimMessagePort(process)];
+  port1.other = port2;
+  port2.other = port1;
+  return { port1, port2 };
+}
+
+interface WorkerOptions {
+  readonly name?: string;
+  readonly workerData: ConstructorParameters<typeof WriterLoop>[0];
+}
+
+export class SimWriterThread extends EventEmitter {
+  readonly #process: HostProcess;
+  readonly #loop: WriterLoop;
+  /** Identifies the current sleep, so that its timeout can tell if the thread was woken first. */
+  #sleep: object | undefined;
+
+  constructor(process: HostProcess, { name, workerData }: WorkerOptions) {
+    super();
+    if (name !== 'rsl-log-writer')
+      throw new Error(`the simulator cannot start the worker thread ${name ?? 'without a name'}`);
+    this.#process = process;
+    this.#loop = new WriterLoop(workerData);
+    process.threadWakers.add(this.#wake);
+    this.#scheduleStep(false);
+  }
+
+  ref(): void {}
+
+  unref(): void {}
+
+  readonly #wake = (): void => {
+    if (this.#sleep !== undefined) this.#scheduleStep(false);
+  };
+
+  /** The disk's latency passes before the step, so a crash in that time prevents the write. */
+  #scheduleStep(hasTimedOut: boolean): void {
+    const process = this.#process;
+    this.#sleep = undefined;
+    process.schedule(process.host.disk.hooks.latencyMs(), () => this.#step(hasTimedOut));
+  }
+
+  #step(hasTimedOut: boolean): void {
+    const process = this.#process;
+    process.isOnOtherThread = true;
+    const waitMs = this.#loop.step(hasTimedOut);
+    process.isOnOtherThread = false;
+    if (waitMs === 0) return this.#scheduleStep(false);
+    if (waitMs === undefined) {
+      process.threadWakers.delete(this.#wake);
+      return process.schedule(wakeUpMs, () => this.emit('exit', 0));
+    }
+    const sleep = {};
+    this.#sleep = sleep;
+    if (waitMs < Infinity)
+      process.schedule(waitMs, () => this.#sleep === sleep && this.#scheduleStep(true));
+  }
+}

@@ -1,0 +1,164 @@
+/** The file system calls of one simulated process, all of them synchronous. */
+import { constants } from 'node:fs';
+import type { Disk, DiskAccess } from './disk.ts';
+import { systemError } from './errors.ts';
+import type { HostProcess } from './host.ts';
+import { Directory, type Inode, RegularFile } from './inodes.ts';
+
+const { O_CREAT, O_DSYNC, O_EXCL, O_TRUNC } = constants;
+
+/** Simulated file descriptors start here, far above any real one. */
+export const firstDescriptor = 2 ** 30;
+
+interface OpenFile {
+  readonly inode: Inode;
+  readonly path: string;
+  readonly flags: number;
+  /** Where a call without a position reads or writes. */
+  offset: number;
+}
+
+export class OpenFiles {
+  readonly #process: HostProcess;
+  readonly #disk: Disk;
+  readonly #open = new Map<number, OpenFile>();
+  #nextDescriptor = firstDescriptor;
+
+  constructor(process: HostProcess) {
+    this.#process = process;
+    this.#disk = process.host.disk;
+  }
+
+  /** The paths under which the open files were opened. */
+  get paths(): string[] {
+    return [...this.#open.values()].map(({ path }) => path);
+  }
+
+  lookUp(path: string, syscall: string): Inode {
+    const inode = this.#disk.find(path);
+    if (inode === undefined) throw systemError('ENOENT', syscall, path);
+    return inode;
+  }
+
+  inodeOf(fd: number, syscall: string): Inode {
+    return this.#get(fd, syscall).inode;
+  }
+
+  open(path: string, flags: number): number {
+    this.#access('open', 'open', path);
+    const isCreated =
+      (flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || this.#disk.find(path) === undefined);
+    const inode = isCreated ? this.create(path, 'open', RegularFile) : this.lookUp(path, 'open');
+    if ((flags & O_TRUNC) !== 0 && inode instanceof RegularFile) inode.truncate(0);
+    inode.openCount += 1;
+    this.#open.set(this.#nextDescriptor, { inode, path, flags, offset: 0 });
+    return this.#nextDescriptor++;
+  }
+
+  close(fd: number): void {
+    if (this.#process.isKilled) return;
+    this.#get(fd, 'close').inode.openCount -= 1;
+    this.#open.delete(fd);
+  }
+
+  closeAll(): void {
+    for (const { inode } of this.#open.values()) inode.openCount -= 1;
+    this.#open.clear();
+  }
+
+  read(fd: number, into: Uint8Array, position?: number): number {
+    const [open, file] = this.#getRegular(fd, 'read');
+    this.#access('read', 'read', open.path);
+    const length = file.read(into, position ?? open.offset);
+    if (position === undefined) open.offset += length;
+    return length;
+  }
+
+  /** Returns the number of bytes written, which is short if the disk fills up. */
+  write(fd: number, bytes: Uint8Array, position?: number): number {
+    const [open, file] = this.#getRegular(fd, 'write');
+    const start = position ?? open.offset;
+    const length = this.#disk.bytesThatFit(file, start, bytes.length);
+    if (length === 0 && bytes.length > 0) throw systemError('ENOSPC', 'write', open.path);
+    const isSynced = (open.flags & O_DSYNC) !== 0;
+    if (!isSynced) this.#access('write', 'write', open.path);
+    file.write(bytes.subarray(0, length), start);
+    if (isSynced) this.#sync(open, 'write');
+    if (position === undefined) open.offset += length;
+    this.#disk.hooks.onWritten(file, open.path, start, length);
+    return length;
+  }
+
+  truncate(fd: number, size: number): void {
+    const [open, file] = this.#getRegular(fd, 'ftruncate');
+    this.#access('write', 'ftruncate', open.path);
+    file.truncate(size);
+  }
+
+  sync(fd: number): void {
+    this.#sync(this.#get(fd, 'fsync'), 'fsync');
+  }
+
+  create(path: string, syscall: string, inode: Parameters<Disk['link']>[2]): Inode {
+    this.#access('entry', syscall, path);
+    return this.#disk.link(path, syscall, inode);
+  }
+
+  rename(from: string, to: string): void {
+    this.#access('entry', 'rename', from);
+    const inode = this.lookUp(from, 'rename');
+    const [source, oldName] = this.#disk.parentOf(from, 'rename');
+    const [target, newName] = this.#disk.parentOf(to, 'rename');
+    this.#disk.hooks.beforeUnlink(from, to);
+    if (source === target) return source.change([oldName, undefined], [newName, inode]);
+    target.change([newName, inode]);
+    source.change([oldName, undefined]);
+  }
+
+  unlink(path: string): void {
+    this.#access('entry', 'unlink', path);
+    const inode = this.lookUp(path, 'unlink');
+    if (inode instanceof Directory && inode.entries.size > 0)
+      throw systemError('ENOTEMPTY', 'unlink', path);
+    const [parent, name] = this.#disk.parentOf(path, 'unlink');
+    this.#disk.hooks.beforeUnlink(path, undefined);
+    parent.change([name, undefined]);
+  }
+
+  /** As on Linux, a failed sync discards what it could not write, so a retry cannot save it. */
+  #sync({ inode, path }: OpenFile, syscall: string): void {
+    const process = this.#process;
+    try {
+      this.#access('sync', syscall, path);
+    } catch (error) {
+      // SIGKILL does not interrupt a sync. After a power loss, nothing is left to sync.
+      if (process.isKilled) inode.sync();
+      else if (inode instanceof RegularFile) this.#disk.tear(inode);
+      throw error;
+    }
+    inode.sync();
+    if (!process.isOnOtherThread) process.pause(process.blockedMs + this.#disk.hooks.latencyMs());
+  }
+
+  /**
+   * A process can be killed in the middle of a callback, which then still runs to its end. From
+   * that moment, its calls fail without any effect.
+   */
+  #access(access: DiskAccess, syscall: string, path: string): void {
+    const process = this.#process;
+    const code = process.isKilled ? undefined : this.#disk.hooks.beforeAccess(access, path);
+    if (process.isKilled || code !== undefined) throw systemError(code ?? 'EIO', syscall, path);
+  }
+
+  #get(fd: number, syscall: string): OpenFile {
+    const open = this.#open.get(fd);
+    if (open === undefined) throw systemError(this.#process.isKilled ? 'EIO' : 'EBADF', syscall);
+    return open;
+  }
+
+  #getRegular(fd: number, syscall: string): [OpenFile, RegularFile] {
+    const open = this.#get(fd, syscall);
+    if (open.inode instanceof RegularFile) return [open, open.inode];
+    throw systemError('EISDIR', syscall, open.path);
+  }
+}
