@@ -39,7 +39,7 @@ export class Sandbox {
   }
 
   /** Returns a function that reverts the mutant. */
-  apply(mutant: Mutant): () => void {
+  apply(mutant: Omit<Mutant, 'killer'>): () => void {
     const file = join(this.folder, mutant.file);
     const source = readFileSync(file, 'utf8');
     writeFileSync(file, applyMutant(source, mutant));

@@ -142,7 +142,7 @@ const scripts = {
   e2e: (args) => [buildCode, stripTypesForGuests, onBuild('tools/e2e/main.ts', ...args)],
   simulate: (args) => [
     ...(args.some((arg) => arg.startsWith('--build')) ? [buildCode] : []),
-    onSources('tools/simulate/main.ts', ...args),
+    onSources(`tools/simulate/${args.includes('--past-bugs') ? 'past-bugs/' : ''}main.ts`, ...args),
   ],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
   stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],

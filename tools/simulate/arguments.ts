@@ -48,6 +48,7 @@ const usage = `usage: npm run simulate -- [options]
   --trace              print every frame, execution and fault (requires --seed)
   --shrink             search for a smaller case that fails the same way (requires --seed)
   --keep-going         report failing seeds and continue
+  --past-bugs          count the past bugs that the seeds find (see docs/guide/simulation.md)
   --jobs N             number of worker processes (default: one per core)
   --build NAME         source (default), production or development`;
 
