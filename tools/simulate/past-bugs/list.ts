@@ -73,8 +73,7 @@ export const pastBugs: readonly PastBug[] = [
   },
   {
     name: 'creation-omits-peer',
-    description:
-      'A node created a group from a list that omitted its configured peers, which already had one.',
+    description: 'A node created a group without its configured peers, which already had one.',
     fixedBy: 'cbec4602',
     edits: [{ file: bootstrapper, find: 'if (omitted.length > 0 &&', replace: 'if (false &&' }],
   },
@@ -106,8 +105,8 @@ export const pastBugs: readonly PastBug[] = [
   {
     name: 'full-log-stays-full',
     description:
-      'If a read delayed the removal of a segment, only the next write retried it, and a full log ' +
-      'has no next write.',
+      'If a read delayed the removal of a segment, only the next write retried it, and a full ' +
+      'log has no next write.',
     fixedBy: 'a0ecd76a',
     edits: [
       {
@@ -161,7 +160,7 @@ export const pastBugs: readonly PastBug[] = [
   {
     name: 'slow-write-looks-dead',
     description:
-      'A ping waited behind a long write on a slow link, so the sender closed a working connection.',
+      'A ping waited behind a long write on a slow link, so a working connection was closed.',
     fixedBy: '72658d94',
     edits: [
       { file: connection, find: 'if (hasWriteProgress)', replace: 'if (false)' },
@@ -171,8 +170,8 @@ export const pastBugs: readonly PastBug[] = [
   {
     name: 'slow-frame-looks-dead',
     description:
-      'A large frame that had left the process but was still in transit delayed the pings of both ' +
-      'lanes, so a working link was closed.',
+      'A large frame that had left the process but was still in transit delayed the pings of ' +
+      'both lanes, so a working link was closed.',
     fixedBy: '00434782',
     edits: ignoreFramesInTransit,
   },
