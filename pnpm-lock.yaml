@@ -682,12 +682,21 @@ importers:
       '@rsl/client':
         specifier: workspace:0.x
         version: link:../client
+      '@rsl/log-file':
+        specifier: workspace:0.x
+        version: link:../log-file
+      '@rsl/node':
+        specifier: workspace:0.x
+        version: link:../node
       '@rsl/snapshot':
         specifier: workspace:0.x
         version: link:../snapshot
       '@rsl/testing':
         specifier: workspace:0.x
         version: link:../testing
+      '@rsl/transport-tcp':
+        specifier: workspace:0.x
+        version: link:../transport-tcp
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*

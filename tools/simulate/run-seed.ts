@@ -1,4 +1,4 @@
-/** Runs one seed with the snapshot and membership layers, and captures its report or failure. */
+/** Runs one seed, and captures its report or failure. */
 import {
   CheckFailedError,
   type FaultProfile,
@@ -6,7 +6,6 @@ import {
   type SimulationReport,
 } from '@rsl/simulator';
 import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
-import { createRandomLayers } from './random-layers.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 
 /** A seed and its overrides. Serializable as JSON, for workers and replay commands. */
@@ -23,7 +22,6 @@ export interface SeedCase {
   readonly coverSnapshots?: boolean;
   readonly boundaryLimits?: boolean;
   readonly finiteBandwidth?: boolean;
-  readonly useWorker?: boolean;
   readonly faults?: Partial<FaultProfile>;
 }
 
@@ -64,8 +62,6 @@ export async function runSeed(
   const { coverSnapshots = false, machine: _, ...options } = seedCase;
   const clients = new KeyValueClients();
   const simulation = new Simulation({
-    layers: createRandomLayers(seedCase),
-    spares: 4,
     ...(coverSnapshots ? withSnapshotCoverage(options) : options),
     ...(machine === 'key-value'
       ? { stateMachine: createKeyValueMachine, workload: clients.workload }
@@ -84,6 +80,9 @@ export async function runSeed(
     const { operations, inconclusive } = clients;
     return { case: seedCase, resolved, operations, inconclusive };
   };
+  // An exception in a node's promise or `nextTick` callback would end a real process too.
+  const onUncaught = (error: unknown): void => simulation.fail(error);
+  process.on('uncaughtException', onUncaught);
   try {
     const report = await simulation.run();
     clients.check();
@@ -95,6 +94,8 @@ export async function runSeed(
     const kind = error instanceof CheckFailedError ? error.kind : 'contract';
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return { ...baseResult(), failure: { kind, message, step: world.steps, atMs: world.nowMs } };
+  } finally {
+    process.off('uncaughtException', onUncaught);
   }
 }
 

@@ -5,16 +5,15 @@ import type { FaultProfile, SimulationOptions, SimulationReport } from '@rsl/sim
 const faults = {
   crash: 2,
   isolate: 2,
-  crashMidSave: 2,
-  snapshotDiskFull: 1,
+  crashMidWrite: 2,
+  diskFull: 1,
   snapshotLoss: 1,
   snapshotCorruption: 3,
 } satisfies Partial<FaultProfile>;
 
 /** Returns the required events that have not happened yet. */
 export function missingCoverage(report: SimulationReport): string[] {
-  const { faultHits: _, ...snapshotCounts } = report.snapshots;
-  const counts = Object.entries({ ...snapshotCounts, crashes: report.faults['crash'] ?? 0 });
+  const counts = Object.entries({ ...report.snapshots, crashes: report.faults['crash'] ?? 0 });
   return counts.filter(([, count]) => count === 0).map(([name]) => name);
 }
 

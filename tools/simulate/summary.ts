@@ -49,7 +49,6 @@ export interface RunSummary {
   readonly snapshots: Readonly<
     Record<SnapshotEvent, MinAndMedian & { readonly seedsWithout: number }>
   >;
-  readonly snapshotFaultHits: Readonly<Record<string, number>>;
   /** Combines the trace hashes in seed order. */
   readonly traceHash: string;
 }
@@ -88,7 +87,6 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
     faultsPerSeed: minAndMedian(liveReports.map((r) => countFaultEvents(r.faults))),
     faults: mergeCounts(reports.map((r) => r.faults)),
     snapshots: summarizeSnapshots(liveReports),
-    snapshotFaultHits: mergeCounts(reports.map((r) => r.snapshots.faultHits)),
     traceHash: hash.toString(16).padStart(8, '0'),
   };
 }

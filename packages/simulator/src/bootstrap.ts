@@ -1,6 +1,5 @@
 /** Bootstraps a simulated group, retrying until it succeeds, as an operator would. */
-import type { PeerAddress } from '@rsl/core';
-import type { SimProcess } from './process.ts';
+import type { SimProcess } from './nodes/process.ts';
 import type { SimWorld } from './system/world.ts';
 
 /** The codes of the errors that the simulator's injected faults can cause. */
@@ -10,7 +9,6 @@ export interface SimBootstrapOptions {
   readonly world: SimWorld;
   /** The process on which `bootstrap` is called. */
   readonly coordinator: SimProcess;
-  readonly members: readonly PeerAddress[];
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -23,12 +21,12 @@ export class SimBootstrap {
   }
 
   start(): void {
-    const { onFailure, coordinator, members, world } = this.#options;
+    const { onFailure, coordinator, world } = this.#options;
     const retry = (): void => world.schedule(200, () => this.start());
     if (this.isDone) return;
     if (coordinator.replica === undefined) return retry();
     coordinator.exitListeners.add(retry);
-    coordinator.replica.bootstrap(members, { timeoutMs: 5_000 }).then(
+    coordinator.call((node) => node.createGroup({ timeoutMs: 5_000 })).then(
       () => {
         coordinator.exitListeners.delete(retry);
         this.isDone = true;

@@ -10,7 +10,7 @@ import {
 } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from './checkers/check.ts';
-import type { SimProcess } from './process.ts';
+import type { SimProcess } from './nodes/process.ts';
 import type { SimSession, UnansweredCommand } from './session.ts';
 import type { SimWorld } from './system/world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';

@@ -1,19 +1,19 @@
-/** Simulates clients outside the replicas' processes, using the real client and `serveClients`. */
-import { type Client, type ClientServer, connectClient, serveClients } from '@rsl/client';
+/** Simulates clients on hosts of their own, which reach the group through `connect`. */
 import { RslError, silentLogger } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import { MemoryClientNetwork, type SeededRandom } from '@rsl/testing';
-import { callDeadlineMs } from './client-turn.ts';
-import { shouldClientAct } from './random-config.ts';
-import type { SimProcess } from './process.ts';
-import { ProcessClock, type SimWorld } from './system/world.ts';
+import { connect, type RslClient } from '@rsl/node';
+import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from './checkers/checker-set.ts';
-import { withCommandId } from './recording-state-machine.ts';
+import { callDeadlineMs } from './client-turn.ts';
+import { groupName, type SimProcess } from './nodes/process.ts';
+import { shouldClientAct } from './random-config.ts';
+import { remoteCallOf, withCommandId } from './recording-state-machine.ts';
+import { Host } from './system/host.ts';
+import type { SimNetwork } from './system/network.ts';
 
 export interface ExternalClientsOptions {
-  readonly world: SimWorld;
-  readonly processes: readonly SimProcess[];
-  /** `processes` plus the spare replicas that may join later. Clients know all their addresses. */
+  readonly network: SimNetwork;
+  /** The members plus the spare nodes that may join later. Clients know all their addresses. */
   readonly allProcesses: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly random: SeededRandom;
@@ -25,19 +25,17 @@ export interface ExternalClientsOptions {
   readonly onFailure: (error: unknown) => void;
 }
 
+type Client = RslClient['client'];
+
 const ttlsMs = [1_500, 5_000, 60_000] as const;
 const longTtlsMs = [30_000, 300_000] as const;
 const queryPercent = 15;
 /** A client does not know which replica answered its query. */
 const unknownReplica = 0;
 
-export const clientAddress = (id: number): string => `client:${id}`;
-
 export class ExternalClients {
   readonly #options: ExternalClientsOptions;
-  readonly #network: MemoryClientNetwork;
   readonly #acknowledgedCounts = new Map<number, number>();
-  readonly #servers = new Map<number, ClientServer>();
   /** While true, clients make no new calls, but still keep their sessions alive. */
   isPaused = false;
   /** Reduces the load: a client makes each scheduled call with probability 1 / `loadDivisor`. */
@@ -45,72 +43,32 @@ export class ExternalClients {
 
   constructor(options: ExternalClientsOptions) {
     this.#options = options;
-    const { allProcesses, random, checkers, world } = options;
-    const delays = random.fork('delays');
-    this.#network = new MemoryClientNetwork({
-      schedule: (delayMs, run) => world.schedule(delayMs, () => checkers.runGuarded(run)),
-      delayMs: ({ address }) => {
-        const process = allProcesses.find(({ id }) => clientAddress(id) === address);
-        return (process?.blockedMs ?? 0) + 0.1 + delays.nextInt(20) / 10;
-      },
-    });
-  }
-
-  /** Serves clients on a replica that has just started, until its process exits. */
-  serve(process: SimProcess): void {
-    const { clock, replica, startCount, stateMachine } = process;
-    if (replica === undefined || clock === undefined) return;
-    const address = clientAddress(process.id);
-    const onExit = (): void => {
-      this.#network.resetConnections(address);
-      void this.#servers.get(process.id)?.close();
-      this.#servers.delete(process.id);
-    };
-    process.exitListeners.add(onExit);
-    const listen = this.#network.listener(address);
-    const options = { listen, clock, ...(stateMachine === undefined ? {} : { stateMachine }) };
-    serveClients(replica, { ...options, logger: silentLogger }).then(
-      (server) => {
-        if (process.isUp && process.startCount === startCount)
-          this.#servers.set(process.id, server);
-        else void server.close();
-      },
-      (error: unknown) => this.#options.onFailure(error),
-    );
   }
 
   start(index: number): void {
-    const { allProcesses, isSoak, random: parentRandom, quiesceAfterMs, world } = this.#options;
-    const random = parentRandom.fork(`client ${index}`);
-    const clock = new ProcessClock(world);
-    const client = connectClient({
-      group: 'simulated',
-      logger: silentLogger,
-      addresses: allProcesses.map(({ id }) => clientAddress(id)),
-      connector: this.#network.connector(clock),
-      // Keep-alives must be rare enough for the group to go idle between them.
-      sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
-      ...(isSoak ? { timings: withInternalOptions({ tickMs: 100 }) } : {}),
-      limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
-      clock,
-      random,
-    });
+    const { allProcesses, isSoak, network, onFailure, quiesceAfterMs } = this.#options;
+    const random = this.#options.random.fork(`client ${index}`);
+    const process = new Host(network, `10.1.0.${index + 1}`, random.fork('host')).spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
-    this.#acknowledgedCounts.set(index, 0);
-    const loop = (): void => {
-      const onFailure = (error: unknown): void => this.#options.onFailure(error);
-      if (shouldClientAct(this, random))
-        void this.#makeRandomCall(index, client, random).catch(onFailure);
-      world.schedule(5 + random.nextInt(pauseMsMax), loop);
+    const loop = (client: Client): void => {
+      if (shouldClientAct(this, random)) this.#makeRandomCall(index, client, random).catch(onFailure);
+      process.schedule(5 + random.nextInt(pauseMsMax), () => loop(client));
     };
-    loop();
-  }
-
-  /** Resets the client connections of a random replica and returns its ID. */
-  resetRandomConnections(random: SeededRandom): number {
-    const { id } = random.pick(this.#options.processes);
-    this.#network.resetConnections(clientAddress(id));
-    return id;
+    this.#acknowledgedCounts.set(index, 0);
+    process.defer(() => {
+      const { client } = connect({
+        group: groupName,
+        logger: silentLogger,
+        addresses: allProcesses.map(({ address }) => address),
+        // Keep-alives must be rare enough for the group to go idle between them.
+        sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
+        ...(isSoak ? { timings: withInternalOptions({ tickMs: 100 }) } : {}),
+        limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
+        clock: process,
+        random,
+      });
+      loop(client);
+    });
   }
 
   get acknowledgedCounts(): readonly number[] {
@@ -118,11 +76,11 @@ export class ExternalClients {
   }
 
   async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
-    const { checkers, world } = this.#options;
+    const { checkers, network } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
     const isQuery = random.chance(queryPercent);
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
-    const deadlineMs = world.nowMs + callDeadlineMs(timeoutMs);
+    const deadlineMs = network.world.nowMs + callDeadlineMs(timeoutMs);
     const call = checkers.calls.begin({ description, deadlineMs });
     try {
       if (isQuery) await this.#query(client, timeoutMs);
@@ -139,12 +97,11 @@ export class ExternalClients {
   async #query(client: Client, timeoutMs: number): Promise<void> {
     const { reads } = this.#options.checkers;
     const { highestAcknowledgedSlot } = reads;
-    const response = await client.query(new Uint8Array(0), { timeoutMs }).catch(ignoreRslError);
-    if (response === undefined) return;
-    const slot = Number(Buffer.from(response).toString());
-    const executedThrough = slot; // The replica has executed at least the slot that it returned.
+    const slot = await client.query({ name: 'slot' }, { timeoutMs }).catch(ignoreRslError);
+    if (slot === undefined) return;
+    const executedThrough = Number(slot); // The replica has executed at least this slot.
     this.#options.checkers.runGuarded(() =>
-      reads.onRead(unknownReplica, highestAcknowledgedSlot, slot, executedThrough),
+      reads.onRead(unknownReplica, highestAcknowledgedSlot, Number(slot), executedThrough),
     );
   }
 
@@ -159,7 +116,7 @@ export class ExternalClients {
     const commandId = nextCommandId();
     const command = withCommandId(commandId, Buffer.alloc(random.nextInt(24), commandId));
     try {
-      await client.propose(command, { timeoutMs });
+      await client.propose(remoteCallOf(command), { timeoutMs });
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
       return checkers.runGuarded(() => outcomes.onError(commandId, error));

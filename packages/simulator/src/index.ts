@@ -28,7 +28,6 @@ export {
   frameFaultKinds,
   type FaultProfile,
 } from './faults/fault-profile.ts';
-export type { SimLayerFactory, SimLayersContext } from './process.ts';
 export type { ClockConfig } from './random-config.ts';
 export type { ResourceOptions } from './resources/resource-plan.ts';
 export { Simulation, type SimulationOptions } from './simulation.ts';

@@ -1,7 +1,7 @@
 /** Simulated in-process clients. Each repeatedly takes a turn: a few calls to a random replica. */
 import type { SeededRandom } from '@rsl/testing';
 import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
-import type { SimProcess } from './process.ts';
+import type { SimProcess } from './nodes/process.ts';
 import { shouldClientAct } from './random-config.ts';
 import { SimSession } from './session.ts';
 import type { SimWorld } from './system/world.ts';

@@ -1,7 +1,8 @@
 /** Derives the limits, timings and clocks of a simulation from its seed. */
 import { defaultTimings, type LeaseOptions, type Limits, type Timings } from '@rsl/core';
-import { leaseRangeOf } from '@rsl/core/internal';
+import { leaseRangeOf, withInternalOptions } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
+import type { FixedNodeOptions } from './nodes/process.ts';
 
 const KiB = 1024;
 
@@ -47,6 +48,59 @@ export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Ti
 export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
   const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
   return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
+}
+
+/**
+ * Returns a node's options for its log and snapshots. Segments are small, snapshots are frequent and
+ * little of the log is retained, so that files are created, recycled and fetched constantly.
+ * `groupRandom` must be in the same state for every node.
+ */
+export function randomStorageOptions(
+  groupRandom: SeededRandom,
+  id: number,
+  isSoak: boolean,
+): Required<Pick<FixedNodeOptions, 'log' | 'snapshots'>> {
+  const random = groupRandom.fork(`replica ${id}`);
+  const store = withInternalOptions({
+    compression: random.pick(['none', 'none', 'deflate'] as const),
+    deleteBytesPerSecondMax: random.pick([0, 0, 8 * KiB]),
+    direct: random.chance(10),
+    chunkBytes: random.pick([4 * KiB, 64 * KiB]),
+  });
+  const snapshots = withInternalOptions({
+    store,
+    chunkBytes: groupRandom.pick([512, 4 * KiB]),
+    windowChunks: groupRandom.pick([1, 4, 16]),
+    // Soak runs have time for the default interval.
+    queryIntervalMs: isSoak ? 1_000 : 200,
+    offerWaitMs: groupRandom.pick([1, 100]),
+    chunkRetryMs: 200,
+    stallMs: 500,
+    noSourceMs: 2_000,
+    pinMs: groupRandom.pick([2_000, 20_000]),
+    pinsMax: groupRandom.pick([1, 4]),
+    saveRetryMs: 500,
+    writeRetryMs: 300,
+    followersOnly: groupRandom.chance(20),
+    downloadAfterSlots: groupRandom.pick([0, 0, 100]),
+    compareEverySlots: groupRandom.pick([0, 10, 50]),
+    everySlots: random.pick([5, 20, 50, 100]),
+    everyBytes: random.pick([0, 2 * KiB, 64 * KiB]),
+    everyMs: random.pick([0, 0, 3_000]),
+    keep: random.pick([1, 2, 3]),
+    retainSlots: random.pick([0, 0, 10, 200]),
+    retainBytes: random.pick([0, 16 * KiB, 1_024 * KiB]),
+    spareSnapshots: random.pick([0, 1]),
+    // Must exceed the slots executed during a copy, or a lagging replica never catches up.
+    retainSlotsMax: random.pick([1_000, 10_000]),
+    bytesPerSecondMax: random.pick([0, 0, 64 * KiB]),
+  });
+  const log = {
+    sync: random.pick(['thread', 'thread', 'thread', 'inline'] as const),
+    direct: random.chance(10),
+    segmentBytes: random.pick([64, 64, 256, 256, 2_048]) * KiB,
+  };
+  return { log, snapshots };
 }
 
 /** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */

@@ -2,6 +2,7 @@
 import { crc32 as crc32OfText } from 'node:zlib';
 import type { Batch, BatchResults, SessionId, SlotContext, StateMachine } from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
+import { type Invocation, machineCodec } from '@rsl/machine';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
@@ -9,12 +10,29 @@ export const commandIdBytes = 4;
 /** Reported as the ID of any command that is shorter than `commandIdBytes`. */
 export const noCommandId = 0;
 
-export function withCommandId(id: number, command: Uint8Array): Uint8Array {
+export function withCommandId(id: number, command: Uint8Array): Buffer {
   const bytes = Buffer.alloc(commandIdBytes + command.length);
   bytes.writeUInt32LE(id);
   bytes.set(command, commandIdBytes);
   return bytes;
 }
+
+/** `connect` sends only named calls, so a remote client passes its command as the argument. */
+export const remoteCallOf = (command: Buffer): Invocation => ({ name: 'run', args: command });
+
+const emptyRemoteCall = machineCodec().encodeCommand(remoteCallOf(Buffer.alloc(0)));
+/** The rest is MessagePack's header of a byte array: 0xc4, 0xc5 or 0xc6, and then its length. */
+const remoteCallPrefix = emptyRemoteCall.slice(0, -2);
+
+/** Returns the offset of a command's ID, which is `start` unless a remote client sent it. */
+function idOffsetOf(bytes: Uint8Array, start: number, end: number): number {
+  const headerAt = start + remoteCallPrefix.length;
+  if (headerAt >= end || remoteCallPrefix.some((byte, i) => byte !== bytes[start + i])) return start;
+  return headerAt + 1 + 2 ** ((bytes[headerAt] as number) - 0xc4);
+}
+
+const commandOffsetOf = (bytes: Uint8Array, start: number, end: number): number =>
+  Math.min(idOffsetOf(bytes, start, end) + commandIdBytes, end);
 
 export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;
 
@@ -72,7 +90,7 @@ export class RecordingStateMachine implements StateMachine {
     }
     if (machine.commandVersion === undefined) return;
     this.commandVersion = (bytes, start, end) =>
-      machine.commandVersion?.(bytes, Math.min(start + commandIdBytes, end), end);
+      machine.commandVersion?.(bytes, commandOffsetOf(bytes, start, end), end);
   }
 
   execute(batch: Batch, results: BatchResults): void {
@@ -84,8 +102,9 @@ export class RecordingStateMachine implements StateMachine {
     this.digest = crc32OfText(`${slot} ${timeMs} ${version} ${checksum}`, this.digest);
     const commandIds: number[] = [];
     for (let i = 0; i < batch.count; i += 1) {
-      const hasId = batch.end(i) - batch.start(i) >= commandIdBytes;
-      commandIds.push(hasId ? u32At(batch.bytes, batch.start(i)) : noCommandId);
+      const offset = idOffsetOf(batch.bytes, batch.start(i), batch.end(i));
+      const hasId = batch.end(i) - offset >= commandIdBytes;
+      commandIds.push(hasId ? u32At(batch.bytes, offset) : noCommandId);
     }
     const { digest } = this;
     this.#onExecuted({ slot, timeMs, isTimeReset, version, checksum, digest }, commandIds);
@@ -245,7 +264,7 @@ class UnprefixedBatch implements Batch {
   }
 
   start(i: number): number {
-    return Math.min(this.#current().start(i) + commandIdBytes, this.end(i));
+    return commandOffsetOf(this.bytes, this.#current().start(i), this.end(i));
   }
 
   end(i: number): number {

@@ -134,7 +134,7 @@ export class SimMachine implements StateMachine {
   }
 
   query(): Uint8Array {
-    return this.#digest.query();
+    return codec.encodeResult(resultKinds.value, this.#digest.slot);
   }
 
   /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */

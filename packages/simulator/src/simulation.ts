@@ -2,14 +2,15 @@
 import {
   defaultTimings,
   type Membership,
-  type PeerAddress,
   type RetiredError,
   type RslError,
   type StateMachine,
   type Timings,
 } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { type Lane, votersOf } from '@rsl/core/protocol';
-import { MemoryNetwork, SeededRandom } from '@rsl/testing';
+import { SeededRandom } from '@rsl/testing';
+import type { SnapshotsOptions } from '@rsl/snapshot';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailedError } from './checkers/check.ts';
 import { checkStates } from './checkers/states.ts';
@@ -22,6 +23,9 @@ import { ClockFaults } from './faults/clock-faults.ts';
 import { DivergenceFaults } from './faults/divergence-faults.ts';
 import { ElectionFaults } from './faults/election-faults.ts';
 import { largeCommandBytesMax, UpgradeFaults } from './faults/upgrade-faults.ts';
+import { DataLossFaults } from './faults/data-loss-faults.ts';
+import { admitFrame } from './faults/frame-faults.ts';
+import { SnapshotChecker } from './checkers/snapshots.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
 import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
 import { ForgeryFaults } from './faults/forgery-faults.ts';
@@ -41,17 +45,21 @@ import { runBurstPhase } from './resources/burst-phase.ts';
 import { type ResourceOptions, ResourcePlan } from './resources/resource-plan.ts';
 import { SoakPhase } from './soak-phase.ts';
 import { IdlePhase } from './idle-phase.ts';
-import { clientAddress, ExternalClients } from './external-clients.ts';
+import { ExternalClients } from './external-clients.ts';
 import {
   type ClockConfig,
   randomClockConfig,
   randomQuiescenceDelayMs,
+  randomStorageOptions,
   randomTimings,
 } from './random-config.ts';
 import { SimBootstrap } from './bootstrap.ts';
 import { LocalClients } from './local-clients.ts';
-import { memoryAddress, type SimLayerFactory, SimProcess } from './process.ts';
+import { SimProcess, type SimProcessEvents } from './nodes/process.ts';
 import type { SimulationReport } from './simulation-report.ts';
+import { Host } from './system/host.ts';
+import { SimNetwork } from './system/network.ts';
+import { withSimulatedSystem } from './system/system-calls.ts';
 import { SimWorld } from './system/world.ts';
 import { Trace } from './trace.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
@@ -63,15 +71,13 @@ export interface SimulationOptions extends ResourceOptions {
   readonly stateMachine?: (replica: number) => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
-  /** Runs each replica's protocol through the worker-thread code path. Defaults to false. */
-  readonly useWorker?: boolean;
-  /** Creates each replica's protocol extensions (layers), such as snapshots. Defaults to none. */
-  readonly layers?: SimLayerFactory;
+  /** Overrides some of the snapshot options that the seed chooses for a replica. */
+  readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */
   readonly clients?: number;
   /** The initial number of members: 3 or 5 by default. */
   readonly replicas?: number;
-  /** Additional replicas that membership changes can bring in. Defaults to 0. */
+  /** Additional replicas that membership changes can bring in. Defaults to 4. */
   readonly spares?: number;
   /**
    * Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. The
@@ -104,8 +110,6 @@ export interface SimulationOptions extends ResourceOptions {
   readonly clocks?: ClockConfig;
   /** Called with each line of the trace. */
   readonly onTrace?: (line: string) => void;
-  /** When to let promises settle between events. Defaults to `as-needed`, which is faster. */
-  readonly settle?: 'always' | 'as-needed';
 }
 
 /** The time limit for each step of recovery, not counting the time to send outstanding data. */
@@ -130,7 +134,7 @@ export class Simulation {
   readonly #resources: ResourcePlan;
   /** If true, a majority of the members may lose data or diverge, and liveness is not checked. */
   readonly safetyOnly: boolean;
-  readonly network: MemoryNetwork;
+  readonly network: SimNetwork;
   /** The replica processes, except for unused spares. The list changes with the membership. */
   readonly processes: SimProcess[];
   readonly #allProcesses: readonly SimProcess[];
@@ -140,6 +144,7 @@ export class Simulation {
   readonly #bandwidthFaults: BandwidthFaults;
   readonly #processFaults: ProcessFaults;
   readonly #diskFaults: DiskFaults;
+  readonly #dataLossFaults: DataLossFaults;
   readonly #leaderChurn: LeaderChurnFaults;
   readonly #membershipFaults: MembershipFaults;
   readonly #forgeryFaults: ForgeryFaults;
@@ -166,11 +171,11 @@ export class Simulation {
     this.#resources = new ResourcePlan(options, hasBuiltInMachine(options), this.#random);
     this.faultProfile = faultProfileOf(options, this.#resources, this.#random.fork('mix'));
     this.#trace = new Trace(options.onTrace);
-    this.world = new SimWorld({ settle: options.settle ?? 'as-needed' });
+    this.world = new SimWorld();
     const members = options.replicas ?? groupRandom.pick([3, 3, 5]);
     this.safetyOnly = options.safetyOnly ?? randomSafetyOnly(this.faultProfile, groupRandom);
     this.checkers = new CheckerSet((error) => this.fail(error));
-    this.network = this.#createNetwork(groupRandom);
+    this.network = new SimNetwork(this.world, this.#random.fork('network'));
     const { soakMsMax = 0, workload = this.#createWorkload() } = options;
     const isSoak = soakMsMax > 0;
     const timings = this.#chooseTimings(groupRandom, isSoak);
@@ -182,17 +187,17 @@ export class Simulation {
     this.processes = allProcesses.slice(0, members);
     const { world, processes, checkers } = this;
     const configurations = (): readonly Membership[] => checkers.decisions.configurations;
-    const onDiskReplaced = (process: SimProcess): void => checkers.attachDisks(process);
     this.#lossBudget = this.#createLossBudget(configurations);
     const faultContext = this.#createFaultContext();
     this.#faultContext = faultContext;
     this.#networkFaults = new NetworkFaults(faultContext);
     this.#bandwidthFaults = this.#createBandwidthFaults();
     this.#processFaults = new ProcessFaults(faultContext);
-    this.#diskFaults = new DiskFaults(faultContext, onDiskReplaced);
+    this.#diskFaults = new DiskFaults(faultContext);
+    this.#dataLossFaults = new DataLossFaults(faultContext);
     this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
-    const group = { activeProcesses: processes, allProcesses, configurations, addressOf };
-    this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
+    const group = { activeProcesses: processes, allProcesses, configurations };
+    this.#membershipFaults = new MembershipFaults({ ...group, faultContext });
     this.#forgeryFaults = new ForgeryFaults(faultContext, configurations);
     this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
     this.#transferFaults = new TransferFaults(faultContext, checkers, this.#random.fork('moves'));
@@ -200,11 +205,11 @@ export class Simulation {
     this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
-    for (const process of allProcesses) checkers.attachDisks(process);
     const shared = { world, processes, checkers, onFailure: (error: unknown) => this.fail(error) };
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
+      network: this.network,
       allProcesses,
       quiesceAfterMs,
       isSoak,
@@ -269,14 +274,6 @@ export class Simulation {
     });
   }
 
-  #createNetwork(random: SeededRandom): MemoryNetwork {
-    return new MemoryNetwork({
-      schedule: (delayMs, run) => this.world.schedule(delayMs, () => this.checkers.runGuarded(run)),
-      deliveryDelays: (from, to, lane, frame) => this.#onSend(from, to, lane, frame),
-      deliverAfterReconnect: random.chance(50),
-    });
-  }
-
   #createFaultContext(): FaultContext {
     const { world, network, faultProfile, clocks, processes } = this;
     return new FaultContext({
@@ -293,7 +290,11 @@ export class Simulation {
   }
 
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
-  async run(): Promise<SimulationReport> {
+  run(): Promise<SimulationReport> {
+    return withSimulatedSystem(() => this.#run());
+  }
+
+  async #run(): Promise<SimulationReport> {
     const isSlowToSimulate = this.#resources.hasBoundaryLimitsOrFiniteBandwidth;
     const { durationMs = isSlowToSimulate ? durationMsMin / 2 : durationMsMin } = this.#options;
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
@@ -351,7 +352,6 @@ export class Simulation {
     const bootstrap = new SimBootstrap({
       world: this.world,
       coordinator: this.processes[0] as SimProcess,
-      members: this.processes.map(({ id }) => addressOf(id)),
       onFailure: (error) => this.fail(error),
     });
     bootstrap.start();
@@ -397,7 +397,13 @@ export class Simulation {
     await this.#testRollback();
     const { nowMs } = this.world;
     await this.#runUntil('overdue calls to end', () => calls.hasNoOverdueCalls(nowMs));
-    for (const { expectedErrorCodes } of this.processes) expectedErrorCodes.clear();
+    await this.#runUntil('old snapshots to be deleted', () =>
+      this.processes.every((process) => SnapshotChecker.isWithinBound(process)),
+    );
+    for (const process of this.processes) {
+      process.expectedErrorCodes.clear();
+      process.expectedStartErrorCodes.clear();
+    }
   }
 
   async #awaitCatchUp(): Promise<void> {
@@ -411,11 +417,12 @@ export class Simulation {
   async #testRollback(): Promise<void> {
     if (this.#faultContext.faultProfile.storeRollback === 0) return;
     // Wait for stalled disks, so that each replica can report its final log position to its peers.
-    await this.#runUntil('pending writes to complete', this.#diskFaults.trackPendingWrites());
+    await this.#runUntil('pending writes to complete', this.#dataLossFaults.trackPendingWrites());
     await this.#advance(this.#positionExchangeMs);
-    const victim = this.#diskFaults.rollBackStore();
+    const victim = this.#dataLossFaults.rollBackStore();
     if (victim === undefined) return;
-    await this.#runUntil('the rollback to be detected', () => this.#lossBudget.isWiped(victim.id));
+    const { store } = victim.log;
+    await this.#runUntil('the rollback to be detected', () => victim.log.store !== store);
     await this.#awaitCatchUp();
   }
 
@@ -460,46 +467,64 @@ export class Simulation {
 
   #createProcesses(members: number, timings: Partial<Timings>, random: SeededRandom): SimProcess[] {
     const { lease, initialRates } = this.clocks;
-    const { spares = 0 } = this.#options;
+    const { soakMsMax = 0, spares = 4 } = this.#options;
     const ids = Array.from({ length: members + spares }, (_, i) => i + 1);
+    const usesNames = random.chance(50);
+    const renewsLostStores = random.chance(50);
+    const addressOf = (id: number): string => `${usesNames ? `node${id}.test` : ipOf(id)}:7000`;
     return ids.map((id) => {
+      const hostRandom = this.#random.fork(`process ${id}`);
+      const storage = randomStorageOptions(this.#random.fork('storage'), id, soakMsMax > 0);
+      const peers = ids.filter((other) => other !== id && other <= members);
       const process: SimProcess = new SimProcess({
         id,
-        world: this.world,
-        network: this.network,
-        random: this.#random.fork(`process ${id}`),
-        clockRate: random.pick(initialRates),
-        peers: ids.filter((other) => other !== id && other <= members).map(addressOf),
+        host: new Host(this.network, ipOf(id), hostRandom, random.pick(initialRates)),
+        address: addressOf(id),
+        peers: Object.fromEntries(peers.map((peer) => [peer, addressOf(peer)])),
         limits: this.#resources.pickLimits(random),
         logBounds: this.#resources.logBounds,
-        timings,
-        lease,
-        useWorker: this.#options.useWorker ?? false,
-        layers: this.#options.layers,
-        stateMachine: (version) => this.#createMachine(id, version),
-        scheduleWrite: (run) => process.schedule(this.#diskFaults.writeLatencyMs(process), run),
-        on: {
-          executed: (executed, commands) => {
-            this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
-            if (injectedDeviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
-            this.checkers.onExecuted(id, executed, commands);
-          },
-          started: () => {
-            this.checkers.wastedBytes.onRestart();
-            this.#externalClients.serve(process);
-          },
-          beforeEffect: (_, effect) => this.#processFaults.beforeEffect(process, effect),
-          stopped: (_, error) => this.#onStopped(process, error),
-          exited: () => {
-            if (this.#divergenceFaults.stopped.has(process)) return;
-            this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000));
-          },
-          unexpectedError: (_, message) =>
-            this.fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
+        node: {
+          log: storage.log,
+          snapshots: { ...storage.snapshots, ...this.#options.snapshots?.(id) },
+          timings: withInternalOptions(timings),
+          renewsLostStores,
+          ...(lease === undefined ? {} : { lease }),
         },
+        stateMachine: (version) => this.#createMachine(id, version),
+        on: this.#eventsOf(() => process),
       });
+      this.network.ipsByName.set(`node${id}.test`, ipOf(id));
+      this.checkers.snapshots.watch(process, (run) => this.checkers.runGuarded(run));
       return process;
     });
+  }
+
+  #eventsOf(self: () => SimProcess): SimProcessEvents {
+    const { checkers } = this;
+    return {
+      executed: (executed, commands) => {
+        const { id, stateMachine } = self();
+        this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
+        if (injectedDeviationOf(stateMachine)) this.#divergenceFaults.observe(self());
+        checkers.onExecuted(id, executed, commands);
+      },
+      persisted: (record) => checkers.onPersisted(self(), record),
+      truncating: (before) => checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),
+      sent: (to, lane, frame) => this.#onSent(self(), to, lane, frame),
+      admit: (from, frame) =>
+        !this.#electionFaults.shouldDropFrame(from, self().id, frame) &&
+        admitFrame(this.#faultContext, from, self(), frame),
+      started: () => checkers.wastedBytes.onRestart(),
+      beforeEffect: (effect) => this.#processFaults.beforeEffect(self(), effect),
+      stopped: (error) => this.#onStopped(self(), error),
+      exited: () => {
+        if (this.#divergenceFaults.stopped.has(self())) return;
+        this.#faultContext.scheduleRestart(self(), 20 + this.#random.nextInt(1_000));
+      },
+      unexpectedError: (message) =>
+        this.fail(new CheckFailedError('safety', `replica ${self().id}: ${message}`)),
+      guard: (run) => checkers.runGuarded(run),
+    };
   }
 
   #createMachine(id: number, version: number): StateMachine {
@@ -513,7 +538,7 @@ export class Simulation {
 
   #createLossBudget(configurations: () => readonly Membership[]): LossBudget {
     return new LossBudget({
-      storeOf: (id) => this.#allProcesses[id - 1]?.disk.store ?? '',
+      storeOf: (id) => this.#allProcesses[id - 1]?.log.store ?? '',
       configurations,
       possibleNextMembers: () => this.checkers.decisions.possibleNextMembers,
       nowMs: () => this.world.nowMs,
@@ -525,11 +550,12 @@ export class Simulation {
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.record(`stopped ${process.id} ${code} ${this.world.nowMs}`);
-    // After a rollback the replica is a new acceptor and cannot vote, as if its disk was wiped.
-    if (code === 'RSL_STORE_ROLLBACK') this.#lossBudget.recordWipe(process.id);
     const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
     if (retirement && this.#membershipFaults.handleRetirement(process, retirement)) return;
-    if (this.#handleExpectedStop(process, error as RslError)) return;
+    if (this.#handleExpectedStop(process, error as RslError)) {
+      if (!process.isUp) this.#dataLossFaults.handleFailedStart(process, error as RslError);
+      return;
+    }
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
     const rootCause = error instanceof Error ? (error.cause ?? error) : error;
@@ -540,23 +566,20 @@ export class Simulation {
 
   #handleExpectedStop(process: SimProcess, error: RslError): boolean {
     if (error.code === 'RSL_DIVERGED') return this.#divergenceFaults.handleStop(process);
-    if (error.code !== 'RSL_INCOMPATIBLE') return process.expectedErrorCodes.has(error.code);
+    if (error.code !== 'RSL_INCOMPATIBLE') return process.isExpected(error);
     return this.#upgradeFaults.handleIncompatible(process, error);
   }
 
-  #onSend(from: number, to: number, lane: Lane, frame: Uint8Array): readonly number[] {
-    const sender = this.#allProcesses[from - 1];
-    if (sender === undefined) return [];
-    this.#processFaults.beforeEffect(sender, 'send');
-    if (!sender.isUp) return [];
-    this.#trace.recordFrame(from, to, this.world.nowMs, frame);
-    this.checkers.onFrame(sender, frame);
-    this.checkers.runGuarded(() => this.#forgeryFaults.onSend(from, to, frame));
-    this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
-    if (lane === 'bulk')
-      this.checkers.runGuarded(() => this.checkers.wastedBytes.onFrame(from, to, frame));
-    if (this.#electionFaults.shouldDropFrame(from, to, frame)) return [];
-    return this.#networkFaults.deliveryDelays(from, to, frame);
+  #onSent(sender: SimProcess, to: number, lane: Lane, frame: Uint8Array): void {
+    const { checkers } = this;
+    this.#trace.recordFrame(sender.id, to, this.world.nowMs, frame);
+    checkers.onFrame(sender, frame);
+    checkers.runGuarded(() => {
+      this.#forgeryFaults.onSend(sender.id, to, frame);
+      this.#electionFaults.checkFrame(sender, to, frame);
+      if (lane === 'bulk') checkers.wastedBytes.onFrame(sender.id, to, frame);
+    });
+    this.#processFaults.afterSend(sender, frame);
   }
 
   #injectFaults(): void {
@@ -574,11 +597,8 @@ export class Simulation {
     // replicas diverged, the group may not tolerate another failure.
     if (!this.#divergenceFaults.hasStarted) {
       this.#diskFaults.tick();
+      this.#dataLossFaults.tick();
       this.#membershipFaults.tick();
-    }
-    if (this.#faultContext.shouldInject('clientConnectionReset')) {
-      const id = this.#externalClients.resetRandomConnections(this.#random);
-      this.#faultContext.recordFault('clientConnectionReset', id);
     }
   }
 
@@ -595,12 +615,13 @@ export class Simulation {
   #checkReplicas(): void {
     this.#membershipFaults.reactivateMembers();
     for (const process of this.processes) {
-      const { id, replica, limits, monotonicityChecker, disk } = process;
+      const { replica, limits, log, monotonicityChecker, transport } = process;
       if (replica === undefined) continue;
       const status = replica.status();
       monotonicityChecker.onStatus(status, this.checkers.time);
-      const waitingBytes = disk.pendingBytes;
-      const longestQueueBytes = this.network.longestQueueBytes(id);
+      const waitingBytes = log.pendingBytes;
+      const { longestQueueBytes } = transport;
+      this.checkers.snapshots.checkListed(process);
       checkBounds({ status, limits, waitingBytes, longestQueueBytes });
       this.#membershipFaults.handleAlarms(process, status.alarms);
     }
@@ -674,6 +695,4 @@ function faultProfileOf(
   });
 }
 
-const addressOf = (id: number): PeerAddress => {
-  return { id, addresses: { memory: memoryAddress(id), client: clientAddress(id) } };
-};
+const ipOf = (id: number): string => `10.0.0.${id}`;

@@ -92,7 +92,9 @@ export async function lockAndOpen<T>(
 ): Promise<T> {
   const files = overrides.files ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
   prepareDirectory(directory, files);
-  const lock = await lockDirectory(directory);
+  const lock = await lockDirectory(directory).catch((error: unknown) => {
+    throw toStorageError(directory, error);
+  });
   try {
     return await open({ directory, options, files, lock, writer: overrides.writer });
   } catch (error) {

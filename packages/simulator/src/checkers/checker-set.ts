@@ -11,7 +11,7 @@ import { SnapshotChecker } from './snapshots.ts';
 import { TimeChecker } from './time.ts';
 import { VersionChecker } from './versions.ts';
 import { WastedBytesChecker } from './wasted-bytes.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
@@ -37,12 +37,8 @@ export class CheckerSet {
     this.#onFailure = onFailure;
   }
 
-  /** Starts observing a process's disks. Must be called again whenever the disks are replaced. */
-  attachDisks(process: SimProcess): void {
-    const { disk } = process;
-    disk.onPersisted = (record) =>
-      this.runGuarded(() => this.#onRecord(process, disk.store, record));
-    this.snapshots.attachDisks(process, (run) => this.runGuarded(run));
+  onPersisted(process: SimProcess, record: LogRecord): void {
+    this.runGuarded(() => this.#onRecord(process, process.log.store, record));
   }
 
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
@@ -66,7 +62,7 @@ export class CheckerSet {
   }
 
   onFrame(process: SimProcess, frame: Uint8Array): void {
-    this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
+    this.runGuarded(() => this.#durability.onFrame(process.id, process.data, frame));
   }
 
   /** True if the replica has sent a leader's heartbeat at some point of the run. */

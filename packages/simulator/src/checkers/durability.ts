@@ -10,7 +10,8 @@ import {
   sameBallot,
   zeroBallot,
 } from '@rsl/core/protocol';
-import type { MemoryDisk, MemorySnapshotDisk } from '@rsl/testing';
+import type { DataDirectory } from '../nodes/data-directory.ts';
+import type { ObservedLog } from '../nodes/observed-log.ts';
 import { check } from './check.ts';
 import type { DecisionChecker } from './decisions.ts';
 
@@ -18,11 +19,6 @@ import type { DecisionChecker } from './decisions.ts';
 const checkedKinds = new Set([1, 2, 3, 4, 6, 12]);
 const [channelOffset, kindOffset] = [2, 3];
 const paxosChannel = 0;
-
-export interface ProcessDisks {
-  readonly disk: MemoryDisk;
-  readonly snapshotDisk: MemorySnapshotDisk;
-}
 
 type ReportedVote = Extract<Phase1b['reports'][number], { readonly state: 'voted' }>;
 
@@ -47,26 +43,26 @@ export class DurabilityChecker {
     this.#decisions = decisions;
   }
 
-  onFrame(from: number, disks: ProcessDisks, frame: Uint8Array): void {
+  onFrame(from: number, data: DataDirectory, frame: Uint8Array): void {
     if (frame[channelOffset] !== paxosChannel || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
-    this.#onMessage(from, disks, decodeMessage(readFrame(frame)));
+    this.#onMessage(from, data, decodeMessage(readFrame(frame)));
   }
 
-  #onMessage(from: number, disks: ProcessDisks, message: ReturnType<typeof decodeMessage>): void {
-    const { disk } = disks;
+  #onMessage(from: number, data: DataDirectory, message: ReturnType<typeof decodeMessage>): void {
+    const { log } = data;
     switch (message?.kind) {
       case '1a':
         return this.#checkPromise(from, message.ballot, '1a');
       case '1b':
         this.#checkPromise(from, message.ballot, '1b');
-        return this.#checkReports(from, disk, message);
+        return this.#checkReports(from, log, message);
       case '2a':
         this.#onBase(message.ballot, message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
-        return this.#check2b(from, disks, message);
+        return this.#check2b(from, data, message);
       case 'lease-grant':
-        return this.#checkGrant(from, disk, message.ballot);
+        return this.#checkGrant(from, log, message.ballot);
       case 'heartbeat':
         this.leaders.add(from);
         if (message.leaseMs > 0)
@@ -102,10 +98,10 @@ export class DurabilityChecker {
   }
 
   /** Checks that the lease duration is durable, so that the grant is honored after a restart. */
-  #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
+  #checkGrant(from: number, log: ObservedLog, ballot: Ballot): void {
     const leaseMs = this.#leaseDurationsMs.get(this.#ballotKey(ballot)) ?? Infinity;
-    check(disk.leaseMs >= leaseMs, () => {
-      return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable`;
+    check(log.leaseMs >= leaseMs, () => {
+      return `member ${from} granted ${leaseMs} ms, but only ${log.leaseMs} is durable`;
     });
   }
 
@@ -118,15 +114,14 @@ export class DurabilityChecker {
   }
 
   /** Checks that each vote in a 1b is on disk, or was replaced by a later vote or decided value. */
-  #checkReports(from: number, disk: MemoryDisk, { reports }: Phase1b): void {
+  #checkReports(from: number, log: ObservedLog, { reports }: Phase1b): void {
     for (const report of reports) {
-      if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
-      const stored = disk.values.get(report.slot);
-      // Search the log's records if the slot has no readable value. That happens if a decided value
-      // replaced the vote and was then corrupted.
+      if (report.state !== 'voted' || this.#wasTruncated(from, log, report)) continue;
+      const stored = log.values.get(report.slot);
+      // The slot has no readable value if a decided value replaced the vote and was then corrupted.
       const durable =
         stored === undefined
-          ? hasVoteRecord(disk, report.slot, report.ballot)
+          ? this.#decisions.hasVoted(from, report.slot, report.ballot)
           : isSameOrNewer(stored.ballot, report.ballot);
       check(durable, () => {
         return `member ${from} reported a vote for slot ${report.slot} that is not durable`;
@@ -138,15 +133,15 @@ export class DurabilityChecker {
    * True if a reported vote was once durable, but has been truncated. That can happen while the 1b
    * waits for the promise's fsync.
    */
-  #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: ReportedVote): boolean {
+  #wasTruncated(from: number, { firstSlot }: ObservedLog, { ballot, slot }: ReportedVote): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
   /**
    * Checks that each acknowledged slot has a vote in that ballot, a decided value or a snapshot.
    */
-  #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
-    const { disk, snapshotDisk } = disks;
+  #check2b(from: number, data: DataDirectory, { ballot, through }: Phase2b): void {
+    const { log } = data;
     const bases = this.#bases.get(this.#ballotKey(ballot));
     if (bases === undefined) return;
     // A 2b does not say where its range starts, so use the highest base that is possible. If the
@@ -156,19 +151,19 @@ export class DurabilityChecker {
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
     if (through <= highest.through) return void this.#highest2bs.set(from, highest);
-    const snapshotSlot = Math.max(0, ...snapshotDisk.snapshots.keys());
+    const snapshotSlot = Math.max(0, ...data.durableSnapshotSlots);
     for (
       let slot = Math.max(snapshotSlot, highest.through, base - 1) + 1;
       slot <= through;
       slot += 1
     ) {
-      const stored = disk.values.get(slot);
+      const stored = log.values.get(slot);
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const hasDecidedValue = stored !== undefined && stored.ballot === undefined;
       const isDecided = this.#decisions.decidedChecksumOf(slot) !== undefined;
       // Treat a truncated slot as stored: it was durable in a snapshot, even if a fault has since
       // destroyed that snapshot.
-      const wasStored = stored !== undefined || slot < disk.firstSlot;
+      const wasStored = stored !== undefined || slot < log.firstSlot;
       check(hasVoted || hasDecidedValue || (isDecided && wasStored), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
         return `${action} through slot ${through}, but has no durable vote for ${slot}`;
@@ -177,11 +172,6 @@ export class DurabilityChecker {
     this.#highest2bs.set(from, { ballot, through: Math.max(highest.through, through) });
   }
 }
-
-const hasVoteRecord = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
-  disk.records.some(
-    (r) => r.kind === 'vote' && r.slot === slot && sameBallot(r.vote.ballot, ballot),
-  );
 
 /** True if `stored` is at least `ballot`, or is undefined, which denotes a decided value. */
 const isSameOrNewer = (stored: Ballot | undefined, ballot: Ballot): boolean =>

@@ -6,10 +6,9 @@
  */
 import type { Slot } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import type { RemovalReason } from '@rsl/testing/internal';
 import { check } from './check.ts';
-import { coversTruncatedSlots } from '../faults/snapshot-disk-faults.ts';
-import type { SimProcess } from '../process.ts';
+import { coversTruncatedSlots, slotOfSnapshot } from '../nodes/data-directory.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
 import { injectedDeviationOf } from '../sim-machine.ts';
 
@@ -24,8 +23,6 @@ export interface SnapshotCounts {
   readonly loads: number;
   readonly truncations: number;
   readonly quarantined: number;
-  /** Counts the injected disk faults that took effect, under keys such as `failure in a save`. */
-  readonly faultHits: Readonly<Record<string, number>>;
 }
 
 type CheckMeta = (id: number, meta: SnapshotMeta) => void;
@@ -38,7 +35,6 @@ export class SnapshotChecker {
     loads: 0,
     truncations: 0,
     quarantined: 0,
-    faultHits: {} as Record<string, number>,
   };
   /** The checksum of every saved state, keyed by its slot and a hash of its execution history. */
   readonly #savedChecksums = new Map<string, number>();
@@ -50,24 +46,28 @@ export class SnapshotChecker {
     this.#checkMeta = checkMeta;
   }
 
-  /** Starts observing a process's disks. Call this again whenever the disks are replaced. */
-  attachDisks(process: SimProcess, runGuarded: (run: () => void) => void): void {
-    const { disk, snapshotDisk } = process;
-    disk.onTruncate = (before) => runGuarded(() => this.#onTruncate(process, before));
+  watch(process: SimProcess, runGuarded: (run: () => void) => void): void {
     process.onState = this.#stateListenerFor(process, runGuarded);
-    snapshotDisk.on = {
-      committed: (operation) => runGuarded(() => this.#onCommitted(process, operation)),
-      removing: (slots, reason) => runGuarded(() => this.#onRemoving(process, slots, reason)),
-      faultHit: (fault, operation) => {
-        const isStarting = operation === 'read' && process.replica === undefined;
-        this.#countFaultHit(`${fault} in a ${isStarting ? 'start' : operation}`);
-      },
-    };
+    process.data.onSnapshotUnlinking = (path, to) =>
+      runGuarded(() => {
+        const slot = slotOfSnapshot(path);
+        if (slot !== undefined) this.#onRemoving(process, slot, to !== undefined);
+        else if (to !== undefined && slotOfSnapshot(to) !== undefined) {
+          this.counts[path.includes('/copy-') ? 'fetches' : 'saves'] += 1;
+          process.data.isSnapshotLossExpected = false;
+        }
+      });
   }
 
-  #countFaultHit(key: string): void {
-    const { faultHits } = this.counts;
-    faultHits[key] = (faultHits[key] ?? 0) + 1;
+  /** Checks the configuration in each snapshot that a running node lists. */
+  checkListed({ id, node }: SimProcess): void {
+    for (const meta of node?.snapshots.list ?? []) this.#checkMeta(id, meta);
+  }
+
+  /** Returns true if a node has no more snapshots than it should keep, plus those in transit. */
+  static isWithinBound({ data, options }: SimProcess): boolean {
+    const { keep = 2 } = (options.node.snapshots ?? {}) as { readonly keep?: number };
+    return data.snapshotSlots.length <= keep + extraSnapshotsMax;
   }
 
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
@@ -98,41 +98,32 @@ export class SnapshotChecker {
     this.#savedChecksums.set(keyOf(summary), summary.stateChecksum);
   }
 
-  #onCommitted({ id, snapshotDisk }: SimProcess, operation: 'copy' | 'save'): void {
-    if (operation === 'copy') this.counts.fetches += 1;
-    else this.counts.saves += 1;
-    snapshotDisk.isLossExpected = false;
-    for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
-    const { size } = snapshotDisk.snapshots;
-    const max =
-      snapshotDisk.snapshotsMax + snapshotDisk.extraSnapshotsAllowed + concurrentCommitsMax;
-    check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
-  }
-
   /** Checks that a durable snapshot covers every truncated slot. */
-  #onTruncate(process: SimProcess, before: Slot): void {
-    const { disk, id, snapshotDisk } = process;
-    if (before > disk.firstSlot) this.counts.truncations += 1;
-    const covered = Math.max(0, ...snapshotDisk.snapshots.keys());
+  onTruncate(process: SimProcess, before: Slot): void {
+    const { data, id, log } = process;
+    if (before <= log.firstSlot) return;
+    this.counts.truncations += 1;
+    const covered = Math.max(0, ...data.durableSnapshotSlots);
     check(before <= covered + 1, () => {
-      return `replica ${id} truncated its log below ${before}, but its snapshot ends at ${covered}`;
+      const snapshots = `its durable snapshots end at slot ${covered}`;
+      return `replica ${id} truncated its log below ${before}, but ${snapshots}`;
     });
-    undoFatalCorruption(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
+    undoFatalCorruption(process, data.intactSnapshotSlots, before);
   }
 
-  #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
-    const { disk, id, snapshotDisk } = process;
-    if (reason === 'quarantined') this.counts.quarantined += 1;
-    if (reason === 'quarantined' && injectedDeviationOf(process.stateMachine) !== undefined) return;
-    const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
-    const hasGap = !coversTruncatedSlots(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
-    // A gap is acceptable only if every removed snapshot was already corrupt.
-    check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
-      const log = `its log starts at ${disk.firstSlot}`;
-      return `replica ${id} removed the snapshots at ${slots.join()}, but ${log} (${reason})`;
+  #onRemoving(process: SimProcess, slot: Slot, isQuarantined: boolean): void {
+    const { data, id, log } = process;
+    if (isQuarantined) this.counts.quarantined += 1;
+    if (isQuarantined && injectedDeviationOf(process.stateMachine) !== undefined) return;
+    const intact = data.intactSnapshotSlots;
+    const remaining = data.durableSnapshotSlots.filter((other) => other !== slot);
+    const hasGap = !coversTruncatedSlots(remaining, log.firstSlot) && !data.isSnapshotLossExpected;
+    // A gap is acceptable only if the removed snapshot was corrupt, or too old to close it.
+    check(!hasGap || !intact.includes(slot) || slot < log.firstSlot - 1, () => {
+      return `replica ${id} removed its snapshot at ${slot}, but its log starts at ${log.firstSlot}`;
     });
-    const intact = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
-    undoFatalCorruption(process, intact, disk.firstSlot);
+    const intactAfter = intact.filter((other) => other !== slot);
+    undoFatalCorruption(process, intactAfter, log.firstSlot);
   }
 }
 
@@ -141,16 +132,12 @@ export class SnapshotChecker {
  * corruption does not destroy the replica's state. Does nothing if that loss is intended, as with
  * the `snapshotLoss` fault.
  */
-function undoFatalCorruption(
-  { snapshotDisk }: SimProcess,
-  intact: readonly Slot[],
-  firstSlot: Slot,
-): void {
-  if (snapshotDisk.isLossExpected || coversTruncatedSlots(intact, firstSlot)) return;
-  snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
+function undoFatalCorruption({ data }: SimProcess, intact: readonly Slot[], firstSlot: Slot): void {
+  if (data.isSnapshotLossExpected || coversTruncatedSlots(intact, firstSlot)) return;
+  data.repairSnapshot(Math.max(0, ...data.snapshotSlots));
 }
 
 /** A save and a fetch may both commit before the older snapshots are discarded. */
-const concurrentCommitsMax = 2;
+const extraSnapshotsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

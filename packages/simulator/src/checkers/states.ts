@@ -1,6 +1,6 @@
 /** Checks that replicas that have executed the same commands end up in the same state. */
 import { crc32 } from 'node:zlib';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { check } from './check.ts';
 
 export async function checkStates(processes: readonly SimProcess[]): Promise<void> {

@@ -3,7 +3,7 @@
  * due, so clients would hide a leader that fails to propose slots for them.
  */
 import type { RunUntil } from '../faults/fault-context.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { CheckFailedError } from './check.ts';
 
 /** Time for the last commands to complete, and for the nearest timers to become due. */

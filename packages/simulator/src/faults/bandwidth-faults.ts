@@ -1,6 +1,6 @@
 /** Limits the bandwidth between replicas, and injects temporary drops in that bandwidth. */
-import { type SeededRandom, SimulatedLinks } from '@rsl/testing';
-import type { SimProcess } from '../process.ts';
+import type { SeededRandom } from '@rsl/testing';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 const KiB = 1024;
@@ -11,8 +11,7 @@ const largeCommandsPerSecondMin = 16;
 export class BandwidthFaults {
   readonly #context: FaultContext;
   readonly #random: SeededRandom;
-  /** Undefined if the bandwidth is unlimited. */
-  readonly #links: SimulatedLinks | undefined;
+  readonly #isLimited: boolean;
   /**
    * True if a sender's links share one bandwidth limit. False if the limit applies to each link.
    */
@@ -23,37 +22,29 @@ export class BandwidthFaults {
 
   /** `commandBytesMax` is the size of the workload's largest commands. */
   constructor(context: FaultContext, isLimited: boolean, commandBytesMax: number) {
-    const { network, world } = context;
     const random = context.random.fork('bandwidth');
     this.#context = context;
     this.#random = random;
     this.#isShared = random.chance(70);
     const lowest = Math.max(bytesPerSecondMin, largeCommandsPerSecondMin * commandBytesMax);
     this.#normalBytesPerSecond = lowest * random.pick([1, 1, 4, 16]);
-    if (!isLimited) return;
-    this.#links = new SimulatedLinks({
-      nowMs: () => world.nowMs,
-      schedule: (delayMs, run) => world.schedule(delayMs, run),
-    });
-    this.#links.latencyMs = random.pick([0, 0, 2]);
-    this.#links.socketBufferBytes = random.pick([0, 8 * KiB, 4_096 * KiB]);
-    network.links = this.#links;
+    this.#isLimited = isLimited;
+    context.network.socketBufferBytes = random.pick([2, 8, 64, 4_096, 4_096]) * KiB;
     this.heal();
   }
 
   tick(): void {
     const context = this.#context;
     const random = this.#random;
-    if (this.#links === undefined || !context.shouldInject('bandwidthDrop', random)) return;
-    const links = this.#links;
+    if (!this.#isLimited || !context.shouldInject('bandwidthDrop', random)) return;
     const victim = context.pickVictim();
     const bytesPerSecond = this.#bytesPerSecond / random.pick([4, 16, 128]);
     context.recordFault('bandwidthDrop', victim.id);
     const isInbound = random.chance(50);
     const affected = isInbound ? context.processes.filter((other) => other !== victim) : [victim];
-    for (const { id } of affected) {
-      if (isInbound) links.setLinkRate(id, victim.id, bytesPerSecond);
-      else links.setSenderRate(id, bytesPerSecond);
+    for (const { host } of affected) {
+      const link = context.network.link(host, victim.host);
+      (isInbound ? link.bandwidth : link.senderBandwidth).bytesPerSecond = bytesPerSecond;
     }
     context.world.schedule(500 + random.nextInt(5_000), () => {
       for (const sender of affected) this.#restoreBandwidth(sender);
@@ -77,29 +68,33 @@ export class BandwidthFaults {
    * as resends, are not included.
    */
   outstandingTransferMs(): number {
-    const links = this.#links;
-    if (links === undefined) return 0;
-    const { processes } = this.#context;
-    const furthestAhead = processes.reduce((a, b) => (b.disk.lastSlot > a.disk.lastSlot ? b : a));
-    const { disk } = furthestAhead;
+    if (!this.#isLimited) return 0;
+    const { network, processes } = this.#context;
+    const furthestAhead = processes.reduce((a, b) => (b.log.lastSlot > a.log.lastSlot ? b : a));
+    const { log } = furthestAhead;
     let bytes = 0;
-    for (const { id, recorder, replica } of processes) {
-      bytes += links.backlogBytes(id) + processes.length * (replica?.status().pendingBytes ?? 0);
-      const first = Math.max(disk.firstSlot, (recorder?.slot ?? 0) + 1);
-      for (let slot = first; slot <= disk.lastSlot; slot += 1)
-        bytes += disk.values.get(slot)?.value.bytes.length ?? 0;
+    for (const { ends } of network.connections) for (const end of ends) bytes += end.bufferedBytes;
+    for (const { recorder, replica, transport } of processes) {
+      const pendingBytes = replica?.status().pendingBytes ?? 0;
+      bytes += processes.length * (transport.longestQueueBytes + pendingBytes);
+      const first = Math.max(log.firstSlot, (recorder?.slot ?? 0) + 1);
+      for (let slot = first; slot <= log.lastSlot; slot += 1)
+        bytes += log.values.get(slot)?.value.bytes.length ?? 0;
     }
     return (1_000 * bytes) / (this.#bytesPerSecond / 2);
   }
 
   #setBandwidth(bytesPerSecond: number): void {
+    if (!this.#isLimited) return;
     this.#bytesPerSecond = bytesPerSecond;
     for (const sender of this.#context.allProcesses) this.#restoreBandwidth(sender);
   }
 
-  #restoreBandwidth({ id }: SimProcess): void {
-    this.#links?.setSenderRate(id, this.#isShared ? this.#bytesPerSecond : Infinity);
-    for (const peer of this.#context.allProcesses)
-      this.#links?.setLinkRate(id, peer.id, this.#isShared ? Infinity : this.#bytesPerSecond);
+  #restoreBandwidth({ host }: SimProcess): void {
+    for (const peer of this.#context.allProcesses) {
+      const { bandwidth, senderBandwidth } = this.#context.network.link(host, peer.host);
+      senderBandwidth.bytesPerSecond = this.#isShared ? this.#bytesPerSecond : Infinity;
+      bandwidth.bytesPerSecond = this.#isShared ? Infinity : this.#bytesPerSecond;
+    }
   }
 }

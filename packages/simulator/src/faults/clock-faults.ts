@@ -6,7 +6,7 @@
 import type { Timings } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
 import type { TimeChecker } from '../checkers/time.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 const dayMs = 86_400_000;

@@ -8,11 +8,12 @@ import type { ReplicaId } from '@rsl/core';
 import { crc32 } from '@rsl/bytes';
 import { Quorum } from '@rsl/core/internal';
 import type { StoredValue } from '@rsl/core/protocol';
-import type { MemoryDisk, SeededRandom } from '@rsl/testing';
+import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { Workload } from '../client-turn.ts';
-import type { SimProcess } from '../process.ts';
+import type { ObservedLog } from '../nodes/observed-log.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { type Deviation, injectedDeviationOf, encodeInstruction } from '../sim-machine.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
@@ -112,7 +113,7 @@ export class DivergenceFaults {
     );
     if (injectedDeviationOf(process.stateMachine) === undefined && !hasQuorumDeviated) return false;
     // A diverged replica stops using its snapshots. Tell the snapshot checker to allow that loss.
-    process.snapshotDisk.isLossExpected = true;
+    process.data.isSnapshotLossExpected = true;
     if (!faultContext.isFaultPhase) this.stopped.add(process);
     return true;
   }
@@ -178,11 +179,11 @@ export class DivergenceFaults {
       this.#random.pick(this.#members),
       async (turn) => void (await turn.propose(command)),
     );
-    await runUntil('a decision', () => victims.every((v) => findDecided(v.disk, command)), 1_000);
+    await runUntil('a decision', () => victims.every((v) => findDecided(v.log, command)), 1_000);
     for (const victim of victims) {
       const downMs = 20;
       faultContext.crash(victim, downMs);
-      const stored = findDecided(victim.disk, command);
+      const stored = findDecided(victim.log, command);
       if (stored === undefined) continue;
       // Give each victim its own version of the command. A single digit keeps the length the same.
       const digit = 1 + ((victim.id - 1) % 9);
@@ -191,7 +192,7 @@ export class DivergenceFaults {
       bytes.set(changed, bytes.indexOf(command));
       const value = { bytes, checksum: crc32(bytes) };
       checkers.alteredChecksums.add(value.checksum);
-      victim.disk.values.set(stored.slot, { ...stored, value });
+      victim.log.alteredValues.set(stored.slot, value);
     }
   }
 
@@ -247,14 +248,13 @@ export class DivergenceFaults {
     const executedThrough = replica?.executedThrough ?? Infinity;
     const ahead = this.#members.filter((p) => (p.replica?.executedThrough ?? 0) > executedThrough);
     const cannotSupplySlots = (p: SimProcess): boolean =>
-      refusesReads(p) && p.disk.firstSlot > executedThrough + 1;
+      refusesReads(p) && p.log.firstSlot > executedThrough + 1;
     return ahead.length > 0 && ahead.every(cannotSupplySlots);
   }
 }
 
 /** Returns the value that contains `command`, if the log records that the value is decided. */
-function findDecided({ records, values }: MemoryDisk, command: Buffer): StoredValue | undefined {
-  const decidedThrough = records.findLast((r) => r.kind === 'decided-through')?.slot ?? 0;
+function findDecided({ decidedThrough, values }: ObservedLog, command: Buffer): StoredValue | undefined {
   return [...values.values()].findLast(
     ({ slot, value }) => slot <= decidedThrough && Buffer.from(value.bytes).includes(command),
   );

@@ -13,7 +13,7 @@ import { wireCodes, decodeMessage } from '@rsl/core/internal';
 import { type MessageKind, readFrame } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 /** A veto or an eviction on one process. It lasts at most until the process restarts. */

@@ -1,8 +1,9 @@
 /** The state and helpers that all fault injectors share. */
-import type { MemoryNetwork, SeededRandom } from '@rsl/testing';
+import type { SeededRandom } from '@rsl/testing';
 import type { FaultKind, FaultProfile } from './fault-profile.ts';
 import type { ClockConfig } from '../random-config.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
+import type { SimNetwork } from '../system/network.ts';
 import type { SimWorld } from '../system/world.ts';
 import type { LossBudget } from './loss-budget.ts';
 
@@ -24,7 +25,7 @@ export type RunUntil = (
 
 export interface FaultContextOptions {
   readonly world: SimWorld;
-  readonly network: MemoryNetwork;
+  readonly network: SimNetwork;
   readonly random: SeededRandom;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
@@ -39,7 +40,7 @@ export interface FaultContextOptions {
 
 export class FaultContext {
   readonly world: SimWorld;
-  readonly network: MemoryNetwork;
+  readonly network: SimNetwork;
   readonly random: SeededRandom;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
@@ -48,8 +49,6 @@ export class FaultContext {
   readonly allProcesses: readonly SimProcess[];
   readonly counts: Record<string, number> = {};
   readonly #recordTrace: (line: string) => void;
-  /** A separate random stream that decides which unfinished snapshot writes survive a crash. */
-  readonly #nextSnapshotRandomInt: (limit: number) => number;
   /** True during the part of a run in which new faults may start. */
   isFaultPhase = false;
 
@@ -63,8 +62,6 @@ export class FaultContext {
     this.processes = options.processes;
     this.allProcesses = options.allProcesses;
     this.#recordTrace = options.recordTrace;
-    const snapshotRandom = options.random.fork('shelves at a crash'); // An arbitrary seed label.
-    this.#nextSnapshotRandomInt = (limit) => snapshotRandom.nextInt(limit);
   }
 
   /** Returns true if a fault of this kind should start in the current interval. */
@@ -90,10 +87,11 @@ export class FaultContext {
     return this.processes.filter((process) => process.isLeader);
   }
 
-  /** Kills a process and restarts it later. The first `appendsKept` pending appends survive. */
-  crash(process: SimProcess, downMs: number, appendsKept = this.random.nextInt(3)): void {
+  /** Kills a process or cuts its host's power, and restarts it later. */
+  crash(process: SimProcess, downMs: number, isPowerLoss = this.random.chance(50)): void {
     if (!process.isUp) return;
-    process.kill(appendsKept, this.#nextSnapshotRandomInt);
+    if (isPowerLoss) process.losePower();
+    else process.kill();
     this.scheduleRestart(process, downMs);
   }
 

@@ -14,11 +14,15 @@ export const faultKinds = {
   oneWayPartition: 'a replica cannot send, or cannot receive, for a while',
   partition: 'the network splits in two for a while',
   flap: 'a replica is repeatedly disconnected and reconnected',
-  connectionReset: 'a connection between replicas is reset',
-  clientConnectionReset: "a replica's client connections are reset",
-  crash: 'a process crashes and restarts',
-  powerLoss: 'all processes crash at once',
+  connectionReset: "some of a node's connections to peers and clients are reset",
+  halfOpen: 'some connections go silent for good, and at most one end is told',
+  hangingDial: 'new connections from or to a node hang for a while',
+  largePacketLoss: 'full-size packets from or to a node are lost for a while, but small ones pass',
+  dnsFailure: 'name lookups fail, take seconds or return a wrong address for a while',
+  crash: 'a process is killed or its host loses power, and it restarts',
+  powerLoss: 'all hosts lose power at once',
   crashMidTurn: 'a process crashes between two actions in one pass of its event loop',
+  crashMidWrite: 'a process crashes during a write or a sync, or between two changes of a directory',
   crashAfterSend: 'a process crashes right after sending a 1a, 1b, 2b or lease grant',
   leaderChurn: 'a leader is isolated, its successor crashes, and the old leader returns',
   restart: 'a replica shuts down cleanly and restarts',
@@ -26,23 +30,17 @@ export const faultKinds = {
   blockEventLoop: 'a state machine blocks the event loop',
   clockRate: 'a clock changes speed',
   clockJump: 'a machine is suspended, its monotonic clock jumps ahead, or its wall clock is reset',
-  slowDisk: 'a log write takes up to 0.8 s',
-  diskStall: 'a log disk stalls for up to 3 s',
-  writeFailure: 'a log write fails, possibly after persisting some of its appends',
-  diskFull: 'a log disk is full for a while',
-  lowDiskSpace: 'log or snapshot disks are low on space for a while',
-  readError: 'log reads fail for a while',
-  logCorruption: 'a replica restarts with some values in its log corrupted',
+  slowDisk: 'a disk access takes up to 0.8 s',
+  diskStall: 'a disk stalls for up to 3 s',
+  diskFull: 'one disk, or every disk, has little or no free space for a while',
+  writeError: 'writes, syncs and renames fail for a while, and may leave torn data',
+  readError: 'reads fail for a while',
+  descriptorShortage: 'a process cannot open files for a while',
+  logCorruption: "bits are flipped in a log's files",
   wipe: 'a replica restarts with empty disks',
   storeRollback: "a replica's disks are restored from an old backup",
   snapshotCorruption: 'one bit of a snapshot is flipped',
   snapshotLoss: 'all snapshots of a replica with a truncated log are corrupted',
-  snapshotDiskFull: 'a snapshot disk runs out of space for a while',
-  snapshotWriteFailure: 'snapshot writes, commits and removals fail for a while',
-  snapshotReadError: 'snapshot reads fail for a while',
-  crashMidSave: 'a process crashes while committing a snapshot',
-  snapshotDiskStall: 'a snapshot disk stalls for up to 5 s',
-  slowSnapshotDisk: 'a snapshot read or write takes up to 0.3 s longer',
   membershipChange: 'members are added, removed, replaced, promoted or demoted',
   replicaLoss: 'a replica and its disks are lost permanently',
   lostTail: 'a replica restarts without the newest records of its log',
@@ -92,18 +90,6 @@ export const hasDataLossFaults = (profile: FaultProfile): boolean =>
 /** The faults that affect individual frames. Every other kind is a discrete event. */
 export const frameFaultKinds: readonly FaultKind[] = ['loss', 'duplicate', 'delay', 'heavyTail'];
 
-/** These faults have an effect only if the replicas save snapshots. */
-export const snapshotFaultKinds: readonly FaultKind[] = [
-  'snapshotCorruption',
-  'snapshotLoss',
-  'snapshotDiskFull',
-  'snapshotWriteFailure',
-  'snapshotReadError',
-  'crashMidSave',
-  'snapshotDiskStall',
-  'slowSnapshotDisk',
-];
-
 const kinds = Object.keys(faultKinds) as FaultKind[];
 
 export const faultFreeProfile: FaultProfile = Object.fromEntries(
@@ -123,10 +109,9 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const infrequentKinds = [
     frameFaultKinds,
     dataLossKinds,
-    snapshotFaultKinds,
     membershipKinds,
   ].flat();
-  infrequentKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
+  infrequentKinds.push('snapshotCorruption', 'snapshotLoss', 'limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
   const hasFrequentEvents = kinds.some(
     (kind) => profile[kind] > 0 && !infrequentKinds.includes(kind),
   );

@@ -4,7 +4,7 @@
  * ID and configuration, and has recorded the group's traffic. This file checks that the replies
  * leak no data. The usual checkers detect a forged value that takes effect.
  */
-import type { Membership, ReplicaId } from '@rsl/core';
+import { type Membership, type ReplicaId, silentLogger } from '@rsl/core';
 import { decodeMessage, encodeMessage, fingerprintOf, wireCodes } from '@rsl/core/internal';
 import {
   encodeMembership,
@@ -14,14 +14,15 @@ import {
   type Value,
 } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
-import { type MemoryEndpoint, MemoryTransport } from '@rsl/testing/internal';
+import { tcp } from '@rsl/transport-tcp';
 import { check } from '../checkers/check.ts';
-import { memoryAddress, type SimProcess } from '../process.ts';
+import { groupName, type SimProcess } from '../nodes/process.ts';
+import { Host } from '../system/host.ts';
 import type { FaultContext } from './fault-context.ts';
 
 const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
-/** How long the attacker waits for replies. */
-const attackMs = 30;
+/** How long the attacker has to connect and to get replies. */
+const attackMs = 100;
 /** The size limit for a frame that carries neither values nor part of a snapshot. */
 const controlFrameBytesMax = 64;
 const [bootstrapChannel] = wireCodes.discover;
@@ -29,7 +30,7 @@ const firstLayerChannel = 16;
 
 interface Attack {
   readonly attacker: PeerIdentity;
-  readonly victim: MemoryEndpoint;
+  readonly victim: SimProcess;
   readonly membership: Membership;
 }
 
@@ -39,12 +40,14 @@ export class ForgeryFaults {
   readonly #random: SeededRandom;
   /** The latest frame of each message kind, including the kinds of protocol extensions. */
   readonly #recordedFrames = new Map<number, Uint8Array>();
+  readonly #host: Host;
   #attack: Attack | undefined;
 
   constructor(context: FaultContext, configurations: () => readonly Membership[]) {
     this.#context = context;
     this.#configurations = configurations;
     this.#random = context.random.fork('forgery');
+    this.#host = new Host(context.network, '10.2.0.1', this.#random);
   }
 
   /** Called for every frame that a replica sends. */
@@ -52,8 +55,8 @@ export class ForgeryFaults {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
     // Remember ordinary traffic. Check only the frames that the victim sends to the attacker.
-    if (attack?.attacker.id !== to || attack.victim.local.id !== from)
-      return void this.#recordedFrames.set(codeOfFrame(frame), frame);
+    if (attack?.attacker.id !== to || attack.victim.id !== from)
+      return void this.#recordedFrames.set(codeOfFrame(frame), Uint8Array.from(frame));
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
     // Skip the check if the removed member may have been added again since the attack began.
     if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)
@@ -61,26 +64,25 @@ export class ForgeryFaults {
   }
 
   tick(): void {
-    const { network, processes } = this.#context;
+    const { processes } = this.#context;
     if (this.#attack !== undefined || !this.#context.shouldInject('forgery', this.#random)) return;
     const process = this.#random.pick(processes);
-    const [victim] = network.transports.get(memoryAddress(process.id))?.endpoints.values() ?? [];
     const membership = this.#configurations().at(-1);
     // Do not attack a replica that was started without a list of peers. By design, such a replica
     // trusts the first group that contacts it.
-    if (!victim || !membership || !process.replica || process.peers.length === 0) return;
-    const removed = this.#removedMembers(process, victim, membership);
+    if (!membership || !process.replica || Object.keys(process.peers).length === 0) return;
+    const removed = this.#removedMembers(process, membership);
     const attacker = this.#random.pick([stranger, ...removed]);
     this.#context.recordFault('forgery', process.id);
-    this.#run({ attacker, victim, membership }, process.replica.executedThrough + 1);
+    this.#run({ attacker, victim: process, membership }, process.replica.executedThrough + 1);
   }
 
   /**
    * Returns the former members that the attacker may impersonate. They are not running, the victim
    * knows of their removal, and the victim no longer dials them.
    */
-  #removedMembers(process: SimProcess, victim: MemoryEndpoint, latest: Membership): PeerIdentity[] {
-    if (process.replica?.status().configuration !== latest.number) return [];
+  #removedMembers(victim: SimProcess, latest: Membership): PeerIdentity[] {
+    if (victim.replica?.status().configuration !== latest.number) return [];
     return this.#configurations()
       .flatMap(({ members }) => members)
       .filter(({ id }) => !latest.members.some((member) => member.id === id))
@@ -90,28 +92,26 @@ export class ForgeryFaults {
 
   #run(attack: Attack, nextSlot: number): void {
     const { attacker, victim } = attack;
-    const { network, world } = this.#context;
-    const victimTransport = network.transports.get(memoryAddress(victim.local.id));
-    if (victimTransport === undefined) return;
-    const transport = new MemoryTransport(
-      network,
-      'attacker',
-      victimTransport.clock,
-      victimTransport.limits,
-    );
-    const local = { ...attacker, group: victim.local.group, instance: 0 };
-    const endpoint = transport.open(local, { frame() {}, peer() {}, drain() {} }) as MemoryEndpoint;
+    const process = this.#host.spawn();
     this.#attack = attack;
-    endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
-    endpoint.link(victim);
     // Do not replay `store-version` as a removed member, which is allowed to send that message.
     const skippedCode = attacker === stranger ? -1 : codeOf(wireCodes['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
-    for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
-      victim.receive(attacker.id, frame);
-    world.schedule(attackMs, () => {
+    const frames = [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)];
+    const context = { limits: victim.limits, clock: process, random: this.#random };
+    void process.call(async () => {
+      const factory = tcp({ listen: `${this.#host.ip}:0`, allowPlaintext: true });
+      const transport = await factory.open({ ...context, logger: silentLogger });
+      const sendFrames = (): void => {
+        for (const frame of frames.splice(0)) endpoint.send(victim.id, 'votes', [frame]);
+      };
+      const local = { ...attacker, group: groupName, instance: 0 };
+      const endpoint = transport.open(local, { frame() {}, peer: sendFrames, drain() {} });
+      endpoint.setPeers([{ id: victim.id, addresses: { tcp: victim.address } }]);
+    });
+    process.schedule(attackMs, () => {
       this.#attack = undefined;
-      void transport.close();
+      process.kill();
     });
   }
 
@@ -154,8 +154,8 @@ const codeOf = ([channel, kind]: readonly [number, number]): number => channel *
 /** Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel. */
 const codeOfFrame = (frame: Uint8Array): number => codeOf([frame[2] ?? 0, frame[3] ?? 0]);
 
-const isDialedBy = ({ knownPeers }: MemoryEndpoint, id: ReplicaId): boolean =>
-  knownPeers.some((peer) => peer.id === id && peer.addresses.memory !== undefined);
+const isDialedBy = ({ transport }: SimProcess, id: ReplicaId): boolean =>
+  transport.peers.some((peer) => peer.id === id && peer.addresses.tcp !== undefined);
 
 function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
   const frame = readFrame(bytes);

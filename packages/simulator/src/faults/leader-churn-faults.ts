@@ -3,12 +3,12 @@
  * elected, crashes the successor and reconnects the old leader. The old leader then holds votes for
  * values that no peer has seen.
  */
-import type { ReplicaId } from '@rsl/core';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 import type { NetworkFaults } from './network-faults.ts';
 
 interface IsolatedLeader {
-  readonly id: ReplicaId;
+  readonly leader: SimProcess;
   readonly atMs: number;
   readonly blockInboundAfterMs: number;
 }
@@ -42,8 +42,8 @@ export class LeaderChurnFaults {
       if (!random.chance(churnPercent[faultProfile.leaderChurn])) return;
       this.#context.recordFault('leaderChurn', leader.id);
       const blockInboundAfterMs = 20 + random.nextInt(100);
-      this.#isolated = { id: leader.id, atMs: nowMs, blockInboundAfterMs };
-      this.#network.isolate(leader.id, isolationMs, 'out');
+      this.#isolated = { leader, atMs: nowMs, blockInboundAfterMs };
+      this.#network.isolate(leader, isolationMs, 'out');
       return;
     }
     this.#advance(this.#isolated, nowMs);
@@ -53,16 +53,16 @@ export class LeaderChurnFaults {
     this.#isolated = undefined;
   }
 
-  #advance({ id, atMs, blockInboundAfterMs }: IsolatedLeader, nowMs: number): void {
+  #advance({ leader, atMs, blockInboundAfterMs }: IsolatedLeader, nowMs: number): void {
     const { random } = this.#context;
     const remainingMs = atMs + isolationMs - nowMs;
     if (nowMs - atMs > blockInboundAfterMs && remainingMs > 0)
-      this.#network.isolate(id, remainingMs, 'in');
-    const successor = this.#context.leaders().find((process) => process.id !== id);
+      this.#network.isolate(leader, remainingMs, 'in');
+    const successor = this.#context.leaders().find((process) => process !== leader);
     if (successor === undefined && remainingMs > 0) return;
     if (successor !== undefined && random.chance(postponeCrashPercent)) return;
     if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000));
-    this.#network.healPartitions();
+    this.#context.network.healLinks();
     this.#isolated = undefined;
     this.#nextIsolationAtMs = nowMs + 300 + random.nextInt(1_500);
   }

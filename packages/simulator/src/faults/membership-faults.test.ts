@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type Member, type Membership, RetiredError } from '@rsl/core';
 import { SeededRandom } from '@rsl/testing';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { MembershipFaults } from './membership-faults.ts';
 

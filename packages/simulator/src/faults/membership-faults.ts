@@ -7,14 +7,14 @@ import type {
   Alarm,
   Member,
   Membership,
-  PeerAddress,
   ReplicaId,
   RetiredError,
   Slot,
 } from '@rsl/core';
 import { memberOf, peerIdsOf, votersOf } from '@rsl/core/protocol';
-import { MemoryDisk, MemorySnapshotDisk, type SeededRandom } from '@rsl/testing';
-import type { MembershipChanger, SimMembershipEdit, SimProcess } from '../process.ts';
+import type { SeededRandom } from '@rsl/testing';
+import type { MemberAddresses } from '@rsl/node';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 export interface MembershipFaultsOptions {
@@ -24,8 +24,16 @@ export interface MembershipFaultsOptions {
   readonly allProcesses: readonly SimProcess[];
   /** Every configuration so far, oldest first. */
   readonly configurations: () => readonly Membership[];
-  readonly addressOf: (id: ReplicaId) => PeerAddress;
-  readonly onDiskReplaced: (process: SimProcess) => void;
+}
+
+interface MembershipEdit {
+  readonly add?: readonly ReplicaId[];
+  /** The role of the added members. */
+  readonly role?: 'voter' | 'observer';
+  readonly remove?: readonly ReplicaId[];
+  readonly promote?: readonly ReplicaId[];
+  readonly demote?: readonly ReplicaId[];
+  readonly renew?: readonly ReplicaId[];
 }
 
 /** The gap between changes is 0, 1 or 5 times this value. A zero gap makes changes overlap. */
@@ -64,7 +72,7 @@ export class MembershipFaults {
     if (nowMs < this.#nextChangeMs || !faultContext.shouldInject('membershipChange', this.#random))
       return;
     this.#nextChangeMs = nowMs + this.#random.pick([0, changeGapMs, 5 * changeGapMs]);
-    const candidates = activeProcesses.filter((p) => p.membershipChanger && p.replica);
+    const candidates = activeProcesses.filter(({ node }) => node !== undefined);
     const membership = this.#options.configurations().at(-1);
     if (candidates.length === 0 || membership === undefined) return;
     const timeoutMs = this.#random.pick([1_000, 5_000, 15_000]);
@@ -72,9 +80,9 @@ export class MembershipFaults {
     const edit = this.#randomEdit(membership);
     const [retainedVoters, newVoterIds] = votersAfter(membership, edit);
     if (!faultContext.lossBudget.allowsNextVoters(retainedVoters, newVoterIds)) return;
-    const { membershipChanger, id } = this.#random.pick(candidates);
-    faultContext.recordFault('membershipChange', id);
-    this.#requestChange(membershipChanger as MembershipChanger, edit, timeoutMs);
+    const caller = this.#random.pick(candidates);
+    faultContext.recordFault('membershipChange', caller.id);
+    this.#requestChange(caller, edit, timeoutMs);
   }
 
   /**
@@ -97,8 +105,8 @@ export class MembershipFaults {
    * replica.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
-    const { disk, id } = process;
-    const isMemberOf = (m: Membership): boolean => memberOf(m, id, disk.store ?? '') !== undefined;
+    const { id, log } = process;
+    const isMemberOf = (m: Membership): boolean => memberOf(m, id, log.store ?? '') !== undefined;
     const configurations = this.#options.configurations();
     const removingConfiguration = configurations.find(({ number }) => number === configuration);
     if (removingConfiguration === undefined || isMemberOf(removingConfiguration)) return false;
@@ -139,7 +147,7 @@ export class MembershipFaults {
   handleAlarms(process: SimProcess, alarms: readonly Alarm[]): void {
     if (!alarms.some(({ kind }) => kind === 'unknown-members')) return;
     const peers = this.#currentPeersOf(process);
-    if (peers.every(({ id }) => process.peers.some((peer) => peer.id === id))) return;
+    if (Object.keys(peers).every((id) => id in process.peers)) return;
     process.peers = peers;
     void process.close();
   }
@@ -149,31 +157,37 @@ export class MembershipFaults {
     for (const process of this.#retired) if (this.isMember(process)) this.#activate(process.id);
   }
 
-  #currentPeersOf({ id: self }: SimProcess): PeerAddress[] {
+  #currentPeersOf({ id: self }: SimProcess): MemberAddresses {
     const { members = [], previous = [] } = this.#options.configurations().at(-1) ?? {};
-    const ids = new Set(peerIdsOf([...members, ...previous], self));
-    return [...ids].map((id) => this.#options.addressOf(id));
+    return this.#addressesOf(peerIdsOf([...members, ...previous], self));
   }
 
-  isMember({ disk, id }: SimProcess): boolean {
+  #addressesOf(ids: readonly ReplicaId[]): MemberAddresses {
+    const listed = this.#options.allProcesses.filter(({ id }) => ids.includes(id));
+    return Object.fromEntries(listed.map(({ address, id }) => [id, address]));
+  }
+
+  isMember({ id, log }: SimProcess): boolean {
     const membership = this.#options.configurations().at(-1);
-    return membership !== undefined && memberOf(membership, id, disk.store ?? '') !== undefined;
+    return membership !== undefined && memberOf(membership, id, log.store ?? '') !== undefined;
   }
 
-  #requestChange(changer: MembershipChanger, edit: SimMembershipEdit, timeoutMs: number): void {
+  #requestChange(caller: SimProcess, edit: MembershipEdit, timeoutMs: number): void {
     const { lossBudget, world } = this.#options.faultContext;
     this.#pendingUntilMs = Math.max(this.#pendingUntilMs, world.nowMs + timeoutMs + graceMs);
-    changer.change(edit, timeoutMs).then(
-      ({ waitingFor, number }) => {
+    const { add = [], role = 'voter', ...rest } = edit;
+    const change = { ...rest, add: this.#addressesOf(add) };
+    caller.call(({ members }) => members.change(change, { role, timeoutMs })).then(
+      ({ waitingFor, configuration }) => {
         this.completedChanges += 1;
-        if (waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(number);
+        if (waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(configuration);
       },
       // Rejected changes are expected.
       () => undefined,
     );
   }
 
-  #randomEdit(membership: Membership): SimMembershipEdit {
+  #randomEdit(membership: Membership): MembershipEdit {
     const random = this.#random;
     const { allProcesses, activeProcesses } = this.#options;
     const members = membership.members.map(({ id }) => id);
@@ -194,10 +208,10 @@ export class MembershipFaults {
     return { ...this.#addEdit(spares.slice(0, removed.length)), remove: removed };
   }
 
-  #addEdit(ids: readonly ReplicaId[]): SimMembershipEdit {
+  #addEdit(ids: readonly ReplicaId[]): MembershipEdit {
     for (const id of ids) this.#activate(id);
     const role = this.#random.chance(80) ? 'voter' : 'observer';
-    return { add: ids.map((id) => ({ ...this.#options.addressOf(id), role })) };
+    return { add: ids, role };
   }
 
   #activate(id: ReplicaId): void {
@@ -208,7 +222,7 @@ export class MembershipFaults {
     const canWipe =
       !this.isMember(process) && this.#options.faultContext.world.nowMs > this.#pendingUntilMs;
     if (this.#retired.delete(process) && canWipe && this.#random.chance(70))
-      this.#wipeDisks(process);
+      process.data.wipe();
     activeProcesses.push(process);
     process.peers = this.#currentPeersOf(process);
     if (!process.isUp) process.start();
@@ -220,9 +234,9 @@ export class MembershipFaults {
     if (this.#options.activeProcesses.length < 2 || !lossBudget.mayLoseData(victim.id)) return;
     lossBudget.recordLoss(victim.id);
     faultContext.recordFault('replicaLoss', victim.id);
-    victim.kill();
+    victim.losePower();
     this.#deactivate(victim);
-    this.#wipeDisks(victim);
+    victim.data.wipe();
   }
 
   #deactivate(process: SimProcess): void {
@@ -230,25 +244,19 @@ export class MembershipFaults {
     const index = activeProcesses.indexOf(process);
     if (index >= 0) activeProcesses.splice(index, 1);
   }
-
-  #wipeDisks(process: SimProcess): void {
-    process.disk = new MemoryDisk();
-    process.snapshotDisk = new MemorySnapshotDisk();
-    this.#options.onDiskReplaced(process);
-  }
 }
 
 /**
  * Returns the voters after `edit` in two lists: the members that keep their store, and the IDs of
  * the voters that are added or get a new store.
  */
-function votersAfter(membership: Membership, edit: SimMembershipEdit): [Member[], ReplicaId[]] {
+function votersAfter(membership: Membership, edit: MembershipEdit): [Member[], ReplicaId[]] {
   const { add = [], demote = [], promote = [], remove = [], renew = [] } = edit;
   const voters = votersOf(membership);
   const withNewStore = voters.map(({ id }) => id).filter((id) => renew.includes(id));
   const promoted = membership.members.filter(({ id }) => promote.includes(id));
   const removed = new Set([...remove, ...demote, ...withNewStore]);
   const retained = new Set([...voters.filter(({ id }) => !removed.has(id)), ...promoted]);
-  const added = add.filter(({ role }) => role === 'voter').map(({ id }) => id);
+  const added = edit.role === 'observer' ? [] : add;
   return [[...retained], [...added, ...withNewStore]];
 }

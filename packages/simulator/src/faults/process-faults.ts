@@ -1,8 +1,10 @@
 /** Injects crashes, restarts, pauses and clock faults. Durations are in milliseconds. */
-import type { CrashPoint, SimProcess } from '../process.ts';
+import type { CrashPoint, SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 const allProcessesId = 0;
+/** By wire code: 1 is 1a, 2 is 1b, 4 is 2b, and 12 is lease-grant. */
+const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 export class ProcessFaults {
   readonly #context: FaultContext;
@@ -17,7 +19,7 @@ export class ProcessFaults {
     if (context.shouldInject('crash')) this.#crash(context.pickVictim());
     if (context.shouldInject('powerLoss')) {
       context.recordFault('powerLoss', allProcessesId);
-      for (const process of processes) context.crash(process, 20 + random.nextInt(500));
+      for (const process of processes) context.crash(process, 20 + random.nextInt(500), /* isPowerLoss */ true);
     }
     if (context.shouldInject('restart')) this.#restart(context.pickVictim());
     if (context.shouldInject('pause')) {
@@ -49,6 +51,20 @@ export class ProcessFaults {
     }
   }
 
+  /** Sometimes crashes a process right after it has sent a message that must be durable first. */
+  afterSend(sender: SimProcess, frame: Uint8Array): void {
+    const { faultProfile, isFaultPhase, random, world } = this.#context;
+    // Byte 2 of a frame is its channel (0 for Paxos), and byte 3 is the message kind.
+    const needsDurability = frame[2] === 0 && kindsNeedingDurability.has(frame[3] ?? 0);
+    if (!isFaultPhase || faultProfile.crashAfterSend === 0 || !needsDurability) return;
+    if (random.nextInt(1_000) >= 2 * faultProfile.crashAfterSend) return;
+    world.schedule(0.05, () => {
+      if (!this.#context.isFaultPhase || !sender.isUp) return;
+      this.#context.recordFault('crashAfterSend', sender.id);
+      this.#context.crash(sender, 1 + random.nextInt(50));
+    });
+  }
+
   heal(): void {
     for (const process of this.#context.processes) process.resume();
   }
@@ -78,7 +94,7 @@ export class ProcessFaults {
     if (hasLeases && blockedMs > 0) return;
     this.#context.recordFault('clockJump', id);
     if (random.chance(50)) {
-      if (hasLeases) return victim.suspend(random.nextInt(random.pick([30, 1_000, 10_000])));
+      if (hasLeases) return hostClock.suspend(random.nextInt(random.pick([30, 1_000, 10_000])));
       hostClock.jump(random.nextInt(random.pick([100, 2_000, 60_000])));
     } else hostClock.wallOffsetMs = random.nextInt(7_200_000) - 3_600_000;
   }

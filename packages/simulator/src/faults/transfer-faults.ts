@@ -4,7 +4,7 @@ import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import { callDeadlineMs } from '../client-turn.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 const expectedErrorCodes: ReadonlySet<string> = new Set(['RSL_TRANSFER_FAILED', 'RSL_CLOSED']);

@@ -7,7 +7,7 @@ import { frameOverheadBytes } from '../resources/frame-overhead.ts';
 import { Quorum } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from '../checkers/checker-set.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 const KiB = 1024;

@@ -11,7 +11,7 @@ import type { Workload } from '../client-turn.ts';
 import type { BandwidthFaults } from '../faults/bandwidth-faults.ts';
 import type { FaultContext, RunUntil } from '../faults/fault-context.ts';
 import type { LocalClients } from '../local-clients.ts';
-import type { SimProcess } from '../process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { burstCommandsMax } from './bursts.ts';
 
 export interface BurstPhaseOptions {
@@ -39,7 +39,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const droppedBefore = allProcesses.map(logFullDropsOf);
   // Let the slots in flight finish first. An earlier fault may have lost the messages for one of
   // them, and the leader could then legitimately resend all later slots.
-  const lastSlotInFlight = Math.max(0, ...faultContext.leaders().map(({ disk }) => disk.lastSlot));
+  const lastSlotInFlight = Math.max(0, ...faultContext.leaders().map(({ log }) => log.lastSlot));
   await runUntil(
     'the slots in flight to execute',
     () => options.lastExecutedSlot() > lastSlotInFlight,

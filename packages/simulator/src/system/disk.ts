@@ -4,7 +4,7 @@ import { systemError } from './errors.ts';
 import { Directory, type Inode, pageBytes, RegularFile, SocketFile } from './inodes.ts';
 
 /** Where a host's disk is mounted. A simulated process sees the real files elsewhere. */
-export const mountPoint = '/simulated';
+export const mountPoint = '/rsl-simulated-disk';
 
 /** A call that reaches the disk. `entry` creates, renames or removes a file. */
 export type DiskAccess = 'open' | 'read' | 'write' | 'sync' | 'entry';
@@ -24,6 +24,8 @@ export interface DiskHooks {
 /** The files under a directory at one moment, by relative path. */
 export type DiskImage = ReadonlyMap<string, Inode>;
 
+const defaultCapacityBytes = 2 ** 40;
+
 const allocatedBytesOf = (size: number): number => Math.ceil(size / pageBytes) * pageBytes;
 
 export class Disk {
@@ -32,7 +34,7 @@ export class Disk {
   /** The files that have a name, or are open. */
   readonly #files = new Set<RegularFile>();
   #lastInodeNumber = 1;
-  capacityBytes = 2 ** 40;
+  capacityBytes = defaultCapacityBytes;
   /** If true, as on btrfs and ZFS, even overwriting a file needs free space. */
   isCopyOnWrite = false;
   readonly hooks: DiskHooks = {
@@ -57,6 +59,10 @@ export class Disk {
 
   get freeBytes(): number {
     return Math.max(0, this.capacityBytes - this.usedBytes);
+  }
+
+  resetCapacity(): void {
+    this.capacityBytes = defaultCapacityBytes;
   }
 
   /** How many of `length` bytes can be written at `position` before the disk is full. */

@@ -145,8 +145,12 @@ const replacements: readonly Replacements[] = [
 function replace({ appliesTo, owner }: Replacements, name: string, call: SimulatedCall) {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return () => {};
-  const callerOf = (args: unknown[]): HostProcess | undefined =>
-    appliesTo?.(args[0]) === false ? undefined : currentProcess();
+  const callerOf = (args: unknown[]): HostProcess | undefined => {
+    if (appliesTo?.(args[0]) === false) return undefined;
+    const process = currentProcess();
+    if (process !== undefined || appliesTo === undefined) return process;
+    throw new Error(`${name} was called on a simulated object, but not by a simulated process`);
+  };
   const replacement = new Proxy(original, {
     apply(target, self, args: never[]): unknown {
       const process = callerOf(args);

@@ -15,6 +15,10 @@ let activeClock: ProcessClock | undefined;
 /** Returns the clock of the simulated process that is running, or undefined for any other code. */
 export const currentClock = (): ProcessClock | undefined => activeClock;
 
+function activate(clock: ProcessClock | undefined): void {
+  activeClock = clock;
+}
+
 interface Run {
   readonly untilMs: number;
   readonly resolve: () => void;
@@ -220,10 +224,20 @@ export class ProcessClock implements Clock {
     this.#world.schedule(delayMs, () => {
       if (this.#isKilled) return;
       if (this.blockedMs > 0) return this.schedule(this.blockedMs, run);
-      // oxlint-disable-next-line typescript/no-this-alias
-      activeClock = this;
+      activate(this);
       run();
     });
+  }
+
+  /** Runs synchronous code as part of this process, whoever calls it. */
+  enter<T>(run: () => T): T {
+    const outer = activeClock;
+    activate(this);
+    try {
+      return run();
+    } finally {
+      activate(outer);
+    }
   }
 
   /** Pauses the process for `forMs` from now, replacing any current pause. */

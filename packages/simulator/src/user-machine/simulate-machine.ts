@@ -18,7 +18,6 @@ import {
   seedsOf,
   type SimulateMachineOptions,
 } from './options.ts';
-import { createLayers } from './snapshot-layer.ts';
 
 /**
  * Runs a group of replicas of `machine` on random commands, in simulated time, under crashes,
@@ -100,7 +99,6 @@ async function runSeed(
   const simulation: Simulation = new Simulation({
     ...groupOptionsOf(checker.options),
     seed,
-    layers: createLayers,
     stateMachine: (replica) => new CheckedMachine(checker, replica, onFinding),
     workload: createWorkload(checker.options.command),
   });
@@ -159,6 +157,18 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       electionTimeoutMsMin: 400,
       candidateTimeoutMsMin: 200,
     },
+    // Save often and truncate as far as possible, so that even a short outage needs a peer's
+    // snapshot. Each replica saves at different slots. If the machine's snapshots omit some state,
+    // the restored replicas then differ, which exposes the bug.
+    snapshots: (replica) => ({
+      everySlots: 10 + 3 * replica,
+      retainSlots: 0,
+      retainBytes: 0,
+      followersOnly: false,
+      // The simulator compares the states itself, and can say where they differ.
+      compareEverySlots: 0,
+      compareEveryMs: 0,
+    }),
     canStop: (report) => report.rounds >= roundsMax || hasEnoughCoverage(report),
   };
 }

@@ -1,0 +1,179 @@
+/** A node's `dataDir` as faults and checkers see it from outside: as files on a simulated disk. */
+import type { Slot } from '@rsl/core';
+import type { SeededRandom } from '@rsl/testing';
+import { type Disk, type DiskImage, mountPoint } from '../system/disk.ts';
+import { Directory, type Inode, RegularFile } from '../system/inodes.ts';
+import { ObservedLog } from './observed-log.ts';
+
+export const dataDir = `${mountPoint}/data`;
+export const logDirectory = `${dataDir}/log`;
+export const snapshotDirectory = `${dataDir}/snapshots`;
+
+/** A write to one of the log's segments. */
+export interface SegmentWrite {
+  readonly file: RegularFile;
+  readonly position: number;
+  readonly length: number;
+}
+
+/** A copy of a data directory. */
+export interface DataCopy {
+  readonly image: DiskImage;
+  readonly log: ObservedLog;
+  readonly flippedSnapshotBits: ReadonlyMap<string, number>;
+}
+
+/** Faults choose among this many of the latest writes to the log. */
+const writesRetained = 200;
+
+export const slotOfSnapshot = (name: string): Slot | undefined =>
+  name.endsWith('.snapshot') ? Number(name.slice(-25, -9)) : undefined;
+
+const nameOfSnapshot = (slot: Slot): string => `${String(slot).padStart(16, '0')}.snapshot`;
+
+/** Returns true if the log is complete, or one of the snapshots covers its truncated prefix. */
+export const coversTruncatedSlots = (snapshots: readonly Slot[], firstSlot: Slot): boolean =>
+  firstSlot === 1 || snapshots.some((slot) => slot >= firstSlot - 1);
+
+export class DataDirectory {
+  readonly #disk: Disk;
+  log = new ObservedLog();
+  /** The latest writes to segments, oldest first, each with the number of end markers before it. */
+  #writes: (SegmentWrite & { readonly markerCount: number })[] = [];
+  #markerCount = 0;
+  /** The flipped bit of each damaged snapshot, by its name and inode number. */
+  #flippedSnapshotBits = new Map<string, number>();
+  /** True if a fault or a divergence may leave no snapshot for the truncated slots. */
+  isSnapshotLossExpected = false;
+  onSnapshotUnlinking: (path: string, to: string | undefined) => void = () => {};
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+    disk.hooks.onWritten = (file, path, position, length) => {
+      if (path.startsWith(`${logDirectory}/end.`)) this.#markerCount += 1;
+      if (!path.endsWith('.log')) return;
+      const writes = this.#writes;
+      while (writes.at(-1)?.file === file && (writes.at(-1)?.position ?? 0) >= position)
+        writes.pop();
+      writes.push({ file, position, length, markerCount: this.#markerCount });
+      if (writes.length > 2 * writesRetained) writes.splice(0, writesRetained);
+    };
+    disk.hooks.beforeUnlink = (path, to) => {
+      if (path.startsWith(snapshotDirectory)) return this.onSnapshotUnlinking(path, to);
+      const inode = disk.find(path);
+      this.#writes = this.#writes.filter(({ file }) => file !== inode);
+    };
+  }
+
+  get writes(): readonly SegmentWrite[] {
+    return this.#writes;
+  }
+
+  /**
+   * The writes that the log's end marker accounts for. No log can tell damage to a later write from
+   * a write that a power loss interrupted.
+   */
+  get markedWrites(): readonly SegmentWrite[] {
+    // The first marker after a write may have been built before that write was confirmed.
+    return this.#writes.filter(({ markerCount }) => markerCount + 2 <= this.#markerCount);
+  }
+
+  get snapshotSlots(): Slot[] {
+    return slotsOf(this.#snapshotDirectory?.entries ?? []);
+  }
+
+  /** The slots of the snapshots that would survive a power loss for certain. */
+  get durableSnapshotSlots(): Slot[] {
+    const entries = [...(this.#snapshotDirectory?.durableEntries ?? [])];
+    return slotsOf(entries.filter(([, file]) => file instanceof RegularFile && file.isSynced));
+  }
+
+  get intactSnapshotSlots(): Slot[] {
+    return this.snapshotSlots.filter((slot) => !this.#flippedSnapshotBits.has(this.#keyOf(slot)));
+  }
+
+  get wasSnapshotDamaged(): boolean {
+    return this.#flippedSnapshotBits.size > 0;
+  }
+
+  damageSnapshot(slot: Slot, random: SeededRandom): void {
+    const file = this.#snapshotAt(slot);
+    if (file === undefined || this.#flippedSnapshotBits.has(this.#keyOf(slot))) return;
+    const bit = random.nextInt(8 * file.size);
+    file.flipBit(bit);
+    this.#flippedSnapshotBits.set(this.#keyOf(slot), bit);
+  }
+
+  repairSnapshot(slot: Slot): void {
+    const bit = this.#flippedSnapshotBits.get(this.#keyOf(slot));
+    if (bit === undefined) return;
+    this.#snapshotAt(slot)?.flipBit(bit);
+    this.#flippedSnapshotBits.delete(this.#keyOf(slot));
+    // The node may have read the damage already.
+    this.#flippedSnapshotBits.set('repaired', bit);
+  }
+
+  /** Flips a bit in the newest copy of `bytes` within `writes`. Returns false if there is none. */
+  damageBytes(bytes: Uint8Array, writes: readonly SegmentWrite[]): boolean {
+    const write = writes.findLast((candidate) => contentsOf(candidate).includes(Buffer.from(bytes)));
+    if (write === undefined) return false;
+    const offset = contentsOf(write).lastIndexOf(bytes) + (bytes.length >> 1);
+    write.file.flipBit(8 * (write.position + offset));
+    this.log.recordDamage();
+    return true;
+  }
+
+  /** Zeroes the newest `count` writes, as a disk does that only claimed to have synced them. */
+  loseWrites(count: number): void {
+    for (const { file, length, position } of this.#writes.splice(-count))
+      file.corrupt(new Uint8Array(length), position);
+    this.log.recordDamage();
+  }
+
+  /** The node must be down. */
+  wipe(): void {
+    this.#disk.erase(dataDir);
+    this.#reset(new ObservedLog(), new Map());
+  }
+
+  copy(): DataCopy {
+    const flippedSnapshotBits = new Map(this.#flippedSnapshotBits);
+    return { image: this.#disk.takeImage(dataDir), log: this.log.copy(), flippedSnapshotBits };
+  }
+
+  /** The node must be down. See `Disk.restoreImage` for `method`. */
+  restore({ flippedSnapshotBits, image, log }: DataCopy, method: 'revert' | 'copy'): void {
+    this.#disk.restoreImage(dataDir, image, method);
+    this.#reset(log.copy(), new Map(flippedSnapshotBits));
+  }
+
+  #reset(log: ObservedLog, flippedSnapshotBits: Map<string, number>): void {
+    this.log = log;
+    this.#writes = [];
+    this.#flippedSnapshotBits = flippedSnapshotBits;
+    this.isSnapshotLossExpected = false;
+  }
+
+  get #snapshotDirectory(): Directory | undefined {
+    const inode = this.#disk.find(snapshotDirectory);
+    return inode instanceof Directory ? inode : undefined;
+  }
+
+  #snapshotAt(slot: Slot): RegularFile | undefined {
+    const inode = this.#snapshotDirectory?.entries.get(nameOfSnapshot(slot));
+    return inode instanceof RegularFile ? inode : undefined;
+  }
+
+  #keyOf(slot: Slot): string {
+    return `${slot} ${this.#snapshotAt(slot)?.number}`;
+  }
+}
+
+const slotsOf = (entries: Iterable<readonly [string, Inode]>): Slot[] =>
+  [...entries].flatMap(([name]) => slotOfSnapshot(name) ?? []);
+
+export function contentsOf({ file, length, position }: SegmentWrite): Buffer {
+  const bytes = Buffer.alloc(length);
+  file.read(bytes, position);
+  return bytes;
+}

@@ -1,0 +1,323 @@
+/** A member's process: `startNode` on a simulated host, watched by the checkers. */
+import { inspect } from 'node:util';
+import {
+  type CloseOptions,
+  type ElectionOptions,
+  type Limits,
+  type Logger,
+  type Replica,
+  type ReplicaId,
+  resolveLimits,
+  silentLogger,
+  type Slot,
+  type StateMachine,
+} from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
+import type { Lane, LogRecord } from '@rsl/core/protocol';
+import { type FileLogOptions, fileLog } from '@rsl/log-file';
+import { type MemberAddresses, type NodeOptions, type RslNode, startNode } from '@rsl/node';
+import { tcpEndpoint } from '@rsl/transport-tcp';
+import { exceededLogBound, type LogBounds } from '../checkers/bounds.ts';
+import { MonotonicityChecker } from '../checkers/monotonicity.ts';
+import type { OnExecuted, OnState } from '../recording-state-machine.ts';
+import { RecordingStateMachine } from '../recording-state-machine.ts';
+import type { Host, HostProcess } from '../system/host.ts';
+import type { HostClock } from '../system/world.ts';
+import { DataDirectory, dataDir, logDirectory } from './data-directory.ts';
+import type { ObservedLog } from './observed-log.ts';
+import { ObservedTransport } from './observed-transport.ts';
+
+export const groupName = 'simulated';
+
+/** An action of a process. The simulator may kill the process just before the action. */
+export type CrashPoint = 'append' | 'send' | 'execute';
+
+/** Callbacks through which a `SimProcess` reports to the simulation. */
+export interface SimProcessEvents {
+  readonly executed: OnExecuted;
+  readonly persisted: (record: LogRecord) => void;
+  readonly truncating: (before: Slot) => void;
+  readonly sent: (to: ReplicaId, lane: Lane, frame: Uint8Array) => void;
+  /** A frame has arrived. Returns false to withhold it; see `SimProcess.deliver`. */
+  readonly admit: (from: ReplicaId, frame: Uint8Array) => boolean;
+  /** The node has started and accepts calls. */
+  readonly started?: () => void;
+  /** The process is about to append, send or execute. The callback may kill or pause it. */
+  readonly beforeEffect: (effect: CrashPoint) => void;
+  /** The node failed to start, or stopped with an error. */
+  readonly stopped: (error: unknown) => void;
+  /** The process has exited without being killed, and may be restarted. */
+  readonly exited: () => void;
+  /** The node logged an error that no injected fault explains. */
+  readonly unexpectedError: (message: string) => void;
+  /** Runs a check without throwing into the code under test. */
+  readonly guard: (run: () => void) => void;
+}
+
+/** The options of `startNode` that stay the same for a whole simulation. */
+export type FixedNodeOptions = Pick<
+  NodeOptions,
+  'lease' | 'renewsLostStores' | 'snapshots' | 'timings'
+> & { readonly log?: FileLogOptions };
+
+/** Options for a `SimProcess`. */
+export interface SimProcessOptions {
+  readonly id: ReplicaId;
+  readonly host: Host;
+  /** The `host:port` of this node. */
+  readonly address: string;
+  readonly peers: MemberAddresses;
+  readonly limits: Partial<Limits>;
+  /** Size limits for appends, if any. A violation is reported to `on.unexpectedError`. */
+  readonly logBounds?: LogBounds;
+  readonly node: FixedNodeOptions;
+  /** Creates the state machine for an application version. Called each time the process starts. */
+  readonly stateMachine: (version: number) => StateMachine;
+  readonly on: SimProcessEvents;
+}
+
+/** A process that can be paused, killed and restarted. Its host survives, with disk and clock. */
+export class SimProcess {
+  readonly id: ReplicaId;
+  readonly host: Host;
+  readonly data: DataDirectory;
+  readonly options: SimProcessOptions;
+  /** The limits with which the process was last started. */
+  limits: Limits;
+  // The next start uses the following five settings.
+  nextLimits: Limits;
+  nextVersion = 1;
+  electionOptions: ElectionOptions = {};
+  address: string;
+  /** The other entries of the `members` option. */
+  peers: MemberAddresses;
+  /** Undefined unless the node has finished starting and is still running. */
+  node: RslNode<StateMachine> | undefined;
+  /** The state machine created by the latest start. */
+  stateMachine: StateMachine | undefined;
+  /** Wraps `stateMachine`, and reports what it executes, saves and loads. */
+  recorder: RecordingStateMachine | undefined;
+  transport = new ObservedTransport();
+  monotonicityChecker = new MonotonicityChecker();
+  /** Callbacks compare this count to detect that the process has restarted in the meantime. */
+  startCount = 0;
+  isLeader = false;
+  /** Called whenever the state machine saves or loads its state. */
+  onState: OnState = () => {};
+  /** The error codes that the currently injected faults can cause. */
+  readonly expectedErrorCodes = new Set<string>();
+  /** Further codes with which these faults can make a start fail, but not a running node. */
+  readonly expectedStartErrorCodes = new Set<string>();
+  /** Each listener is called once when the process exits, and is then removed. */
+  readonly exitListeners = new Set<(wasClosed: boolean) => void>();
+  #running: HostProcess | undefined;
+
+  constructor(options: SimProcessOptions) {
+    this.id = options.id;
+    this.host = options.host;
+    this.data = new DataDirectory(options.host.disk);
+    this.options = options;
+    this.address = options.address;
+    this.peers = options.peers;
+    this.limits = resolveLimits(withInternalOptions(options.limits));
+    this.nextLimits = this.limits;
+  }
+
+  get isUp(): boolean {
+    return this.#running !== undefined;
+  }
+
+  get replica(): Replica | undefined {
+    return this.node?.replica;
+  }
+
+  get log(): ObservedLog {
+    return this.data.log;
+  }
+
+  get hostClock(): HostClock {
+    return this.host.clock;
+  }
+
+  /** How much longer the process is paused, suspended, or blocked by synchronous work. */
+  get blockedMs(): number {
+    return this.#running?.blockedMs ?? 0;
+  }
+
+  /** The paths of the files that the process has open. */
+  get openPaths(): readonly string[] {
+    return this.#running?.files.paths ?? [];
+  }
+
+  /** Starts or restarts the process on its current disk. */
+  start(): void {
+    const { on } = this.options;
+    const running = this.host.spawn();
+    this.#running = running;
+    this.limits = this.nextLimits;
+    this.startCount += 1;
+    this.monotonicityChecker = new MonotonicityChecker();
+    this.transport = new ObservedTransport();
+    this.stateMachine = this.options.stateMachine(this.nextVersion);
+    const executed: OnExecuted = (batch, commands) => {
+      if (!running.isKilled) on.beforeEffect('execute');
+      on.executed(batch, commands);
+    };
+    const onState: OnState = (event, state) => !running.isKilled && this.onState(event, state);
+    const recorder = new RecordingStateMachine(this.stateMachine, executed, onState, this.recorder);
+    this.recorder = recorder;
+    running
+      .call(() => startNode<StateMachine>({ ...this.#nodeOptionsOf(running), machine: recorder }))
+      .then(
+        (node) => this.#onStarted(running, node),
+        (error: unknown) => {
+          if (running.isKilled) return;
+          this.kill();
+          on.stopped(error);
+          on.exited();
+        },
+      );
+  }
+
+  #nodeOptionsOf(running: HostProcess): Omit<NodeOptions, 'machine'> {
+    const { node, on } = this.options;
+    const endpoint = tcpEndpoint({ listen: this.address, allowPlaintext: true });
+    const isAlive = (): boolean => !running.isKilled;
+    return {
+      ...node,
+      ...this.electionOptions,
+      id: this.id,
+      group: groupName,
+      members: { ...this.peers, [this.id]: this.address },
+      dataDir,
+      limits: withInternalOptions(this.limits),
+      clock: running,
+      random: this.host.random,
+      logger: this.#createLogger(running),
+      reports: false,
+      clients: endpoint.clients,
+      transport: this.transport.observe(endpoint.transport, {
+        beforeSend: () => isAlive() && on.beforeEffect('send'),
+        sent: (to, lane, frame) => isAlive() && on.sent(to, lane, frame),
+        admit: on.admit,
+      }),
+      log: this.log.observe(fileLog(logDirectory, node.log), {
+        ...on,
+        isAlive,
+        enter: (run) => running.enter(run),
+        beforeAppend: (records) => this.#beforeAppend(records),
+      }),
+    };
+  }
+
+  #beforeAppend(records: readonly LogRecord[]): void {
+    const { logBounds, on } = this.options;
+    const problem = logBounds && exceededLogBound(records, this.log.pendingBytes, logBounds);
+    if (problem !== undefined) on.unexpectedError(problem);
+    on.beforeEffect('append');
+  }
+
+  /** Like SIGKILL. What the process has written stays in the page cache. */
+  kill(): void {
+    this.#exit({ wasClosed: false });
+  }
+
+  /** Ends the process, if it runs, and loses or tears whatever its host has not synced. */
+  losePower(): void {
+    this.host.losePower();
+    this.kill();
+  }
+
+  /**
+   * Calls `run` inside the process, as its own code would. Anything that opens a file, a socket or
+   * a timer must be called this way. The promise never settles if the process exits first.
+   */
+  call<T>(run: (node: RslNode<StateMachine>) => T | Promise<T>): Promise<T> {
+    const { node } = this;
+    if (node === undefined || this.#running === undefined) return new Promise(() => {});
+    return this.#running.call(() => run(node));
+  }
+
+  /** Delivers a withheld frame after a delay, unless the process exits first. */
+  deliver(from: ReplicaId, frame: Uint8Array, delayMs = 0): void {
+    const { transport } = this;
+    this.#running?.schedule(delayMs, () => transport.deliver(from, frame));
+  }
+
+  /** Pauses the whole process, like SIGSTOP or a long garbage collection. */
+  pause(forMs: number): void {
+    this.#running?.pause(forMs);
+  }
+
+  /** Ends any pause, and any suspension of the host. */
+  resume(): void {
+    this.hostClock.resume();
+    this.pause(0); // Replaces the current pause.
+  }
+
+  /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
+  async close({ transfer = false }: CloseOptions = {}): Promise<void> {
+    const running = this.#running;
+    await this.call((node) => node.close({ transfer }));
+    if (running !== this.#running) return;
+    const leaked = this.openPaths;
+    if (leaked.length > 0) this.options.on.unexpectedError(`close left ${leaked.join()} open`);
+    this.#exit({ wasClosed: true });
+    this.options.on.exited();
+  }
+
+  #onStarted(running: HostProcess, node: RslNode<StateMachine>): void {
+    // Ignore 'error' events. The logger (see `#createLogger`) reports the same failures sooner.
+    node.on('error', () => {});
+    if (running.isKilled) return;
+    this.node = node;
+    this.options.on.started?.();
+    node.on('leading', () => !running.isKilled && (this.isLeader = true));
+    node.on('following', () => !running.isKilled && (this.isLeader = false));
+    if (node.replica.ended.aborted) void this.close();
+  }
+
+  #exit({ wasClosed }: { readonly wasClosed: boolean }): void {
+    if (this.#running === undefined) return;
+    this.#running.kill();
+    this.#running = undefined;
+    this.node = undefined;
+    this.isLeader = false;
+    for (const listener of this.exitListeners) listener(wasClosed);
+    this.exitListeners.clear();
+  }
+
+  /** Returns true if an injected fault explains the error. */
+  isExpected(error: unknown): boolean {
+    const { code = '' } = (error ?? {}) as { readonly code?: string };
+    if (this.node === undefined && this.expectedStartErrorCodes.has(code)) return true;
+    const isSnapshotError = code === 'RSL_SNAPSHOT_CORRUPT' || code === 'RSL_LOAD_FAILED';
+    if (isSnapshotError && this.data.wasSnapshotDamaged) return true;
+    return (code === 'RSL_LOG_CORRUPT' && this.log.wasDamaged) || this.expectedErrorCodes.has(code);
+  }
+
+  #createLogger(running: HostProcess): Logger {
+    const { on } = this.options;
+    const onStopped = (error: unknown): void => {
+      on.stopped(error);
+      void this.close();
+    };
+    return {
+      ...silentLogger,
+      warn: (fields, message) => {
+        const { alarm, code, err } = fields as Readonly<Record<string, unknown>>;
+        if (running.isKilled) return;
+        if (code === 'RSL_RETIRED') return onStopped(err);
+        if (alarm !== 'diverged') return;
+        if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(message);
+      },
+      error: (fields, message) => {
+        const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
+        if (running.isKilled) return;
+        if (message === 'replica failed') onStopped(err);
+        else if (!this.isExpected(err ?? fields))
+          on.unexpectedError(`${message}: ${what ?? inspect(err ?? fields)}`);
+      },
+    };
+  }
+}
