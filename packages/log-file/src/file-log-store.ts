@@ -10,6 +10,7 @@ import { closeLogComponents, openLogComponents, lockAndOpen } from './write/log-
 import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planStoreIdChange } from './write/store-id-change.ts';
+import { toStorageError } from './format/directory.ts';
 import { buildWriteGroup } from './format/record.ts';
 import { findIntactValues } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
@@ -57,7 +58,9 @@ export class FileLogStore implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    await replayRecords(this.#state, visit);
+    await replayRecords(this.#state, visit).catch((error: unknown) => {
+      throw toStorageError(this.#components.directory, error);
+    });
     // `position` counts the log's writes, and peers detect a restored backup by a drop in that
     // count. Report the count as of `open`, because later appends could hide the drop.
     return { ...this.info(), position: this.#positionAtOpen };

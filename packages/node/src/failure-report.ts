@@ -113,9 +113,9 @@ export class FailureReporter {
       const file = join(directory, `${prefix}${time.replaceAll(':', '')}.json`);
       fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
       // Delete old reports first, to make room in case the disk is full.
-      const older = fs.readdirSync(directory).filter(
-        (name) => name.startsWith(prefix) && name.endsWith('Z.json'),
-      );
+      const older = fs
+        .readdirSync(directory)
+        .filter((name) => name.startsWith(prefix) && name.endsWith('Z.json'));
       const newestFirst = older.sort().reverse();
       for (const name of newestFirst.slice(this.#keep - 1)) fs.rmSync(join(directory, name));
       fs.writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });

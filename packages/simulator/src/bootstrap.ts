@@ -26,20 +26,22 @@ export class SimBootstrap {
     if (this.isDone) return;
     if (coordinator.replica === undefined) return retry();
     coordinator.exitListeners.add(retry);
-    coordinator.call((node) => node.createGroup({ timeoutMs: 5_000 })).then(
-      () => {
-        coordinator.exitListeners.delete(retry);
-        this.isDone = true;
-      },
-      (error: { readonly code?: string }) => {
-        // If the listener is gone, the process has exited and a retry is already scheduled.
-        if (!coordinator.exitListeners.delete(retry)) return;
-        // The coordinator may have stored the configuration just before it crashed.
-        const hasGroup = (coordinator.replica?.status().configuration ?? 0) > 0;
-        if (error.code === 'RSL_ALREADY_BOOTSTRAPPED' && hasGroup) this.isDone = true;
-        else if (retryableCodes.has(error.code ?? '')) retry();
-        else onFailure(error);
-      },
-    );
+    coordinator
+      .call((node) => node.createGroup({ timeoutMs: 5_000 }))
+      .then(
+        () => {
+          coordinator.exitListeners.delete(retry);
+          this.isDone = true;
+        },
+        (error: { readonly code?: string }) => {
+          // If the listener is gone, the process has exited and a retry is already scheduled.
+          if (!coordinator.exitListeners.delete(retry)) return;
+          // The coordinator may have stored the configuration just before it crashed.
+          const hasGroup = (coordinator.replica?.status().configuration ?? 0) > 0;
+          if (error.code === 'RSL_ALREADY_BOOTSTRAPPED' && hasGroup) this.isDone = true;
+          else if (retryableCodes.has(error.code ?? '')) retry();
+          else onFailure(error);
+        },
+      );
   }
 }

@@ -51,7 +51,8 @@ export class ExternalClients {
     const process = new Host(network, `10.1.0.${index + 1}`, random.fork('host')).spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
     const loop = (client: Client): void => {
-      if (shouldClientAct(this, random)) this.#makeRandomCall(index, client, random).catch(onFailure);
+      if (shouldClientAct(this, random))
+        this.#makeRandomCall(index, client, random).catch(onFailure);
       process.schedule(5 + random.nextInt(pauseMsMax), () => loop(client));
     };
     this.#acknowledgedCounts.set(index, 0);

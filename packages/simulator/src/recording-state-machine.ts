@@ -27,7 +27,8 @@ const remoteCallPrefix = emptyRemoteCall.slice(0, -2);
 /** Returns the offset of a command's ID, which is `start` unless a remote client sent it. */
 function idOffsetOf(bytes: Uint8Array, start: number, end: number): number {
   const headerAt = start + remoteCallPrefix.length;
-  if (headerAt >= end || remoteCallPrefix.some((byte, i) => byte !== bytes[start + i])) return start;
+  if (headerAt >= end || remoteCallPrefix.some((byte, i) => byte !== bytes[start + i]))
+    return start;
   return headerAt + 1 + 2 ** ((bytes[headerAt] as number) - 0xc4);
 }
 

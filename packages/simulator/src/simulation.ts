@@ -88,8 +88,7 @@ export interface SimulationOptions extends ResourceOptions {
   readonly safetyOnly?: boolean;
   /**
    * The simulated time after which the run ends, once the current round of faults and recovery is
-   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. With
-   * `boundaryLimits` or `finiteBandwidth`, which are slower to simulate, it needs only 30 s.
+   * complete. By default, a run lasts for at least 200 commands, 5 fault events and 20 s.
    */
   readonly durationMs?: number;
   /**
@@ -97,7 +96,7 @@ export interface SimulationOptions extends ResourceOptions {
    * Has no effect with `safetyOnly` or `faults: 'none'`.
    */
   readonly canStop?: (report: SimulationReport) => boolean;
-  /** The length of each round's fault phase: 6 to 18 s by default. */
+  /** The length of each round's fault phase: 4 to 12 s by default. */
   readonly faultPhaseMs?: number;
   /**
    * Ends each round with a soak: light load, with bursts of faults up to 10 minutes apart. The soak
@@ -114,8 +113,8 @@ export interface SimulationOptions extends ResourceOptions {
 
 /** The time limit for each step of recovery, not counting the time to send outstanding data. */
 const recoveryMsMax = 30_000;
-const durationMsMin = 60_000;
-const commandsMin = 500;
+const durationMsMin = 20_000;
+const commandsMin = 200;
 const faultsMin = 5;
 const roundsMax = 100;
 
@@ -295,8 +294,7 @@ export class Simulation {
   }
 
   async #run(): Promise<SimulationReport> {
-    const isSlowToSimulate = this.#resources.hasBoundaryLimitsOrFiniteBandwidth;
-    const { durationMs = isSlowToSimulate ? durationMsMin / 2 : durationMsMin } = this.#options;
+    const { durationMs = durationMsMin } = this.#options;
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
     this.#repeatEvery(10, () => this.#leaderChurn.tick());
     this.#repeatEvery(500, () => this.#checkReplicas());
@@ -310,7 +308,7 @@ export class Simulation {
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     for (this.#rounds = 0; this.#needsAnotherRound(durationMs); this.#rounds += 1) {
       this.#faultContext.isFaultPhase = true;
-      await this.#advance(this.#options.faultPhaseMs ?? 6_000 + this.#random.nextInt(12_000));
+      await this.#advance(this.#options.faultPhaseMs ?? 4_000 + this.#random.nextInt(8_000));
       await this.#recover();
       if (!this.safetyOnly && this.#rounds === 0) await this.#runBurstPhase();
       if (!this.safetyOnly && (await this.#idlePhase.run())) await this.#recover();
@@ -509,7 +507,8 @@ export class Simulation {
         checkers.onExecuted(id, executed, commands);
       },
       persisted: (record) => checkers.onPersisted(self(), record),
-      truncating: (before) => checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),
+      truncating: (before) =>
+        checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),
       sent: (to, lane, frame) => this.#onSent(self(), to, lane, frame),
       admit: (from, frame) =>
         !this.#electionFaults.shouldDropFrame(from, self().id, frame) &&

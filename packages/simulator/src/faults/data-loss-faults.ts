@@ -53,7 +53,8 @@ export class DataLossFaults {
   #afterClose(victim: SimProcess, damage: () => void): void {
     if (victim.node === undefined || !this.#mayDamageLog(victim)) return;
     victim.exitListeners.add((wasClosed) => {
-      const mayHaveFailed = victim.expectedErrorCodes.size + victim.expectedStartErrorCodes.size > 0;
+      const mayHaveFailed =
+        victim.expectedErrorCodes.size + victim.expectedStartErrorCodes.size > 0;
       if (wasClosed && !mayHaveFailed && this.#context.isFaultPhase && this.#mayDamageLog(victim))
         damage();
     });
@@ -79,7 +80,8 @@ export class DataLossFaults {
     const target = random.pick(['values', 'values', 'write', 'write', 'other file']);
     if (target === 'values') {
       for (const { slot, value } of [...log.values.values()].slice(-random.pick([1, 60])))
-        if (random.chance(slot > log.decidedThrough ? 50 : 15)) data.damageBytes(value.bytes, writes);
+        if (random.chance(slot > log.decidedThrough ? 50 : 15))
+          data.damageBytes(value.bytes, writes);
     } else if (target === 'write') {
       const write = random.pick(writes.slice(-random.pick([3, writes.length])));
       const usedBytes = contentsOf(write).findLastIndex((byte) => byte !== 0) + 1;
@@ -114,7 +116,9 @@ export class DataLossFaults {
 
   /** Returns a function that checks whether all appends pending at this call have completed. */
   trackPendingWrites(): () => boolean {
-    const last = this.#context.processes.map(({ log }) => [log, log.pendingAppends.at(-1)] as const);
+    const last = this.#context.processes.map(
+      ({ log }) => [log, log.pendingAppends.at(-1)] as const,
+    );
     return () => last.every(([log, append]) => !append || !log.pendingAppends.includes(append));
   }
 

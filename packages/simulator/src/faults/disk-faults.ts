@@ -41,9 +41,11 @@ export class DiskFaults {
       context.recordFault('diskStall', victim.id);
       this.#stalledUntilMs.set(victim, world.nowMs + 100 + random.nextInt(3_000));
     }
-    if (context.shouldInject('writeError')) this.#fail('writeError', 'EIO', 'write', 'sync', 'entry');
+    if (context.shouldInject('writeError'))
+      this.#fail('writeError', 'EIO', 'write', 'sync', 'entry');
     if (context.shouldInject('readError')) this.#fail('readError', 'EIO', 'read', 'open');
-    if (context.shouldInject('descriptorShortage')) this.#fail('descriptorShortage', 'EMFILE', 'open');
+    if (context.shouldInject('descriptorShortage'))
+      this.#fail('descriptorShortage', 'EMFILE', 'open');
     if (context.shouldInject('diskFull'))
       for (const victim of random.chance(30) ? context.processes : [context.pickVictim()])
         this.#fill(victim);
@@ -60,7 +62,8 @@ export class DiskFaults {
     if (!isFaultPhase) return 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
-    if (!random.chance(slowAccessPercent[faultProfile.slowDisk])) return 0.1 + random.nextInt(20) / 10;
+    if (!random.chance(slowAccessPercent[faultProfile.slowDisk]))
+      return 0.1 + random.nextInt(20) / 10;
     this.#context.recordFault('slowDisk', process.id);
     return random.nextInt(random.pick([50, 800]));
   }
@@ -89,7 +92,13 @@ export class DiskFaults {
     const directory = random.pick([dataDir, logDirectory, snapshotDirectory]);
     const untilMs = world.nowMs + 50 + random.nextInt(random.pick([500, 3_000]));
     context.recordFault(kind, victim.id);
-    this.#outages.set(victim, { code, accesses, directory, untilMs, percent: random.pick([10, 100]) });
+    this.#outages.set(victim, {
+      code,
+      accesses,
+      directory,
+      untilMs,
+      percent: random.pick([10, 100]),
+    });
     // A running node must outlast a shortage of descriptors, though a start may fail.
     const expected = code === 'EMFILE' ? victim.expectedStartErrorCodes : victim.expectedErrorCodes;
     for (const each of ['RSL_STORAGE_FAILED', 'RSL_STORAGE_UNUSABLE']) expected.add(each);

@@ -254,7 +254,10 @@ export class DivergenceFaults {
 }
 
 /** Returns the value that contains `command`, if the log records that the value is decided. */
-function findDecided({ decidedThrough, values }: ObservedLog, command: Buffer): StoredValue | undefined {
+function findDecided(
+  { decidedThrough, values }: ObservedLog,
+  command: Buffer,
+): StoredValue | undefined {
   return [...values.values()].findLast(
     ({ slot, value }) => slot <= decidedThrough && Buffer.from(value.bytes).includes(command),
   );

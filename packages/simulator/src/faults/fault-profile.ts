@@ -22,7 +22,8 @@ export const faultKinds = {
   crash: 'a process is killed or its host loses power, and it restarts',
   powerLoss: 'all hosts lose power at once',
   crashMidTurn: 'a process crashes between two actions in one pass of its event loop',
-  crashMidWrite: 'a process crashes during a write or a sync, or between two changes of a directory',
+  crashMidWrite:
+    'a process crashes during a write or a sync, or between two changes of a directory',
   crashAfterSend: 'a process crashes right after sending a 1a, 1b, 2b or lease grant',
   leaderChurn: 'a leader is isolated, its successor crashes, and the old leader returns',
   restart: 'a replica shuts down cleanly and restarts',
@@ -106,12 +107,15 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
   // These kinds may cause few fault events or none. If no other kind is enabled, add crashes.
-  const infrequentKinds = [
-    frameFaultKinds,
-    dataLossKinds,
-    membershipKinds,
-  ].flat();
-  infrequentKinds.push('snapshotCorruption', 'snapshotLoss', 'limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
+  const infrequentKinds = [frameFaultKinds, dataLossKinds, membershipKinds].flat();
+  infrequentKinds.push(
+    'snapshotCorruption',
+    'snapshotLoss',
+    'limitsChange',
+    'forgery',
+    'bandwidthDrop',
+    ...builtInMachineKinds,
+  );
   const hasFrequentEvents = kinds.some(
     (kind) => profile[kind] > 0 && !infrequentKinds.includes(kind),
   );

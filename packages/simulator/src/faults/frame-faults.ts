@@ -23,9 +23,11 @@ export function admitFrame(
   const { faultProfile, isFaultPhase, random } = context;
   if (!isFaultPhase) return true;
   for (const kind of ['loss', 'delay', 'duplicate'] as const) {
-    if (faultProfile[kind] === 0 || !random.chance(faultPercent[kind][faultProfile[kind]])) continue;
+    if (faultProfile[kind] === 0 || !random.chance(faultPercent[kind][faultProfile[kind]]))
+      continue;
     context.recordFault(kind, from);
-    if (kind !== 'loss') receiver.deliver(from, frame.slice(), random.nextInt(random.pick([3, 1_500])));
+    if (kind !== 'loss')
+      receiver.deliver(from, frame.slice(), random.nextInt(random.pick([3, 1_500])));
     return kind === 'duplicate';
   }
   return true;

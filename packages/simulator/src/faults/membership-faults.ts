@@ -3,14 +3,7 @@
  * (stops with a `RetiredError`) once no member needs its log. Wiping a replica's disks gives it a
  * new *store ID*, so the group no longer recognizes it as the same member.
  */
-import type {
-  Alarm,
-  Member,
-  Membership,
-  ReplicaId,
-  RetiredError,
-  Slot,
-} from '@rsl/core';
+import type { Alarm, Member, Membership, ReplicaId, RetiredError, Slot } from '@rsl/core';
 import { memberOf, peerIdsOf, votersOf } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import type { MemberAddresses } from '@rsl/node';
@@ -177,14 +170,16 @@ export class MembershipFaults {
     this.#pendingUntilMs = Math.max(this.#pendingUntilMs, world.nowMs + timeoutMs + graceMs);
     const { add = [], role = 'voter', ...rest } = edit;
     const change = { ...rest, add: this.#addressesOf(add) };
-    caller.call(({ members }) => members.change(change, { role, timeoutMs })).then(
-      ({ waitingFor, configuration }) => {
-        this.completedChanges += 1;
-        if (waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(configuration);
-      },
-      // Rejected changes are expected.
-      () => undefined,
-    );
+    caller
+      .call(({ members }) => members.change(change, { role, timeoutMs }))
+      .then(
+        ({ waitingFor, configuration }) => {
+          this.completedChanges += 1;
+          if (waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(configuration);
+        },
+        // Rejected changes are expected.
+        () => undefined,
+      );
   }
 
   #randomEdit(membership: Membership): MembershipEdit {
@@ -221,8 +216,7 @@ export class MembershipFaults {
     // Wipe the disks only if the replica is not a member, and no pending change could add it.
     const canWipe =
       !this.isMember(process) && this.#options.faultContext.world.nowMs > this.#pendingUntilMs;
-    if (this.#retired.delete(process) && canWipe && this.#random.chance(70))
-      process.data.wipe();
+    if (this.#retired.delete(process) && canWipe && this.#random.chance(70)) process.data.wipe();
     activeProcesses.push(process);
     process.peers = this.#currentPeersOf(process);
     if (!process.isUp) process.start();

@@ -39,7 +39,8 @@ export class NetworkFaults {
       this.#impair('oneWayPartition', 'cutUntilMs', oneWay());
     if (context.shouldInject('largePacketLoss'))
       this.#impair('largePacketLoss', 'dropsLargePacketsUntilMs', anyWay());
-    if (context.shouldInject('hangingDial')) this.#impair('hangingDial', 'dropsDialsUntilMs', anyWay());
+    if (context.shouldInject('hangingDial'))
+      this.#impair('hangingDial', 'dropsDialsUntilMs', anyWay());
     if (context.shouldInject('slowLink'))
       for (const link of this.#impair('slowLink', 'slowUntilMs', anyWay()))
         link.extraLatencyMs = 5 + random.nextInt(400);

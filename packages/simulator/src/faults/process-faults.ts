@@ -19,7 +19,8 @@ export class ProcessFaults {
     if (context.shouldInject('crash')) this.#crash(context.pickVictim());
     if (context.shouldInject('powerLoss')) {
       context.recordFault('powerLoss', allProcessesId);
-      for (const process of processes) context.crash(process, 20 + random.nextInt(500), /* isPowerLoss */ true);
+      for (const process of processes)
+        context.crash(process, 20 + random.nextInt(500), /* isPowerLoss */ true);
     }
     if (context.shouldInject('restart')) this.#restart(context.pickVictim());
     if (context.shouldInject('pause')) {

@@ -115,7 +115,9 @@ export class DataDirectory {
 
   /** Flips a bit in the newest copy of `bytes` within `writes`. Returns false if there is none. */
   damageBytes(bytes: Uint8Array, writes: readonly SegmentWrite[]): boolean {
-    const write = writes.findLast((candidate) => contentsOf(candidate).includes(Buffer.from(bytes)));
+    const write = writes.findLast((candidate) =>
+      contentsOf(candidate).includes(Buffer.from(bytes)),
+    );
     if (write === undefined) return false;
     const offset = contentsOf(write).lastIndexOf(bytes) + (bytes.length >> 1);
     write.file.flipBit(8 * (write.position + offset));

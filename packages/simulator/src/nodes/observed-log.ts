@@ -196,6 +196,9 @@ export class ObservedLog {
     const survivors = this.#unconfirmed.flat().filter((record) => keys.has(keyOf(record)));
     this.#unconfirmed = [];
     this.#isChangingStore = false;
+    // A recovered vote that was cast under an earlier store ID is not a promise.
+    if (!isNewStore) for (const record of survivors) this.#contents.apply(record);
+    recovered.promise = this.#contents.promise;
     this.#contents = recovered;
     this.firstSlot = info.firstSlot;
     this.position = info.position;

@@ -70,7 +70,8 @@ export class ObservedTransport {
     endpoint.send = (to, lane, parts) => {
       on.beforeSend();
       const isAccepted = send(to, lane, parts);
-      if (isAccepted) on.sent(to, lane, parts.length > 1 ? Buffer.concat(parts) : (parts[0] as Uint8Array));
+      if (isAccepted)
+        on.sent(to, lane, parts.length > 1 ? Buffer.concat(parts) : (parts[0] as Uint8Array));
       return isAccepted;
     };
     endpoint.setPeers = (peers) => {

@@ -73,7 +73,8 @@ export class SimNetwork {
 
   link(from: Host, to: Host): Link {
     let links = this.#links.get(from);
-    if (links === undefined) this.#links.set(from, (links = { shared: new Bandwidth(), to: new Map() }));
+    if (links === undefined)
+      this.#links.set(from, (links = { shared: new Bandwidth(), to: new Map() }));
     let link = links.to.get(to);
     if (link === undefined) links.to.set(to, (link = new Link(links.shared)));
     return link;
@@ -99,7 +100,11 @@ export class SimNetwork {
     return this.#lastPort;
   }
 
-  lookUp(process: HostProcess, name: string, done: (error: Error | null, ip: string) => void): void {
+  lookUp(
+    process: HostProcess,
+    name: string,
+    done: (error: Error | null, ip: string) => void,
+  ): void {
     const correct = { ip: this.ipsByName.get(name), delayMs: 0.3 };
     const { code = 'ENOTFOUND', delayMs, ip } = this.distortAnswer(process.host, name, correct);
     process.schedule(delayMs, () =>

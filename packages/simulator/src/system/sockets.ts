@@ -145,7 +145,9 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     this.#isReadScheduled = false;
     if (end?.isReadable !== true || (onread ? this.isPaused() : !this.#wantsData)) return;
     const isSplit = splitReadPercent > 0 && random.chance(splitReadPercent);
-    const bytes = end.read(isSplit ? 1 + random.nextInt(random.pick([8, 64, 4_096])) : readBytesMax);
+    const bytes = end.read(
+      isSplit ? 1 + random.nextInt(random.pick([8, 64, 4_096])) : readBytesMax,
+    );
     if (bytes === null) {
       this.push(null);
       this.read(0);
