@@ -1,13 +1,11 @@
 /** The log waits while no file descriptor is free, loses nothing, and then continues. */
 import fs from 'node:fs';
-import { open } from 'node:fs/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createFileSystem, type FileSystem } from '../src/format/file-system.ts';
 import { append, decidedRecord } from './fixture.ts';
 import { createManualTimers, createTempDirectory, eventually } from './fixture.ts';
 import { KiB, openAndRecover, smallOptions } from './fixture.ts';
 
-vi.mock('node:fs/promises', { spy: true });
 afterEach(() => void vi.restoreAllMocks());
 
 const shortage = (): Error => Object.assign(new Error('too many open files'), { code: 'EMFILE' });
@@ -74,8 +72,9 @@ test('rotation, recycling and a change of ID survive a shortage at each step', a
 test('a read waits for a descriptor', async () => {
   const { log, withTimers } = await openFailingLog(() => false);
   await append(log, [decidedRecord(1, 10)]);
-  vi.mocked(open).mockRejectedValueOnce(shortage());
+  const open = vi.spyOn(fs.promises, 'open').mockRejectedValueOnce(shortage());
   await expect(withTimers(log.read(1, 1, KiB))).resolves.toHaveLength(1);
+  expect(open).toHaveBeenCalledTimes(2);
   await log.close();
 });
 

@@ -1,65 +1,81 @@
 /** Tests that the simulator's SnapshotChecker detects each kind of violation. */
-import { DigestMachine, MemoryDisk, MemorySnapshotDisk } from '@rsl/testing';
+import { DigestMachine, SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { SnapshotChecker } from '../src/checkers/snapshots.ts';
-import type { SimProcess } from '../src/process.ts';
+import { DataDirectory, snapshotDirectory } from '../src/nodes/data-directory.ts';
+import type { SimProcess } from '../src/nodes/process.ts';
 import { type StateSummary, RecordingStateMachine } from '../src/recording-state-machine.ts';
+import { fileCalls } from '../src/system/node-fs.ts';
+import { createHosts } from './system/fixture.ts';
 
-/** Attaches a checker to a fake process that has only an ID and disks. */
+const pathOf = (slot: number): string =>
+  `${snapshotDirectory}/${String(slot).padStart(16, '0')}.snapshot`;
+
+/** Attaches a checker to a fake node that has only an ID and a disk. */
 function createFixture() {
-  const process = {
-    id: 1,
-    disk: new MemoryDisk(),
-    snapshotDisk: new MemorySnapshotDisk(),
-  } as SimProcess;
+  const { host } = createHosts();
+  const writer = host.spawn();
+  const data = new DataDirectory(host.disk);
+  const options = { node: { snapshots: { keep: 1 } } };
+  const process = { id: 1, data, log: data.log, options } as SimProcess;
   const checker = new SnapshotChecker();
-  checker.attachDisks(process, (run) => run());
-  const { disk, snapshotDisk } = process;
+  checker.watch(process, (run) => run());
+  fileCalls.mkdir(writer, snapshotDirectory, { recursive: true });
+  const syncDirectory = (): void => host.disk.find(snapshotDirectory)?.sync();
+  const writeSnapshot = (slot: number): void =>
+    fileCalls.writeFile(writer, pathOf(slot), 'a snapshot', { flush: true });
   const commitSnapshot = (slot: number): void => {
-    const membership = { group: 'g', number: 1, firstSlot: 1, members: [], previous: [] };
-    const meta = { slot, membership, layout: 1, bytes: 9, digest: `${slot}` };
-    snapshotDisk.put({ meta, bytes: new Uint8Array(9) });
-    snapshotDisk.on.committed('save');
+    writeSnapshot(slot);
+    syncDirectory();
   };
-  return { process, checker, disk, snapshotDisk, commitSnapshot };
+  const truncate = (before: number): void => {
+    checker.onTruncate(process, before);
+    data.log.firstSlot = before;
+  };
+  const remove = (slot: number, how: 'discarded' | 'quarantined'): void => {
+    if (how === 'discarded') fileCalls.unlink(writer, pathOf(slot));
+    else fileCalls.rename(writer, pathOf(slot), `${pathOf(slot)}.corrupt`);
+    syncDirectory();
+  };
+  return { process, data, writeSnapshot, commitSnapshot, truncate, remove };
 }
 
-test('detects a log that is truncated beyond the latest snapshot', () => {
-  const { disk, commitSnapshot } = createFixture();
+test('detects a log that is truncated beyond the latest durable snapshot', () => {
+  const { commitSnapshot, truncate, writeSnapshot } = createFixture();
   commitSnapshot(10);
-  disk.truncate(11);
-  expect(() => disk.truncate(12)).toThrow(
-    /truncated its log below 12, but its snapshot ends at 10/,
-  );
+  writeSnapshot(20);
+  truncate(11);
+  expect(() => truncate(12)).toThrow(/below 12, but its durable snapshots end at slot 10/);
 });
 
 for (const reason of ['discarded', 'quarantined'] as const) {
   test(`detects the removal of the last snapshot that connects to the log: ${reason}`, () => {
-    const { disk, commitSnapshot, snapshotDisk } = createFixture();
+    const { commitSnapshot, remove, truncate } = createFixture();
     commitSnapshot(10);
     commitSnapshot(20);
-    disk.truncate(15);
-    snapshotDisk.remove([10], reason);
-    expect(() => snapshotDisk.remove([20], reason)).toThrow(/the snapshots at 20, but its log/);
+    truncate(15);
+    remove(10, reason);
+    expect(() => remove(20, reason)).toThrow(/its snapshot at 20, but its log starts at 15/);
   });
 }
 
 test('repairs a corrupt snapshot once the log depends on it', () => {
-  const { disk, commitSnapshot, snapshotDisk } = createFixture();
+  const { commitSnapshot, data, truncate } = createFixture();
   commitSnapshot(10);
   commitSnapshot(20);
-  disk.truncate(11);
-  snapshotDisk.damage(20, 1);
-  expect(snapshotDisk.intactSlots).toEqual([10]);
-  disk.truncate(12);
-  expect(snapshotDisk.intactSlots).toEqual([10, 20]);
+  truncate(11);
+  data.damageSnapshot(20, new SeededRandom(1));
+  expect(data.intactSnapshotSlots).toEqual([10]);
+  truncate(12);
+  expect(data.intactSnapshotSlots).toEqual([10, 20]);
 });
 
 test('detects too many snapshots', () => {
-  const { commitSnapshot, snapshotDisk } = createFixture();
-  snapshotDisk.snapshotsMax = 1;
+  const { commitSnapshot, process } = createFixture();
   for (const slot of [1, 2, 3]) commitSnapshot(slot);
-  expect(() => commitSnapshot(4)).toThrow('has 4 snapshots, more than 3');
+  expect(SnapshotChecker.isWithinBound(process)).toBe(true);
+  commitSnapshot(4);
+  expect(SnapshotChecker.isWithinBound(process)).toBe(false);
 });
 
 test('detects a loaded state that was never saved, and differing saves of one slot', () => {

@@ -127,6 +127,7 @@ export class Batcher {
       return;
     }
     this.#forwardedToUs.setBallot(ballot);
+    this.#forwarder.setBallot(ballot);
     const nowMs = clock.nowMs();
     this.#pacer.onDecided(view.dispatchedThrough, nowMs);
     if (this.#pacer.shouldWait(nowMs)) return;

@@ -74,7 +74,7 @@ export class Forwarder {
 
   /** Resends overdue frames, then sends new ones, as far as the room and the send window allow. */
   sendFrames(leader: LeaderView, nowMs: number): void {
-    if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
+    this.setBallot(leader.ballot);
     if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
       this.#resendCount += 1;
       this.#window.onResend(nowMs);
@@ -160,7 +160,9 @@ export class Forwarder {
     this.#resendTimer.start(nowMs, this.#lastSentAtMs);
   }
 
-  #reset(ballot: Ballot): void {
+  /** Sets the current leader's ballot. A change drops the frames for the previous leader. */
+  setBallot(ballot: Ballot): void {
+    if (sameBallot(ballot, this.#ballot)) return;
     this.#ballot = ballot;
     this.#lastFrameNumber = 0;
     this.#unacknowledged = [];

@@ -24,6 +24,10 @@ export class ObservedTransport {
     return Math.max(0, ...queues);
   }
 
+  isConnectedTo(peer: ReplicaId): boolean {
+    return this.#connected.has(peer);
+  }
+
   /** Hands the node a frame that was withheld. It is lost if its sender is not connected now. */
   deliver(from: ReplicaId, frame: Uint8Array): void {
     const peer = this.#connected.get(from);

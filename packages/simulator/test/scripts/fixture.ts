@@ -1,25 +1,41 @@
 /**
- * The simulated group that a script controls. It runs the production engine, protocol and codec
- * under all of the simulator's checkers, with no faults except those that the script injects.
+ * The simulated group that a script controls. It runs whole nodes under all of the simulator's
+ * checkers, with no faults except those that the script injects.
  */
-import type { Batch, Limits, Replica, BatchResults, StoredPosition, Timings } from '@rsl/core';
-import { DigestMachine, MemoryDisk, MemoryNetwork, SeededRandom } from '@rsl/testing';
-import { memoryAddress, SimProcess } from '../../src/process.ts';
-import { SimWorld } from '../../src/system/world.ts';
+import type { Batch, BatchResults, Limits, Replica, StateMachine } from '@rsl/core';
+import type { StoredPosition, Timings } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
+import { SeededRandom } from '@rsl/testing';
 import { CheckerSet } from '../../src/checkers/checker-set.ts';
+import type { DataCopy } from '../../src/nodes/data-directory.ts';
+import { SimProcess, type SimProcessEvents } from '../../src/nodes/process.ts';
 import { withCommandId } from '../../src/recording-state-machine.ts';
+import { Host } from '../../src/system/host.ts';
+import { SimNetwork } from '../../src/system/network.ts';
+import { SimWorld } from '../../src/system/world.ts';
 import { FrameRules, kindOf } from './frame-rules.ts';
 
 /** Records the text of each command and returns the command as its result. */
-export class TextMachine extends DigestMachine {
+export class TextMachine implements StateMachine {
   texts: string[] = [];
 
-  override execute(batch: Batch, results: BatchResults): void {
+  execute(batch: Batch, results: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) {
       const bytes = batch.bytes.subarray(batch.start(i), batch.end(i));
       this.texts.push(Buffer.from(bytes).toString());
       results.push(bytes);
     }
+  }
+
+  save(): Uint8Array[] {
+    return [Buffer.from(JSON.stringify(this.texts))];
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const parts: Uint8Array[] = [];
+    for await (const chunk of chunks) parts.push(Buffer.from(chunk));
+    const loaded = JSON.parse(Buffer.concat(parts).toString()) as string[];
+    this.texts.splice(0, Infinity, ...loaded);
   }
 }
 
@@ -47,39 +63,47 @@ class StoredTextMachine extends TextMachine {
     super.execute(batch, results);
     this.#stored.position = { slot: batch.slot, version: batch.version, history: batch.history };
   }
+
+  override async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    await super.load(chunks);
+    this.#stored.position = { slot: 0, version: 1 };
+  }
 }
 
 const timeoutMs = 20_000;
+const diskLatencyMs = 0.2;
+/** A disk's latency is fixed when an access starts, so the end of a stall is set in advance. */
+const stallMs = 2_000;
+
+interface GroupSettings {
+  readonly limits: Partial<Limits>;
+  readonly timings: Partial<Timings>;
+}
 
 export class ScriptFixture {
   readonly world = new SimWorld();
   readonly rules = new FrameRules();
   readonly processes: readonly SimProcess[];
-  readonly diskCopies = new Map<number, MemoryDisk>();
+  readonly diskCopies = new Map<number, DataCopy>();
   /** The states of the replicas whose state machines persist their own state. */
   readonly storedStates = new Map<number, StoredTexts>();
   /** For each proposed text, the outcome that its caller received. */
   readonly outcomes = new Map<string, string>();
-  readonly stalled = new Set<number>();
-  readonly #checkers: CheckerSet;
-  readonly #network: MemoryNetwork;
+  /** The replicas whose disks fail every write and sync. */
+  readonly failingDisks = new Set<number>();
+  /** How many frames the replicas have sent and how many appends they have made, in total. */
+  effectCount = 0;
+  readonly #checkers = new CheckerSet((error) => this.#fail(error));
+  readonly #network = new SimNetwork(this.world, new SeededRandom(0));
   readonly #blockedLinks = new Set<string>();
-  readonly #stalledWrites = new Map<number, (() => void)[]>();
+  readonly #stallEndsMs = new Map<number, number>();
   readonly #commands = new Map<string, Uint8Array>();
   #failure: unknown;
 
-  constructor(memberCount: number, limits: Partial<Limits>, timings: Partial<Timings> = {}) {
-    this.#checkers = new CheckerSet((error) => this.#fail(error));
-    this.#network = new MemoryNetwork({
-      schedule: (delayMs, run) => this.world.schedule(delayMs, run),
-      deliveryDelays: (from, to, _, frame) => this.#deliveryDelays(from, to, frame),
-      // A held frame is delivered on release even if its sender has reconnected or restarted.
-      deliverAfterReconnect: true,
-    });
-    this.#network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
+  constructor(memberCount: number, settings: GroupSettings) {
+    this.#network.latencyMs = () => 0.5;
     const ids = Array.from({ length: memberCount }, (_, i) => i + 1);
-    this.processes = ids.map((id) => this.#createProcess(id, ids, { limits, timings }));
-    for (const process of this.processes) this.#checkers.attachDisks(process);
+    this.processes = ids.map((id) => this.#createProcess(id, ids, settings));
   }
 
   process(id: number): SimProcess {
@@ -101,12 +125,19 @@ export class ScriptFixture {
   async bootstrap(): Promise<void> {
     for (const process of this.processes) process.start();
     await this.until('all replicas have started', () => this.processes.every((p) => p.replica));
-    let isBootstrapped = false;
-    const members = this.processes.map(({ id }) => addressOf(id));
-    void this.replica(1)
-      .bootstrap(members)
-      .then(() => (isBootstrapped = true));
-    await this.until('the group is bootstrapped', () => isBootstrapped);
+    await this.finish(
+      'the group is created',
+      this.process(1).call((node) => node.createGroup()),
+    );
+  }
+
+  /** Runs the simulation until `work` has settled, and returns its result. */
+  async finish<T>(condition: string, work: Promise<T>): Promise<T> {
+    let isSettled = false;
+    const settle = (): boolean => (isSettled = true);
+    work.then(settle, settle);
+    await this.until(condition, () => isSettled);
+    return work;
   }
 
   async wait(ms: number): Promise<void> {
@@ -150,103 +181,119 @@ export class ScriptFixture {
     return bytes;
   }
 
+  /**
+   * Loses the frames from one replica to another. Once both directions are blocked, their
+   * connections are reset, so that both notice at once and TCP delivers nothing late.
+   */
   blockLink(from: number, to: number): void {
     this.#blockedLinks.add(`${from}>${to}`);
-    this.#network.updateConnections();
+    if (!this.#blockedLinks.has(`${to}>${from}`)) return;
+    this.cutCable(from, to);
+    const hosts = [this.process(from).host, this.process(to).host];
+    for (const { ends } of this.#network.connections)
+      if (ends.every(({ host }) => hosts.includes(host)))
+        for (const end of ends) end.abort('ECONNRESET');
   }
 
-  healPartitions(): void {
+  /** Loses all packets between two replicas. Only a timeout reveals that to them. */
+  cutCable(a: number, b: number): void {
+    const [first, second] = [this.process(a).host, this.process(b).host];
+    this.#network.link(first, second).cutUntilMs = Infinity;
+    this.#network.link(second, first).cutUntilMs = Infinity;
+  }
+
+  /** Ends all partitions, and waits until the running replicas are connected to each other. */
+  healPartitions(): Promise<void> {
     this.#blockedLinks.clear();
-    this.#network.updateConnections();
+    this.#network.healLinks();
+    const running = this.processes.filter(({ isUp }) => isUp);
+    return this.until('the replicas are connected', () =>
+      running.every((a) => running.every((b) => a === b || a.transport.isConnectedTo(b.id))),
+    );
   }
 
-  isBlocked(from: number, to: number): boolean {
-    return this.#blockedLinks.has(`${from}>${to}`);
+  stall(id: number): void {
+    this.#stallEndsMs.set(id, this.world.nowMs + stallMs);
   }
 
-  /** Completes the stalled writes and lets later ones through. */
-  unstall(id: number): void {
-    this.stalled.delete(id);
-    for (const run of this.#stalledWrites.get(id) ?? []) run();
-    this.#stalledWrites.delete(id);
+  /** Returns the rest of the stall in milliseconds. Throws if it has ended on its own. */
+  endStall(id: number): number {
+    const leftMs = (this.#stallEndsMs.get(id) ?? this.world.nowMs) - this.world.nowMs;
+    this.#stallEndsMs.delete(id);
+    if (leftMs < 0) throw new Error(`the stall of disk ${id} ended after ${stallMs} ms, too early`);
+    return leftMs;
   }
 
-  crash(id: number, writesKept: number): void {
-    this.process(id).kill(writesKept);
-    this.stalled.delete(id);
-    this.#stalledWrites.delete(id);
+  /** Kills the process, which closes its connections, and loses or tears its unsynced writes. */
+  crash(id: number): void {
+    this.process(id).kill();
+    this.process(id).host.disk.losePower();
+    this.endStall(id);
   }
 
-  wipe(id: number): void {
-    this.crash(id, 0);
-    this.#replaceDisk(id, new MemoryDisk());
-  }
-
-  /** Crashes the replica and replaces its disk with the copy taken earlier. */
+  /** Crashes the replica and replaces its data with the copy taken earlier. */
   rollBackStore(id: number): void {
     const copy = this.diskCopies.get(id);
     if (copy === undefined) throw new Error(`there is no copy of disk ${id}`);
-    this.crash(id, 0);
-    this.#replaceDisk(id, copy);
+    this.crash(id);
+    this.process(id).data.restore(copy, 'revert');
   }
 
-  #replaceDisk(id: number, disk: MemoryDisk): void {
-    const process = this.process(id);
-    process.disk = disk;
-    this.#checkers.attachDisks(process);
-  }
-
-  #deliveryDelays(from: number, to: number, frame: Uint8Array): readonly number[] {
-    const sender = this.process(from);
-    this.#checkers.onFrame(sender, frame);
-    if (this.isBlocked(from, to)) return [];
+  #admit(from: number, to: number, frame: Uint8Array): boolean {
+    if (this.#blockedLinks.has(`${from}>${to}`)) return false;
     const route = { kind: kindOf(frame), from: `${from}`, to: `${to}` };
-    const bytes = frame.slice();
-    const isAdmitted = this.rules.admit(route, () => this.#network.deliver(from, to, bytes));
-    return isAdmitted ? [sender.blockedMs + 0.5] : [];
+    const bytes = Uint8Array.from(frame);
+    return this.rules.admit(route, () => {
+      const receiver = this.process(to);
+      if (!receiver.transport.isConnectedTo(from))
+        throw new Error(`replica ${to} is not connected to ${from}`);
+      receiver.deliver(from, bytes);
+    });
   }
 
-  #createProcess(
-    id: number,
-    ids: readonly number[],
-    options: { readonly limits: Partial<Limits>; readonly timings: Partial<Timings> },
-  ): SimProcess {
-    const process: SimProcess = new SimProcess({
+  #createProcess(id: number, ids: readonly number[], settings: GroupSettings): SimProcess {
+    const host = new Host(this.#network, ipOf(id), new SeededRandom(id));
+    host.disk.hooks.latencyMs = () =>
+      Math.max(diskLatencyMs, (this.#stallEndsMs.get(id) ?? 0) - this.world.nowMs);
+    host.disk.hooks.beforeAccess = (access) =>
+      this.failingDisks.has(id) && (access === 'write' || access === 'sync') ? 'EIO' : undefined;
+    const peers = ids.filter((other) => other !== id);
+    return new SimProcess({
       id,
-      world: this.world,
-      network: this.#network,
-      random: new SeededRandom(id),
-      clockRate: 1,
-      peers: ids.filter((other) => other !== id).map(addressOf),
-      ...options,
+      host,
+      address: addressOf(id),
+      peers: Object.fromEntries(peers.map((peer) => [peer, addressOf(peer)])),
+      limits: settings.limits,
+      node: {
+        log: { segmentBytes: 256 * 1024 },
+        timings: withInternalOptions(settings.timings),
+        renewsLostStores: false,
+      },
       stateMachine: () => {
         const stored = this.storedStates.get(id);
         return stored === undefined ? new TextMachine() : new StoredTextMachine(stored);
       },
-      scheduleWrite: (run) => this.#scheduleWrite(process, run),
-      on: {
-        executed: (executed, commands) => this.#checkers.onExecuted(id, executed, commands),
-        beforeEffect: () => {},
-        stopped: (stoppedProcess, error) => {
-          const { code } = error as { readonly code?: string };
-          if (![...stoppedProcess.expectedErrorCodes].some((expectedCode) => expectedCode === code))
-            this.#fail(error);
-        },
-        exited: () => {},
-        unexpectedError: (_, reason) => this.#fail(new Error(`replica ${id}: ${reason}`)),
-      },
+      on: this.#eventsOf(id),
     });
-    return process;
   }
 
-  #scheduleWrite(process: SimProcess, run: () => void): void {
-    const { id, startCount } = process;
-    const done = (): void => {
-      if (!process.isUp || process.startCount !== startCount) return;
-      if (!this.stalled.has(id)) return run();
-      this.#stalledWrites.set(id, [...(this.#stalledWrites.get(id) ?? []), run]);
+  #eventsOf(id: number): SimProcessEvents {
+    const checkers = this.#checkers;
+    return {
+      executed: (executed, commands) => checkers.onExecuted(id, executed, commands),
+      persisted: (record) => checkers.onPersisted(this.process(id), record),
+      truncating: () => {},
+      sent: (_to, _lane, frame) => checkers.onFrame(this.process(id), frame),
+      admit: (from, frame) => this.#admit(from, id, frame),
+      beforeEffect: () => void (this.effectCount += 1),
+      stopped: (error) => {
+        const { code = '' } = error as { readonly code?: string };
+        if (!this.process(id).expectedErrorCodes.has(code)) this.#fail(error);
+      },
+      exited: () => {},
+      unexpectedError: (reason) => this.#fail(new Error(`replica ${id}: ${reason}`)),
+      guard: (run) => checkers.runGuarded(run),
     };
-    this.world.schedule(0.2, done);
   }
 
   #fail(error: unknown): void {
@@ -254,4 +301,5 @@ export class ScriptFixture {
   }
 }
 
-const addressOf = (id: number) => ({ id, addresses: { memory: memoryAddress(id) } });
+const ipOf = (id: number): string => `10.0.0.${id}`;
+const addressOf = (id: number): string => `${ipOf(id)}:7000`;

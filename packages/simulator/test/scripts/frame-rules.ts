@@ -32,11 +32,11 @@ export function parseFramePattern(kind: string, route: string): FramePattern {
   return { kind, from, to };
 }
 
+/** The frames of layers, such as the one for snapshots, have the kind `layer`. */
 export function kindOf(frame: Uint8Array): string {
   const [channel = -1, code] = frame.subarray(2, 4);
-  const kind = kindOfCode.get(`${channel}.${code}`);
-  if (kind === undefined) throw new Error(`unknown frame kind ${code} on channel ${channel}`);
-  return channel === wireCodes.discover[0] ? 'bootstrap' : kind;
+  if (channel === wireCodes.discover[0]) return 'bootstrap';
+  return kindOfCode.get(`${channel}.${code}`) ?? 'layer';
 }
 
 export class FrameRules {

@@ -1,15 +1,11 @@
 /** Runs `.script` files, which describe a failure scenario with one action per line. */
 import assert from 'node:assert/strict';
-import {
-  defaultLimits,
-  defaultTimings,
-  type Limits,
-  RslError,
-  type RslErrorCode,
-  type Timings,
-} from '@rsl/core';
+import { defaultLimits, defaultTimings, type Limits, type Timings } from '@rsl/core';
 import type { FaultKind } from '../../src/faults/fault-profile.ts';
+import { contentsOf } from '../../src/nodes/data-directory.ts';
+import type { SimProcess } from '../../src/nodes/process.ts';
 import { Simulation } from '../../src/simulation.ts';
+import { withSimulatedSystem } from '../../src/system/system-calls.ts';
 import { parseFramePattern } from './frame-rules.ts';
 import { ScriptFixture } from './fixture.ts';
 
@@ -48,34 +44,51 @@ const partition: Action = (fixture, [arg = '']) => {
   }
 };
 
-/** `fail ID [N]`: makes the disk fail. `N` of the failing appends still reach the disk. */
-const fail: Action = (fixture, [arg, writesKept = '0']) => {
+/** `unplug ID`: isolates the replica without a reset of its connections. */
+const unplug: Action = (fixture, [arg]) => {
+  const id = parseInteger(arg);
+  for (const other of otherIds(fixture, id)) fixture.cutCable(id, other);
+};
+
+/** `fail ID`: makes the disk fail, until the next start. The failing write may be torn. */
+const fail: Action = (fixture, [arg]) => {
   const process = fixture.process(parseInteger(arg));
   process.expectedErrorCodes.add('RSL_STORAGE_FAILED');
-  process.disk.appendsKeptOnFailure = parseInteger(writesKept);
-  process.disk.failure = new RslError('RSL_STORAGE_FAILED', 'failure injected by the script');
+  fixture.failingDisks.add(process.id);
 };
 
-/** `damage ID [SLOT]`: makes the value of a vote unreadable, by default in the last slot. */
+/** Returns the bytes of the value that a replica, which must be down, has logged in a slot. */
+function loggedBytesOf({ isUp, log }: SimProcess, slot: number): Buffer {
+  assert.equal(isUp, false, 'stop the replica before damaging its disk');
+  const stored = log.values.get(slot);
+  assert.ok(stored, `there is no vote in slot ${slot}`);
+  return Buffer.from(stored.value.bytes);
+}
+
+/**
+ * `damage ID [SLOT]`: flips a bit in the value of a vote, by default in the last slot. After a
+ * crash, damage to the last write looks like a torn write, so `close` the replica in that case.
+ */
 const damage: Action = (fixture, [arg, slot]) => {
-  const { disk, isUp } = fixture.process(parseInteger(arg));
-  assert.equal(isUp, false, 'crash the replica before damaging its disk');
-  const damagedSlot = slot === undefined ? disk.lastSlot : parseInteger(slot);
-  assert.ok(disk.damage(damagedSlot), `there is no vote in slot ${damagedSlot}`);
+  const process = fixture.process(parseInteger(arg));
+  const { data, log } = process;
+  const bytes = loggedBytesOf(process, slot === undefined ? log.lastSlot : parseInteger(slot));
+  assert.ok(data.damageBytes(bytes, data.writes), 'the value is not in the files');
 };
 
-/** `lose-tail ID SLOT`: removes the first vote in the slot, and every later log record. */
+/** `lose-tail ID SLOT`: zeroes the write of the first vote in the slot, and every later write. */
 const loseTail: Action = (fixture, [arg, slot]) => {
-  const { disk, isUp } = fixture.process(parseInteger(arg));
-  assert.equal(isUp, false, 'crash the replica before damaging its disk');
-  const first = disk.records.findIndex((r) => r.kind === 'vote' && r.slot >= parseInteger(slot));
-  assert.ok(first >= 0, `there is no vote in slot ${slot}`);
-  disk.loseTail(disk.records.length - first);
+  const process = fixture.process(parseInteger(arg));
+  const { data } = process;
+  const bytes = loggedBytesOf(process, parseInteger(slot));
+  const first = data.writes.findIndex((write) => contentsOf(write).includes(bytes));
+  assert.ok(first >= 0, 'the value is not in the files');
+  data.loseWrites(data.writes.length - first);
 };
 
 const start: Action = async (fixture, [arg]) => {
   const process = fixture.process(parseInteger(arg));
-  process.disk.failure = undefined;
+  fixture.failingDisks.delete(process.id);
   process.start();
   await fixture.until('the replica is running', () => process.replica);
 };
@@ -89,22 +102,6 @@ const storeState: Action = (fixture, [id, slot = '0', ...texts]) => {
   fixture.storedStates.set(parseInteger(id), { position, texts });
 };
 
-/** `start-fails ID CODE`: the replica must refuse to start, with this error code. */
-const startFails: Action = async (fixture, [id, code = '']) => {
-  const process = fixture.process(parseInteger(id));
-  process.expectedErrorCodes.add(code as RslErrorCode);
-  process.start();
-  await fixture.until('the start ends', () => !process.isUp || process.replica);
-  assert.equal(process.isUp, false, 'expected the start to fail');
-};
-
-/** `truncate ID SLOT`: removes the slots below this one, as a run with snapshots would have. */
-const truncate: Action = (fixture, [id, before]) => {
-  const { disk } = fixture.process(parseInteger(id));
-  disk.onTruncate = () => {}; // The checker would report that no snapshot covers these slots.
-  disk.truncate(parseInteger(before));
-};
-
 const outcome: Action = (fixture, [text = '', expected = 'done']) =>
   fixture.until(
     `the outcome of ${text} is ${expected}`,
@@ -113,9 +110,9 @@ const outcome: Action = (fixture, [text = '', expected = 'done']) =>
 
 const voted: Action = (fixture, [arg, text = '']) =>
   fixture.until(`replica ${arg} has voted for ${text}`, () => {
-    const { disk } = fixture.process(parseInteger(arg));
+    const { log } = fixture.process(parseInteger(arg));
     const bytes = Buffer.from(fixture.bytesOf(text));
-    return [...disk.values.values()].some(({ value }) => Buffer.from(value.bytes).includes(bytes));
+    return [...log.values.values()].some(({ value }) => Buffer.from(value.bytes).includes(bytes));
   });
 
 const executed: Action = (fixture, [arg, ...texts]) => {
@@ -178,13 +175,11 @@ const awake: Action = (fixture, args) =>
     'expected these replicas to be awake',
   );
 
-/** `no-events MS`: no frame, tick or timer may occur for this long. */
-const noEvents: Action = async (fixture, [arg]) => {
-  // Let the canceled ticks and connection timeouts drain from the event queue.
-  await fixture.wait(5_100);
-  const { steps } = fixture.world;
+/** `silent MS`: no replica may send a frame or append to its log for this long. */
+const silent: Action = async (fixture, [arg]) => {
+  const { effectCount } = fixture;
   await fixture.wait(parseInteger(arg));
-  assert.equal(fixture.world.steps, steps, 'expected no simulator events');
+  assert.equal(fixture.effectCount, effectCount, 'expected no frames and no appends');
 };
 
 const unknownAction: Action = () => {
@@ -213,6 +208,7 @@ const simulate: Action = async (_, args) => {
 const actions: Readonly<Record<string, Action>> = {
   lead,
   partition,
+  unplug,
   heal: (fixture) => fixture.healPartitions(),
   hold: (fixture, [kind = '', route = '', times = 'Infinity']) =>
     fixture.rules.add('hold', parseFramePattern(kind, route), Number(times)),
@@ -225,28 +221,34 @@ const actions: Readonly<Record<string, Action>> = {
     fixture.rules.release(parseFramePattern(kind, route), 'discard'),
   propose: (fixture, [id, text = '']) => fixture.propose(parseInteger(id), text),
   wait: (fixture, [ms]) => fixture.wait(parseInteger(ms)),
-  crash: (fixture, [id, writesKept = '0']) =>
-    fixture.crash(parseInteger(id), parseInteger(writesKept)),
+  crash: (fixture, [id]) => fixture.crash(parseInteger(id)),
+  'lose-power': (fixture, [id]) => {
+    fixture.process(parseInteger(id)).losePower();
+    fixture.endStall(parseInteger(id));
+  },
+  close: (fixture, [id]) =>
+    fixture.finish('the replica has closed', fixture.process(parseInteger(id)).close()),
   start,
-  'start-fails': startFails,
   'store-state': storeState,
-  truncate,
   pause: (fixture, [id, ms]) => fixture.process(parseInteger(id)).pause(parseInteger(ms)),
   clock: (fixture, [id, rate]) => {
     fixture.process(parseInteger(id)).hostClock.rate = Number(rate);
   },
-  stall: (fixture, [id]) => void fixture.stalled.add(parseInteger(id)),
-  unstall: (fixture, [id]) => fixture.unstall(parseInteger(id)),
+  stall: (fixture, [id]) => fixture.stall(parseInteger(id)),
+  unstall: (fixture, [id]) => fixture.wait(fixture.endStall(parseInteger(id))),
   fail,
   damage,
   'lose-tail': loseTail,
-  wipe: (fixture, [id]) => fixture.wipe(parseInteger(id)),
+  wipe: (fixture, [id]) => {
+    fixture.crash(parseInteger(id));
+    fixture.process(parseInteger(id)).data.wipe();
+  },
   copy: (fixture, [id]) =>
-    void fixture.diskCopies.set(parseInteger(id), fixture.process(parseInteger(id)).disk.copy()),
+    void fixture.diskCopies.set(parseInteger(id), fixture.process(parseInteger(id)).data.copy()),
   'roll-back': (fixture, [id]) => fixture.rollBackStore(parseInteger(id)),
   stops: async (fixture, [id, code = '']) => {
     const process = fixture.process(parseInteger(id));
-    process.expectedErrorCodes.add(code as RslErrorCode);
+    process.expectedErrorCodes.add(code);
     await fixture.until(`the replica stops with ${code}`, () => !process.isUp);
   },
   outcome,
@@ -255,7 +257,7 @@ const actions: Readonly<Record<string, Action>> = {
   executed,
   quiescent,
   awake,
-  'no-events': noEvents,
+  silent,
   read,
   'read-fails': readFails,
   'no-leader': noLeader,
@@ -269,7 +271,10 @@ const actions: Readonly<Record<string, Action>> = {
  * Runs a script. `#` starts a comment. The first action may be `replicas N`, followed by any limits
  * and timings as `name=number`.
  */
-export async function runScript(script: string): Promise<void> {
+export const runScript = (script: string): Promise<void> =>
+  withSimulatedSystem(() => interpret(script));
+
+async function interpret(script: string): Promise<void> {
   const lines = script
     .split('\n')
     .map((line) => line.split('#')[0]?.trim() ?? '')
@@ -277,11 +282,10 @@ export async function runScript(script: string): Promise<void> {
   const hasHeader = lines[0]?.startsWith('replicas ') ?? false;
   const [, members = '3', ...settings] =
     (hasHeader ? lines.shift() : 'replicas 3')?.split(/\s+/) ?? [];
-  const fixture = new ScriptFixture(
-    parseInteger(members),
-    pickSettings<Limits>(defaultLimits, settings),
-    pickSettings<Timings>(defaultTimings, settings),
-  );
+  const fixture = new ScriptFixture(parseInteger(members), {
+    limits: pickSettings<Limits>(defaultLimits, settings),
+    timings: pickSettings<Timings>(defaultTimings, settings),
+  });
   if (!lines.every((line) => line.startsWith('simulate '))) await fixture.bootstrap();
   for (const line of lines) {
     const [name = '', ...args] = line.split(/\s+/);

@@ -1,6 +1,6 @@
 /** Tests that the clock of a simulated process is monotonic. */
 import { expect, test } from 'vitest';
-import { HostClock, ProcessClock, SimWorld } from '../src/system/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../../src/system/world.ts';
 
 test('time never decreases if the machine clock slows down while a process is paused', () => {
   const world = new SimWorld();
