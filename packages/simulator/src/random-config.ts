@@ -100,7 +100,14 @@ export function randomStorageOptions(
     direct: random.chance(10),
     segmentBytes: random.pick([64, 64, 256, 256, 2_048]) * KiB,
   };
-  return { log, snapshots };
+  if (!groupRandom.chance(25)) return { log: () => log, snapshots };
+  // Close to the smallest log that is allowed. It is full until a snapshot makes room.
+  const segmentsMax = random.pick([3, 4, 8]);
+  const smallLog = ({ logReserveBytes }: Limits) => ({
+    ...log,
+    storeBytesMax: 2 * logReserveBytes + segmentsMax * log.segmentBytes,
+  });
+  return { log: smallLog, snapshots };
 }
 
 /** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */

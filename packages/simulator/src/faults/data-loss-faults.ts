@@ -34,7 +34,7 @@ export class DataLossFaults {
 
   /** As the error advises, empties the directory of a node whose log is beyond repair. */
   handleFailedStart({ data, id, log }: SimProcess, { code }: { readonly code?: string }): void {
-    if (code !== 'RSL_LOG_CORRUPT' || !log.wasDamaged) return;
+    if (code !== 'RSL_LOG_CORRUPT' || !log.mayBeBeyondRepair) return;
     this.#context.lossBudget.recordWipe(id);
     data.wipe();
   }
@@ -44,8 +44,11 @@ export class DataLossFaults {
     return lossBudget.mayLoseData(id) && !lossBudget.isWiped(id) && !log.hasNewDamage;
   }
 
-  #recordLoss(kind: FaultKind, { id }: SimProcess): void {
-    this.#context.lossBudget.recordLoss(id);
+  #recordLoss(kind: FaultKind, { id, log }: SimProcess): void {
+    const { lossBudget } = this.#context;
+    lossBudget.recordLoss(id);
+    // No peer need have what the only voter of a configuration has lost.
+    log.mayBeBeyondRepair ||= lossBudget.wasEverOnlyVoter(id);
     this.#context.recordFault(kind, id);
   }
 
@@ -78,6 +81,7 @@ export class DataLossFaults {
     this.#recordLoss('logCorruption', victim);
     log.recordDamage();
     const target = random.pick(['values', 'values', 'write', 'write', 'other file']);
+    log.mayBeBeyondRepair ||= target !== 'values';
     if (target === 'values') {
       for (const { slot, value } of [...log.values.values()].slice(-random.pick([1, 60])))
         if (random.chance(slot > log.decidedThrough ? 50 : 15))

@@ -63,6 +63,8 @@ export class ObservedLog {
   #isChangingStore = false;
   #damageCount = 0;
   #damageCountAtLastStart = 0;
+  /** True if a fault has hit more than values or the newest records, which a log must repair. */
+  mayBeBeyondRepair = false;
   /** The values that a fault makes the log return in place of the real ones. */
   readonly alteredValues = new Map<Slot, StoredValue['value']>();
 
@@ -108,8 +110,8 @@ export class ObservedLog {
   /** Returns the description of a copy of the log's files that is taken now. */
   copy(): ObservedLog {
     const copy = new ObservedLog();
-    const { firstSlot, position, store } = this;
-    Object.assign(copy, { firstSlot, position, store });
+    const { firstSlot, mayBeBeyondRepair, position, store } = this;
+    Object.assign(copy, { firstSlot, mayBeBeyondRepair, position, store });
     Object.assign(copy.#contents, this.#contents, { values: new Map(this.values) });
     copy.#isChangingStore = this.#isChangingStore;
     copy.#damageCount = this.#damageCount;
@@ -192,6 +194,8 @@ export class ObservedLog {
     if (!on.isAlive()) return info;
     const isNewStore = this.#isChangingStore && info.store !== this.store;
     if (isNewStore) this.#contents.forgetVotes();
+    // A log may discard what it cannot read, if a snapshot covers it.
+    if (info.firstSlot > this.firstSlot) this.#truncate(info.firstSlot, on);
     on.guard(() => this.#checkRecovery(recovered, info));
     const survivors = this.#unconfirmed.flat().filter((record) => keys.has(keyOf(record)));
     this.#unconfirmed = [];
@@ -219,6 +223,7 @@ export class ObservedLog {
     expectKept(recovered.leaseMs >= confirmed.leaseMs, () => 'its longest lease');
     expectKept(info.position >= this.position, () => `its writes up to number ${this.position}`);
     for (const { ballot, slot, value } of confirmed.values.values()) {
+      if (slot < this.firstSlot) continue;
       const found = recovered.values.get(slot);
       const isSameValue = found?.value.checksum === value.checksum;
       const isNewer =
@@ -228,7 +233,6 @@ export class ObservedLog {
       // After damage, the log need not have a value, as long as it does not deny the vote.
       const isAdmitted =
         ballot === undefined ||
-        slot < info.firstSlot ||
         info.damaged.has(slot) ||
         slot <= (info.lostTail?.through ?? 0);
       const isExcused = this.hasNewDamage && (isAdmitted || slot <= confirmed.decidedThrough);

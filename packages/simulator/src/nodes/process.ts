@@ -58,7 +58,10 @@ export interface SimProcessEvents {
 export type FixedNodeOptions = Pick<
   NodeOptions,
   'lease' | 'renewsLostStores' | 'snapshots' | 'timings'
-> & { readonly log?: FileLogOptions };
+> & {
+  /** Returns the log's options, which must suit the node's limits. */
+  readonly log?: (limits: Limits) => FileLogOptions;
+};
 
 /** Options for a `SimProcess`. */
 export interface SimProcessOptions {
@@ -201,7 +204,7 @@ export class SimProcess {
         sent: (to, lane, frame) => isAlive() && on.sent(to, lane, frame),
         admit: on.admit,
       }),
-      log: this.log.observe(fileLog(logDirectory, node.log), {
+      log: this.log.observe(fileLog(logDirectory, node.log?.(this.limits)), {
         ...on,
         isAlive,
         enter: (run) => running.enter(run),
@@ -293,7 +296,8 @@ export class SimProcess {
     if (this.node === undefined && this.expectedStartErrorCodes.has(code)) return true;
     const isSnapshotError = code === 'RSL_SNAPSHOT_CORRUPT' || code === 'RSL_LOAD_FAILED';
     if (isSnapshotError && this.data.wasSnapshotDamaged) return true;
-    return (code === 'RSL_LOG_CORRUPT' && this.log.wasDamaged) || this.expectedErrorCodes.has(code);
+    const isLogCorrupt = this.isUp ? this.log.wasDamaged : this.log.mayBeBeyondRepair;
+    return (code === 'RSL_LOG_CORRUPT' && isLogCorrupt) || this.expectedErrorCodes.has(code);
   }
 
   #createLogger(running: HostProcess): Logger {

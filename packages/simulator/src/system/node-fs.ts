@@ -105,9 +105,7 @@ export const fileCalls = {
   },
 
   readdir({ files }: HostProcess, path: string, { withFileTypes = false }: Options = {}) {
-    const directory = files.lookUp(path, 'scandir');
-    if (!(directory instanceof Directory)) throw systemError('ENOTDIR', 'scandir', path);
-    return [...directory.entries].map(([name, inode]) =>
+    return [...files.list(path)].map(([name, inode]) =>
       withFileTypes ? { name, ...statsOf(inode) } : name,
     );
   },

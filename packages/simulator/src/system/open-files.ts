@@ -40,6 +40,14 @@ export class OpenFiles {
     return inode;
   }
 
+  /** Reading a directory needs a descriptor, and can fail like opening a file. */
+  list(path: string): ReadonlyMap<string, Inode> {
+    this.#access('open', 'scandir', path);
+    const directory = this.lookUp(path, 'scandir');
+    if (directory instanceof Directory) return directory.entries;
+    throw systemError('ENOTDIR', 'scandir', path);
+  }
+
   inodeOf(fd: number, syscall: string): Inode {
     return this.#get(fd, syscall).inode;
   }
