@@ -33,7 +33,10 @@ const storeForeignState = (slot: number): void => {
 beforeEach(async () => {
   stored = { position: { slot: 0, version: 1 }, texts: [] };
   const machine = (id: number) => (id === 3 ? new StoredMachine() : new DigestMachine());
-  cluster = await new Cluster({ machine, election: (id) => ({ canLead: () => id !== 3 }) }).bootstrap();
+  cluster = await new Cluster({
+    machine,
+    election: (id) => ({ canLead: () => id !== 3 }),
+  }).bootstrap();
   await execute('x');
   await execute('y');
 });
@@ -55,6 +58,11 @@ test('a state that is ahead of the log is read only once the log has confirmed i
 });
 
 test("refuses another group's state of a slot that the log has reached (P7)", async () => {
+  await until('replica 3 to record that slot 2 is decided', () =>
+    (cluster.disks.get(3) as MemoryDisk).records.some(
+      (record) => record.kind === 'decided-through' && record.slot >= 2,
+    ),
+  );
   await cluster.stop(3);
   storeForeignState(2);
   await expect(cluster.start(3)).rejects.toMatchObject({ code: 'RSL_WRONG_STATE' });

@@ -1,6 +1,7 @@
 /** Simulates clients on hosts of their own, which reach the group through `connect`. */
-import { RslError, silentLogger } from '@rsl/core';
+import { ApplicationError, RslError, silentLogger, type StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import type { Classes } from '@rsl/machine';
 import { connect, type RslClient } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from './checkers/checker-set.ts';
@@ -11,7 +12,20 @@ import { remoteCallOf, withCommandId } from './recording-state-machine.ts';
 import { Host } from './system/host.ts';
 import type { SimNetwork } from './system/network.ts';
 
+/** The commands of remote clients, for a machine that encodes results as `defineMachine` does. */
+export interface RemoteWorkload {
+  /**
+   * Returns the next command, or undefined to send none this time. `stateMachine` is that of a
+   * random running replica, and must not be modified.
+   */
+  command(random: SeededRandom, stateMachine: StateMachine): Uint8Array | undefined;
+  /** The classes whose instances appear in results. */
+  readonly classes?: Classes | undefined;
+}
+
 export interface ExternalClientsOptions {
+  /** By default, clients send queries and commands to the simulator's own state machine. */
+  readonly workload: RemoteWorkload | undefined;
   readonly network: SimNetwork;
   /** The members plus the spare nodes that may join later. Clients know all their addresses. */
   readonly allProcesses: readonly SimProcess[];
@@ -46,7 +60,7 @@ export class ExternalClients {
   }
 
   start(index: number): void {
-    const { allProcesses, isSoak, network, onFailure, quiesceAfterMs } = this.#options;
+    const { allProcesses, isSoak, network, onFailure, quiesceAfterMs, workload } = this.#options;
     const random = this.#options.random.fork(`client ${index}`);
     const process = new Host(network, `10.1.0.${index + 1}`, random.fork('host')).spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
@@ -60,6 +74,7 @@ export class ExternalClients {
       const { client } = connect({
         group: groupName,
         logger: silentLogger,
+        classes: workload?.classes ?? {},
         addresses: allProcesses.map(({ address }) => address),
         // Keep-alives must be rare enough for the group to go idle between them.
         sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
@@ -77,9 +92,9 @@ export class ExternalClients {
   }
 
   async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
-    const { checkers, network } = this.#options;
+    const { checkers, network, workload } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
-    const isQuery = random.chance(queryPercent);
+    const isQuery = workload === undefined && random.chance(queryPercent);
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
     const deadlineMs = network.world.nowMs + callDeadlineMs(timeoutMs);
     const call = checkers.calls.begin({ description, deadlineMs });
@@ -106,6 +121,13 @@ export class ExternalClients {
     );
   }
 
+  #nextCommand(random: SeededRandom): Uint8Array | undefined {
+    const { allProcesses, workload } = this.#options;
+    if (workload === undefined) return Buffer.alloc(random.nextInt(24), random.nextInt(128));
+    const machines = allProcesses.flatMap(({ node, stateMachine }) => (node && stateMachine) ?? []);
+    return machines.length === 0 ? undefined : workload.command(random, random.pick(machines));
+  }
+
   async #propose(
     index: number,
     client: Client,
@@ -114,13 +136,15 @@ export class ExternalClients {
   ): Promise<void> {
     const { nextCommandId, checkers } = this.#options;
     const { outcomes, reads } = checkers;
+    const command = this.#nextCommand(random);
+    if (command === undefined) return;
     const commandId = nextCommandId();
-    const command = withCommandId(commandId, Buffer.alloc(random.nextInt(24), commandId));
     try {
-      await client.propose(remoteCallOf(command), { timeoutMs });
+      await client.propose(remoteCallOf(withCommandId(commandId, command)), { timeoutMs });
     } catch (error) {
-      if (!(error instanceof RslError)) throw error;
-      return checkers.runGuarded(() => outcomes.onError(commandId, error));
+      if (error instanceof RslError)
+        return checkers.runGuarded(() => outcomes.onError(commandId, error));
+      if (!(error instanceof ApplicationError)) throw error;
     }
     this.#acknowledgedCounts.set(index, (this.#acknowledgedCounts.get(index) ?? 0) + 1);
     checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));

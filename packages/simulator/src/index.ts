@@ -21,6 +21,7 @@ export {
   ReplicaDownError,
   ClientTurn,
 } from './client-turn.ts';
+export type { RemoteWorkload } from './external-clients.ts';
 export {
   type FaultKind,
   faultKinds,

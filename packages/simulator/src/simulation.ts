@@ -45,7 +45,7 @@ import { runBurstPhase } from './resources/burst-phase.ts';
 import { type ResourceOptions, ResourcePlan } from './resources/resource-plan.ts';
 import { SoakPhase } from './soak-phase.ts';
 import { IdlePhase } from './idle-phase.ts';
-import { ExternalClients } from './external-clients.ts';
+import { ExternalClients, type RemoteWorkload } from './external-clients.ts';
 import {
   type ClockConfig,
   randomClockConfig,
@@ -71,6 +71,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly stateMachine?: (replica: number) => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
+  /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
+  readonly remoteWorkload?: RemoteWorkload;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
   readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */
@@ -208,6 +210,7 @@ export class Simulation {
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
+      workload: options.remoteWorkload,
       network: this.network,
       allProcesses,
       quiesceAfterMs,
@@ -302,9 +305,11 @@ export class Simulation {
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
       this.#localClients.start(client, this.#random.fork(`client ${client}`));
-    // External (network) clients send only `DigestMachine` commands, so start none if the workload
-    // is custom.
-    const externalCount = this.#options.workload === undefined ? 2 : 0;
+    const externalCount = hasBuiltInMachine(this.#options)
+      ? 2
+      : this.#options.remoteWorkload
+        ? 1
+        : 0;
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     for (this.#rounds = 0; this.#needsAnotherRound(durationMs); this.#rounds += 1) {
       this.#faultContext.isFaultPhase = true;

@@ -9,7 +9,7 @@ export { MemoryDisk } from './memory-disk.ts';
 export { MemoryClientNetwork, type MemoryClientNetworkOptions } from './memory-client-network.ts';
 export { memoryLog, type MemoryLogOptions } from './memory-log-store.ts';
 export { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
-export { memorySnapshots, type IoDelay } from './memory-snapshot-store.ts';
+export { memorySnapshots } from './memory-snapshot-store.ts';
 export {
   type DeliveryPolicy,
   MemoryNetwork,

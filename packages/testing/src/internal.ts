@@ -1,5 +1,4 @@
-/** Helpers for `@rsl/simulator`. Applications must not import them. */
+/** Helpers for `@rsl/simulator` and for RSL's own tests. Applications must not import them. */
 export { EventQueue } from './event-queue.ts';
 export { valueBytesOf } from './memory-disk.ts';
-export type { RemovalReason } from './memory-snapshot-disk.ts';
-export { MemoryEndpoint, MemoryTransport } from './memory-transport.ts';
+export { MemoryTransport } from './memory-transport.ts';

@@ -29,7 +29,7 @@ export interface MemoryClientNetworkOptions {
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
 /**
- * Connects clients and replicas within one process, for tests, examples and the simulator. Any
+ * Connects clients and replicas within one process, for tests and examples. Any
  * string is a valid address. The network itself uses neither time nor randomness.
  */
 export class MemoryClientNetwork {

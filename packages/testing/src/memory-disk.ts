@@ -56,16 +56,8 @@ export class MemoryDisk {
   generation = 0;
   /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
-  /**
-   * True after a failed write. Later appends never persist, even if `crash` is told to keep them.
-   */
-  hasFailed = false;
-  /** Test hook: when a write of several appends fails, this many of them still reach the disk. */
-  appendsKeptOnFailure = 0;
   /** Test hook: makes reads of a slot fail with RSL_LOG_CORRUPT. */
   isUnreadable: (slot: Slot) => boolean = () => false;
-  /** Test hook: called for each record as it becomes durable. */
-  onPersisted: (record: LogRecord) => void = () => {};
   /** Test hook: called just before the slots below `before` are deleted. */
   onTruncate: (before: Slot) => void = () => {};
 
@@ -92,13 +84,9 @@ export class MemoryDisk {
     return this.#acceptor.metadata.leaseMs;
   }
 
-  /** Simulates a process crash. Of the pending appends, only the first `appendsKept` persist. */
-  crash(appendsKept = 0): void {
-    const pending = this.pending;
+  /** Simulates a process crash, which loses the pending appends. */
+  crash(): void {
     this.pending = [];
-    const count = this.hasFailed ? 0 : appendsKept;
-    for (const { records } of pending.slice(0, count)) this.persist(records);
-    this.hasFailed = false;
     this.isOpen = false;
     this.generation += 1;
   }
@@ -115,7 +103,6 @@ export class MemoryDisk {
       this.records.push(record);
       this.#applyRecord(record);
       if (isValueRecord(record)) this.#put(record);
-      this.onPersisted(record);
     }
   }
 
@@ -211,7 +198,6 @@ export class MemoryDisk {
     copy.bytes = this.bytes;
     copy.position = this.position;
     copy.isUnreadable = this.isUnreadable;
-    copy.onPersisted = this.onPersisted;
     copy.onTruncate = this.onTruncate;
     return copy;
   }

@@ -24,8 +24,6 @@ export interface MemoryLogOptions {
   readonly disk?: MemoryDisk;
   /** Simulates write latency: calls `run` to complete a write. Defaults to `clock.defer`. */
   readonly scheduleWrite?: (run: () => void) => void;
-  /** Called before each append. If the callback simulates a disk crash, the append is dropped. */
-  readonly onAppend?: (records: readonly LogRecord[]) => void;
 }
 
 /**
@@ -46,7 +44,6 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
   readonly #scheduleWrite: (run: () => void) => void;
-  readonly #onAppend: (records: readonly LogRecord[]) => void;
   readonly #random: Random;
   readonly #diskGenerationAtOpen: number;
   readonly #isNewStore: boolean;
@@ -58,7 +55,6 @@ class MemoryLogStore implements LogStore {
   constructor(disk: MemoryDisk, context: OpenContext, options: MemoryLogOptions) {
     this.#disk = disk;
     this.#scheduleWrite = options.scheduleWrite ?? ((run) => context.clock.defer(run));
-    this.#onAppend = options.onAppend ?? (() => {});
     this.#diskGenerationAtOpen = disk.generation;
     this.#isNewStore = disk.store === undefined;
     this.#random = context.random;
@@ -72,7 +68,6 @@ class MemoryLogStore implements LogStore {
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    this.#onAppend(records);
     if (!this.#ownsDisk) return;
     this.#disk.pending.push({ records, done });
     if (!this.#isWriting) this.#writeNext();
@@ -148,7 +143,6 @@ class MemoryLogStore implements LogStore {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     if (!this.#ownsDisk) return;
     this.#disk.isOpen = false;
-    this.#disk.hasFailed = false;
     this.#disk.pending = [];
     this.#disk.generation += 1;
   }
@@ -172,12 +166,7 @@ class MemoryLogStore implements LogStore {
     this.#scheduleWrite(() => {
       if (!this.#ownsDisk) return;
       const written = appends.splice(0, this.#countAppendsThatFit(appends, count));
-      if (this.#failure === undefined && disk.failure !== undefined) {
-        this.#failure = disk.failure;
-        disk.hasFailed = true;
-        for (const { records } of written.slice(0, disk.appendsKeptOnFailure))
-          disk.persist(records);
-      }
+      this.#failure ??= disk.failure;
       for (const { records } of written) if (this.#failure === undefined) disk.persist(records);
       for (const { done } of written) done(this.#failure);
       if (written.length < count) this.#failAsFull(appends);

@@ -18,40 +18,23 @@ import {
   type SnapshotWriter,
 } from '@rsl/core/protocol';
 import { concatBytes } from './concat-bytes.ts';
-import {
-  MemorySnapshotDisk,
-  type SnapshotDiskOperation,
-  type MemorySnapshot,
-} from './memory-snapshot-disk.ts';
-
-/** Resolves when a disk operation completes. Never resolves if the process has crashed. */
-export type IoDelay = () => Promise<void>;
-
-const noDelay: IoDelay = async () => {};
+import { type MemorySnapshot, MemorySnapshotDisk } from './memory-snapshot-disk.ts';
 
 /** Returns a factory for a snapshot store on a `MemorySnapshotDisk`, for tests and examples. */
-export function memorySnapshots(
-  disk = new MemorySnapshotDisk(),
-  ioDelay = noDelay,
-): Factory<SnapshotStore> {
-  return { coreModuleUrl, open: async () => new MemorySnapshotStore(disk, ioDelay) };
+export function memorySnapshots(disk = new MemorySnapshotDisk()): Factory<SnapshotStore> {
+  return { coreModuleUrl, open: async () => new MemorySnapshotStore(disk) };
 }
 
 class MemorySnapshotStore implements SnapshotStore {
   readonly #disk: MemorySnapshotDisk;
-  readonly #ioDelay: IoDelay;
-  readonly #generation: number;
   readonly #writers: { create?: SnapshotWriter; copy?: SnapshotWriter } = {};
   #isClosed = false;
 
-  constructor(disk: MemorySnapshotDisk, ioDelay: IoDelay) {
+  constructor(disk: MemorySnapshotDisk) {
     this.#disk = disk;
-    this.#ioDelay = ioDelay;
-    this.#generation = disk.open();
   }
 
   async list(): Promise<readonly SnapshotMeta[]> {
-    await this.#ioDelay();
     const metas = [...this.#disk.snapshots.values()].map(({ meta }) => meta);
     return metas.sort((a, b) => b.slot - a.slot);
   }
@@ -77,34 +60,26 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     const snapshot = this.#disk.snapshots.get(meta.slot);
     if (snapshot?.meta.digest !== meta.digest) throw snapshotGoneError(meta);
-    await this.#ioDelay();
     checkReadable(this.#disk);
-    return openReader(this.#disk, snapshot, this.#ioDelay);
+    return openReader(this.#disk, snapshot);
   }
 
   async discardBefore(before: Slot): Promise<void> {
     this.#assertOpen();
-    await this.#ioDelay();
-    if (!this.#isAlive) return;
-    // If the removal fails, an old snapshot stays on the disk, and the simulator must not report
-    // that as a bug. A successful `remove` resets this counter.
-    this.#disk.extraSnapshotsAllowed += 1;
-    checkWritable(this.#disk, 'removal');
-    const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
-    this.#disk.remove(slots, 'discarded');
+    checkWritable(this.#disk);
+    const { snapshots } = this.#disk;
+    for (const slot of snapshots.keys()) if (slot < before) snapshots.delete(slot);
   }
 
   async quarantine({ digest, slot }: SnapshotMeta): Promise<void> {
     this.#assertOpen();
-    const exists = this.#disk.snapshots.get(slot)?.meta.digest === digest;
-    if (!exists || !this.#isAlive) return;
-    checkWritable(this.#disk, 'removal');
-    this.#disk.remove([slot], 'quarantined');
+    if (this.#disk.snapshots.get(slot)?.meta.digest !== digest) return;
+    checkWritable(this.#disk);
+    this.#disk.snapshots.delete(slot);
   }
 
   async reclaim({ partialCopy }: { readonly partialCopy: boolean }): Promise<void> {
-    if (partialCopy && this.#isAlive && this.#writers.copy === undefined)
-      this.#disk.partialCopy = undefined;
+    if (partialCopy && this.#writers.copy === undefined) this.#disk.partialCopy = undefined;
   }
 
   async close(): Promise<void> {
@@ -112,11 +87,6 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#isClosed = true;
     await this.#writers.create?.abort();
     await this.#writers.copy?.suspend();
-  }
-
-  /** False once this store's process has crashed. The store must then not modify the disk. */
-  get #isAlive(): boolean {
-    return this.#generation === this.#disk.generation;
   }
 
   #openWriter(
@@ -128,10 +98,9 @@ class MemorySnapshotStore implements SnapshotStore {
     if (this.#writers[kind] !== undefined) {
       throw new InvalidOptionError(kind, 'another writer is open; commit or abort it first');
     }
-    checkWritable(this.#disk, kind === 'copy' ? 'copy' : 'save');
+    checkWritable(this.#disk);
     const onEnd = (): void => void delete this.#writers[kind];
-    const context = { disk: this.#disk, isAlive: () => this.#isAlive, ioDelay: this.#ioDelay };
-    const writer = new MemoryWriter(context, descriptor, source, onEnd);
+    const writer = new MemoryWriter(this.#disk, descriptor, source, onEnd);
     this.#writers[kind] = writer;
     return writer;
   }
@@ -141,16 +110,8 @@ class MemorySnapshotStore implements SnapshotStore {
   }
 }
 
-interface WriterContext {
-  readonly disk: MemorySnapshotDisk;
-  readonly isAlive: () => boolean;
-  readonly ioDelay: IoDelay;
-}
-
 class MemoryWriter implements SnapshotWriter {
   readonly #disk: MemorySnapshotDisk;
-  readonly #isAlive: () => boolean;
-  readonly #ioDelay: IoDelay;
   readonly #descriptor: SnapshotDescriptor;
   /** The metadata of the peer's snapshot that is being copied. Undefined for a local save. */
   readonly #source: SnapshotMeta | undefined;
@@ -160,14 +121,12 @@ class MemoryWriter implements SnapshotWriter {
   #isOpen = true;
 
   constructor(
-    { isAlive, ioDelay, disk }: WriterContext,
+    disk: MemorySnapshotDisk,
     { layout, membership, slot }: SnapshotDescriptor,
     source: SnapshotMeta | undefined,
     onEnd: () => void,
   ) {
     this.#disk = disk;
-    this.#isAlive = isAlive;
-    this.#ioDelay = ioDelay;
     this.#descriptor = { slot, membership, layout };
     this.#source = source;
     this.#onEnd = onEnd;
@@ -184,10 +143,9 @@ class MemoryWriter implements SnapshotWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    await this.#ioDelay();
     this.#consumeSpace(bytes.length);
     this.#append(new Uint8Array(bytes));
-    if (this.#source === undefined || !this.#isAlive()) return;
+    if (this.#source === undefined) return;
     this.#disk.partialCopy = { meta: this.#source, bytes: Buffer.concat(this.#chunks) };
   }
 
@@ -197,61 +155,36 @@ class MemoryWriter implements SnapshotWriter {
     const digest = hash('sha256', bytes);
     const meta: SnapshotMeta = { ...this.#descriptor, bytes: bytes.length, digest };
     if (this.#source !== undefined && this.#source.digest !== digest) {
-      await this.#ioDelay();
       await this.abort();
       throw new SnapshotCorruptError('memory', 0, 'the copy does not match its digest');
     }
-    const snapshot: MemorySnapshot = { meta, bytes };
-    if (this.#isAlive()) {
-      disk.committing.add(snapshot);
-      disk.onCommit();
-    }
-    await this.#ioDelay();
-    disk.committing.delete(snapshot);
-    this.#checkCommit(snapshot);
+    this.#consumeSpace(trailerBytes);
     this.#end();
-    if (!this.#isAlive()) return meta;
     if (this.#source !== undefined) disk.partialCopy = undefined;
-    disk.put(snapshot);
-    disk.on.committed(this.#operation);
+    disk.snapshots.set(meta.slot, { meta, bytes });
     return meta;
   }
 
   async abort(): Promise<void> {
     if (!this.#isOpen) return;
     this.#end();
-    if (this.#source !== undefined && this.#isAlive()) this.#disk.partialCopy = undefined;
+    if (this.#source !== undefined) this.#disk.partialCopy = undefined;
   }
 
   async suspend(): Promise<void> {
     if (this.#isOpen) this.#end();
   }
 
-  get #operation(): 'copy' | 'save' {
-    return this.#source === undefined ? 'save' : 'copy';
-  }
-
   #consumeSpace(bytes: number): void {
     const disk = this.#disk;
-    checkWritable(disk, this.#operation);
+    checkWritable(disk);
     // `disk.bytes` includes a partial copy, but not an unfinished local save.
     const uncommittedBytes = this.#source === undefined ? this.#bytes : 0;
     const unusedCapacity = disk.capacityBytes - disk.bytes - uncommittedBytes;
     if (bytes > Math.min(disk.bytesFree, unusedCapacity)) {
-      disk.on.faultHit('full', this.#operation);
       throw new RslError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }
     disk.bytesFree -= bytes;
-  }
-
-  /** Throws if a disk failure was injected, or if there is no space for the snapshot's trailer. */
-  #checkCommit(snapshot: MemorySnapshot): void {
-    const disk = this.#disk;
-    if (disk.failure !== undefined && this.#isAlive()) {
-      if (disk.commitsDespiteFailure && this.#source !== undefined) disk.partialCopy = undefined;
-      disk.failCommit(snapshot);
-    }
-    this.#consumeSpace(trailerBytes);
   }
 
   #append(bytes: Uint8Array): void {
@@ -271,19 +204,12 @@ const trailerBytes = 56;
 /** The granularity of simulated checksums. */
 const checksumBlockBytes = 512;
 
-function checkWritable(
-  { failure, on }: MemorySnapshotDisk,
-  operation: SnapshotDiskOperation,
-): void {
-  if (failure === undefined) return;
-  on.faultHit('failure', operation);
-  throw failure;
+function checkWritable({ failure }: MemorySnapshotDisk): void {
+  if (failure !== undefined) throw failure;
 }
 
-function checkReadable({ on, readFailure }: MemorySnapshotDisk): void {
-  if (readFailure === undefined) return;
-  on.faultHit('readError', 'read');
-  throw readFailure;
+function checkReadable({ readFailure }: MemorySnapshotDisk): void {
+  if (readFailure !== undefined) throw readFailure;
 }
 
 const digestCache = new WeakMap<Uint8Array, string>();
@@ -294,42 +220,31 @@ function digestOf(bytes: Uint8Array): string {
   return digest;
 }
 
-function openReader(
-  disk: MemorySnapshotDisk,
-  opened: MemorySnapshot,
-  ioDelay: IoDelay,
-): SnapshotReader {
+function openReader(disk: MemorySnapshotDisk, opened: MemorySnapshot): SnapshotReader {
   const { meta } = opened;
   let latest = opened;
-  disk.openSlots = [...disk.openSlots, meta.slot];
   // As with an open file, a reader sees later corruption, but can still read a deleted snapshot.
   const readSnapshot = async (): Promise<MemorySnapshot> => {
-    await ioDelay();
     checkReadable(disk);
     const stored = disk.snapshots.get(meta.slot);
     if (stored?.meta.digest === meta.digest) latest = stored;
     return latest;
   };
-  const reportCorruption = (offset: number): SnapshotCorruptError => {
-    disk.on.faultHit('corruption', 'read');
-    return new SnapshotCorruptError('memory', offset, 'the content fails its checksum');
-  };
+  const corruptionAt = (offset: number): SnapshotCorruptError =>
+    new SnapshotCorruptError('memory', offset, 'the content fails its checksum');
   return {
     meta,
     async read(offset, bytesMax) {
       const { bytes, corruptOffsets = [] } = await readSnapshot();
       const from = offset - (offset % checksumBlockBytes);
       const corruptOffset = corruptOffsets.find((i) => i >= from && i < offset + bytesMax);
-      if (corruptOffset !== undefined) throw reportCorruption(corruptOffset);
+      if (corruptOffset !== undefined) throw corruptionAt(corruptOffset);
       return new Uint8Array(bytes.subarray(offset, offset + bytesMax));
     },
     async verify() {
       const { bytes } = await readSnapshot();
-      if (digestOf(bytes) !== meta.digest) throw reportCorruption(0);
+      if (digestOf(bytes) !== meta.digest) throw corruptionAt(0);
     },
-    async close() {
-      const index = disk.openSlots.indexOf(meta.slot);
-      disk.openSlots = disk.openSlots.filter((_, i) => i !== index);
-    },
+    async close() {},
   };
 }

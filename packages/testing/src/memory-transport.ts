@@ -44,21 +44,17 @@ export interface MemoryNetworkOptions {
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /** Defaults to one delivery with no delay. */
   readonly deliveryDelays?: DeliveryPolicy;
-  /** Lets a frame sent before a disconnect arrive after the reconnect. Defaults to false. */
-  readonly deliverAfterReconnect?: boolean;
   /** How long a peer stays connected if `setPeers` does not list it. Defaults to 5000. */
   readonly guestTimeoutMs?: number;
 }
 
 /**
- * Connects transports within one process, for tests, examples and the simulator. Any string is a
+ * Connects transports within one process, for tests and examples. Any string is a
  * valid address. Give each member its address as `addresses: { memory: address }`.
  */
 export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
   readonly transports = new Map<string, MemoryTransport>();
-  /** See `MemoryNetworkOptions`. */
-  readonly deliverAfterReconnect: boolean;
   /** See `MemoryNetworkOptions`. */
   readonly guestTimeoutMs: number;
   /** Replace this to simulate a partition, and call `updateConnections` after each change. */
@@ -68,7 +64,6 @@ export class MemoryNetwork {
 
   constructor(options: MemoryNetworkOptions = {}) {
     this.#options = options;
-    this.deliverAfterReconnect = options.deliverAfterReconnect ?? false;
     this.guestTimeoutMs = options.guestTimeoutMs ?? 5_000;
   }
 
@@ -97,19 +92,8 @@ export class MemoryNetwork {
 
   /** Delivers a frame immediately if the replicas are connected. Lets tests inject frames. */
   deliver(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
-    this.findReceiver(from, to)?.receive(from, frame);
-  }
-
-  /** Returns the most bytes that the replica has queued for any one peer. */
-  longestQueueBytes(id: ReplicaId): number {
-    let max = 0;
-    for (const { endpoints } of this.transports.values()) {
-      for (const endpoint of endpoints.values()) {
-        if (endpoint.local.id !== id) continue;
-        for (const peer of endpoint.knownPeers) max = Math.max(max, endpoint.queuedBytes(peer.id));
-      }
-    }
-    return max;
+    for (const endpoint of this.endpoints())
+      if (endpoint.local.id === to) endpoint.receive(from, frame);
   }
 
   /** Resets the connection between two replicas. `updateConnections` reconnects them. */
@@ -118,16 +102,6 @@ export class MemoryNetwork {
       const peer = endpoint.local.id === a ? endpoint.connectedPeers.get(b) : undefined;
       if (peer !== undefined) endpoint.unlink(peer);
     }
-  }
-
-  /** Returns the endpoint of replica `to` if it is connected to replica `from`. */
-  findReceiver(from: ReplicaId, to: ReplicaId): MemoryEndpoint | undefined {
-    for (const { endpoints } of this.transports.values()) {
-      for (const endpoint of endpoints.values()) {
-        if (endpoint.local.id === to && endpoint.connectedPeers.has(from)) return endpoint;
-      }
-    }
-    return undefined;
   }
 
   /** Yields the endpoints of all transports. */
@@ -266,10 +240,7 @@ export class MemoryEndpoint implements Endpoint {
       this.#connectionCounts.get(to) === connectionCountAtSend;
     const delays = network.deliveryDelays(from, to, lane, frame);
     const deliver = (): void => {
-      if (!isSameLink() && !network.deliverAfterReconnect) return;
-      const receiver = isSameLink() ? peer : network.findReceiver(from, to);
-      if (receiver !== undefined)
-        receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
+      if (isSameLink()) peer.#receive(this, delays.length > 1 ? frame.slice() : frame);
     };
     const onDequeued = (): void => this.#dequeue(to, lane, bytes);
     const { links } = network;

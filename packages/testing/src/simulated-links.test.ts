@@ -75,15 +75,6 @@ test('a full queue refuses frames until one has been transmitted', async () => {
   expect(await awaitEvents(2)).toEqual(['drain at 2000', '2000 to 2 at 2000']);
 });
 
-test('frames in the socket buffer do not count as queued', async () => {
-  const { clock, links, sender, send } = connect();
-  links.socketBufferBytes = 2_000;
-  for (let i = 0; i < 3; i += 1) send(2, 1_000);
-  await clock.until('the buffer to fill', () => sender.queuedBytes(2) === 1_000);
-  expect(links.backlogBytes(1)).toBe(3_000);
-  clock.cancelTimers();
-});
-
 test('a broken connection loses its backlog', async () => {
   const { network, sender, send, awaitEvents } = connect();
   send(2, 3_000);

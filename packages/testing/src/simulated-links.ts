@@ -39,9 +39,6 @@ interface Flow {
   /** Never empty. The first frame is being transmitted. */
   readonly frames: Transmission[];
   firstFrameBytesLeft: number;
-  /** The number and total size of the leading `frames` that are already in the socket buffer. */
-  bufferedFrames: number;
-  bufferedBytes: number;
   bytesPerMs: number;
 }
 
@@ -78,11 +75,6 @@ export class SimulatedLinks {
   readonly #senders = new Map<ReplicaId, Sender>();
   /** The delay between a frame's transmission and its arrival, on links with a finite rate. */
   latencyMs = 0;
-  /**
-   * The size of each flow's kernel send buffer. `Endpoint.queuedBytes` excludes frames in that
-   * buffer.
-   */
-  socketBufferBytes = 0;
 
   constructor(clock: LinkClock) {
     this.#clock = clock;
@@ -113,7 +105,7 @@ export class SimulatedLinks {
     return total;
   }
 
-  /** Returns the bytes that a replica has yet to transmit, including those in socket buffers. */
+  /** Returns the bytes that a replica has yet to transmit. */
   backlogBytes(from: ReplicaId): number {
     let total = 0;
     for (const { frames } of this.#sender(from).flows)
@@ -139,8 +131,7 @@ export class SimulatedLinks {
     this.#update(from, ({ flows }) => {
       const flow = flows.find((other) => other.to === to && other.lane === lane);
       if (flow !== undefined) return void flow.frames.push(frame);
-      const initial = { bufferedFrames: 0, bufferedBytes: 0, bytesPerMs: 0 };
-      flows.push({ to, lane, frames: [frame], firstFrameBytesLeft: frame.bytes, ...initial });
+      flows.push({ to, lane, frames: [frame], firstFrameBytesLeft: frame.bytes, bytesPerMs: 0 });
     });
   }
 
@@ -149,8 +140,7 @@ export class SimulatedLinks {
     const broken = this.#sender(from).flows.filter((flow) => flow.to === to);
     if (broken.length === 0) return;
     this.#update(from, (sender) => (sender.flows = sender.flows.filter((flow) => flow.to !== to)));
-    for (const { frames, bufferedFrames } of broken)
-      for (const frame of frames.slice(bufferedFrames)) frame.onDequeued();
+    for (const { frames } of broken) for (const frame of frames) frame.onDequeued();
   }
 
   #sender(id: ReplicaId): Sender {
@@ -175,16 +165,12 @@ export class SimulatedLinks {
     shareBandwidth(sender);
     let delayMs = Infinity;
     for (const flow of sender.flows) {
-      const isDue = flow.firstFrameBytesLeft < roundingBytes || this.#canBuffer(flow);
+      const isDue = flow.firstFrameBytesLeft < roundingBytes;
       delayMs = Math.min(delayMs, isDue ? 0 : flow.firstFrameBytesLeft / flow.bytesPerMs);
     }
     const timerNumber = (sender.timerNumber += 1);
     if (delayMs === Infinity) return;
     this.#clock.schedule(delayMs, () => sender.timerNumber === timerNumber && this.#onTimer(id));
-  }
-
-  #canBuffer({ frames, bufferedFrames, bufferedBytes }: Flow): boolean {
-    return bufferedBytes + (frames[bufferedFrames]?.bytes ?? Infinity) <= this.socketBufferBytes;
   }
 
   #onTimer(id: ReplicaId): void {
@@ -193,12 +179,6 @@ export class SimulatedLinks {
     this.#update(id, (sender) => {
       for (const flow of sender.flows) {
         if (flow.firstFrameBytesLeft < roundingBytes) this.#finishFirstFrame(flow, callbacks);
-        while (this.#canBuffer(flow)) {
-          const frame = flow.frames[flow.bufferedFrames] as Transmission;
-          flow.bufferedFrames += 1;
-          flow.bufferedBytes += frame.bytes;
-          callbacks.push(frame.onDequeued);
-        }
       }
       sender.flows = sender.flows.filter(({ frames }) => frames.length > 0);
     });
@@ -206,13 +186,11 @@ export class SimulatedLinks {
   }
 
   #finishFirstFrame(flow: Flow, callbacks: (() => void)[]): void {
-    const { bytes, onDequeued, onTransmitted } = flow.frames.shift() as Transmission;
+    const { onDequeued, onTransmitted } = flow.frames.shift() as Transmission;
     flow.firstFrameBytesLeft = flow.frames[0]?.bytes ?? 0;
     if (this.latencyMs === 0) callbacks.push(onTransmitted);
     else this.#clock.schedule(this.latencyMs, onTransmitted);
-    if (flow.bufferedFrames === 0) return void callbacks.push(onDequeued);
-    flow.bufferedFrames -= 1;
-    flow.bufferedBytes -= bytes;
+    callbacks.push(onDequeued);
   }
 }
 

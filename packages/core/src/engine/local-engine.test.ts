@@ -413,9 +413,8 @@ test('reports a suspend once, before any input that arrived during it (Q2)', asy
   await world.run(100);
   machine.suspend(5_000);
   protocol.inputs.length = 0;
-  const received = receive(request);
+  await receive(request);
   await world.run(world.nowMs + 5_100);
-  await received;
   const [first, second] = protocol.inputs;
   expect(first).toMatchObject({ kind: 'suspended', nowMs: second?.nowMs });
   expect(first?.nowMs).toBeLessThan(200);

@@ -10,8 +10,8 @@
  *   4. Change the extension to `.target`. This is the commit point.
  *   5. Mark the source as `retired` and the target as `active`, and remove the file.
  */
-import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import crypto from 'node:crypto';
+import fs from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { CorruptionError, RslError } from '../errors/errors.ts';
 import type { LogMigration } from '../paxos/log-record.ts';
@@ -48,7 +48,7 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
 
 /** True if the store's path does not exist. Check this first, because opening would create it. */
 const isMissing = ({ location = '' }: MigrateLogOptions['from']): boolean =>
-  isAbsolute(location) && !existsSync(location);
+  isAbsolute(location) && !fs.existsSync(location);
 
 async function withLogs<T>(
   { context, from, to }: MigrationSettings,
@@ -99,7 +99,7 @@ async function prepare(
   if (!target.isEmpty) await resetTarget(source, target);
   const { lostTail, position, store } = source.info;
   const common = {
-    commitFile: resolve(settings.directory, `migration-${randomBytes(16).toString('hex')}`),
+    commitFile: resolve(settings.directory, `migration-${crypto.randomBytes(16).toString('hex')}`),
     from: source.location,
     to: target.location,
     store,

@@ -1,5 +1,5 @@
 /** The options and the result of `migrateLog`. */
-import { statSync } from 'node:fs';
+import fs from 'node:fs';
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { PrimaryLimits } from '../limits.ts';
@@ -85,7 +85,7 @@ export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSe
   checkInteger('self', self, 1, 65_535);
   if (
     typeof directory !== 'string' ||
-    !statSync(directory, { throwIfNoEntry: false })?.isDirectory()
+    !fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()
   )
     throw new InvalidOptionError('directory', `expected an existing directory, got ${directory}`);
   return { ...options, context: createOpenContext(options) };

@@ -55,7 +55,8 @@ const withCallback =
 
 const clearTimer = (_: HostProcess, timer: SimTimer): void => timer.close();
 
-const replacements: readonly Replacements[] = [
+/** A function, because a test's fake timers may replace the global `performance` at any time. */
+export const listReplacements = (): readonly Replacements[] => [
   {
     owner: fs,
     appliesTo: isSimulatedFile,
@@ -165,6 +166,8 @@ function replace({ appliesTo, owner }: Replacements, name: string, call: Simulat
   const descriptor = Object.getOwnPropertyDescriptor(owner, name);
   Object.defineProperty(owner, name, { value: replacement, configurable: true, writable: true });
   return (): void => {
+    // Leave the function alone if other code, such as fake timers, has set it in the meantime.
+    if (Reflect.get(owner, name) !== replacement) return;
     if (descriptor === undefined) Reflect.deleteProperty(owner, name);
     else Object.defineProperty(owner, name, descriptor);
   };
@@ -176,7 +179,7 @@ let undoSteps: readonly (() => void)[] = [];
 /** Simulates the system calls of `HostProcess`es until `run` has settled. Runs may overlap. */
 export async function withSimulatedSystem<T>(run: () => Promise<T>): Promise<T> {
   if (runCount++ === 0) {
-    undoSteps = replacements.flatMap((set) =>
+    undoSteps = listReplacements().flatMap((set) =>
       Object.entries(set.calls).map(([name, call]) => replace(set, name, call)),
     );
   }

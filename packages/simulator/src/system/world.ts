@@ -55,6 +55,7 @@ export class SimWorld {
 
   /** Runs all events up to `untilMs`. Rejects if one of them throws. */
   run(untilMs: number): Promise<void> {
+    if (this.#run !== undefined) throw new Error('the world is already running; await that run');
     this.#isStopped = false;
     return new Promise((resolve, reject) => {
       this.#run = { untilMs, resolve, reject };

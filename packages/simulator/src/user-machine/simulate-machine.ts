@@ -3,6 +3,7 @@ import { defaultLimits, InvalidOptionError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import type { Workload } from '../client-turn.ts';
+import type { RemoteWorkload } from '../external-clients.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
 import { StuckTimerError } from '../checkers/timers.ts';
@@ -52,7 +53,7 @@ export async function simulateMachine(
   const warnings = new Set<string>();
   for (const seed of seeds) {
     const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
-    const report = await runSeed(seed, checker, instance);
+    const report = await runSeed(seed, checker, instance, machine);
     for (const [name, isRejected] of checker.outcomes(instance)) {
       const count = counts.get(name);
       if (count !== undefined) count[isRejected ? 'rejected' : 'succeeded'] += 1;
@@ -94,13 +95,16 @@ async function runSeed(
   seed: number,
   checker: MachineChecker,
   instance: MachineInstance,
+  { classes }: AnyMachine,
 ): Promise<SimulationReport> {
+  const command = commandSourceOf(checker.options.command);
   const onFinding = (finding: unknown): void => simulation.fail(finding);
   const simulation: Simulation = new Simulation({
     ...groupOptionsOf(checker.options),
     seed,
     stateMachine: (replica) => new CheckedMachine(checker, replica, onFinding),
-    workload: createWorkload(checker.options.command),
+    workload: createWorkload(command),
+    remoteWorkload: { command, classes },
   });
   try {
     return await simulation.run();
@@ -119,8 +123,7 @@ function toFinding(cause: unknown, executedCount: number): Finding {
     const message = `No command executed, so nothing was tested: ${showError(cause)}`;
     return new Finding('vacuous', message, { cause });
   }
-  const advice =
-    'Unless the test changes globals such as timers, please report this as a bug in RSL.';
+  const advice = 'Please report this as a bug in RSL.';
   const message = `A replication check failed: ${showError(cause)}\n${advice}`;
   return new Finding('replication', message, { cause });
 }
@@ -149,13 +152,16 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       forwardedBytesMax,
       frameBytesMax,
       sendQueueBytesMax,
+      // A cache would let a replica catch up on truncated slots without a snapshot.
+      cacheBytesMax: 1,
     },
-    // Make ticks and heartbeats infrequent. They cost real time and do not exercise the machine.
+    // Ticks, heartbeats and idle periods cost real time and do not exercise the machine.
     timings: {
       tickMs: 50,
       heartbeatMs: 100,
       electionTimeoutMsMin: 400,
       candidateTimeoutMsMin: 200,
+      quiesceAfterMs: 0,
     },
     // Save often and truncate as far as possible, so that even a short outage needs a peer's
     // snapshot. Each replica saves at different slots. If the machine's snapshots omit some state,
@@ -165,6 +171,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       retainSlots: 0,
       retainBytes: 0,
       followersOnly: false,
+      bytesPerSecondMax: 0,
       // The simulator compares the states itself, and can say where they differ.
       compareEverySlots: 0,
       compareEveryMs: 0,
@@ -173,12 +180,19 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
   };
 }
 
-function createWorkload(generator: AnyOptions['command']): Workload {
+/** Generates no command while the state still has the shape of an older machine version. */
+const commandSourceOf =
+  (generator: AnyOptions['command']): RemoteWorkload['command'] =>
+  (random, stateMachine) => {
+    const { instance, isMigrated } = stateMachine as CheckedMachine;
+    return isMigrated ? generateCommand(generator, random, instance) : undefined;
+  };
+
+function createWorkload(command: RemoteWorkload['command']): Workload {
   return async (turn) => {
-    const { random } = turn;
-    const { instance, isMigrated } = turn.stateMachine as CheckedMachine;
-    if (!isMigrated) return; // The state still has the shape of an older machine version.
-    const next = (): Uint8Array => generateCommand(generator, random, instance);
+    const { random, stateMachine } = turn;
+    if (!(stateMachine as CheckedMachine).isMigrated) return;
+    const next = (): Uint8Array => command(random, stateMachine) as Uint8Array;
     const roll = random.nextInt(100);
     // Use short TTLs, so that some sessions expire.
     if (roll < 30) await turn.proposeInSession(next(), random.pick([1_000, 1_000, 5_000]));
