@@ -1,4 +1,5 @@
 /** Tests how a replica recovers when its log is truncated and it has no usable snapshot (S6). */
+import { wireCodes } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
 import { Group, until } from './group.ts';
 
@@ -122,4 +123,30 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
   // No commands are proposed, so only the replica's queries make the peers save.
   for (const other of others) group.layer(other).resumeSaving();
   await group.waitForConvergence();
+});
+
+test('the others recover a slot from their votes if its only snapshot is lost', async () => {
+  const snapshots = { ...options, keep: 1, retainSlots: 0, retainBytes: 0 };
+  group = await new Group({ snapshots }).bootstrap();
+  // Replica 1 answers a 1a first, so every quorum includes it unless it abstains.
+  await (await group.leader()).transferLeadership(1);
+  await group.proposeCommands(1);
+  await group.waitForConvergence();
+  // The followers vote for one more command, but never learn that it is decided.
+  const sent = new Set<number>();
+  group.shouldDeliver = (from, to, _, frame) => {
+    if (from !== 1) return to === 1;
+    return frame[3] === wireCodes['2a'][1] && !sent.has(to) && sent.add(to).has(to);
+  };
+  await group.replica(1).propose(new Uint8Array(16));
+  const { executedThrough } = group.replica(1).status();
+  await group.layer(1).save();
+  await until('truncation', () => group.replica(1).status().firstSlot > executedThrough);
+  await group.stop(1);
+  corruptAll(group.snapshotDisk(1).snapshots, 1);
+  await group.start(1);
+  group.shouldDeliver = () => true;
+  await until('replica 2 to execute the slot', () => {
+    return group.replica(2).status().executedThrough >= executedThrough;
+  });
 });

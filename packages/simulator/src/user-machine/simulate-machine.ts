@@ -134,6 +134,13 @@ const roundsMax = 10;
 const hasEnoughCoverage = ({ executed, snapshots }: SimulationReport): boolean =>
   executed >= 150 && snapshots.fetches > 0 && snapshots.installs + snapshots.loads > 0;
 
+/**
+ * The numbers are intensities, from 0 (off) to 3. `snapshotLoss` makes a replica fetch a peer's
+ * snapshot. `wrongClock` is off because it moves time by years, and a periodic timer would stall
+ * the run.
+ */
+const defaultFaults = { crash: 2, isolate: 2, snapshotLoss: 3, wrongClock: 0 } as const;
+
 function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
   const { durationMs = 3_000, faults = {}, replicas = 3 } = options;
   const { batchCommandsMax, commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax } =
@@ -141,11 +148,10 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
   return {
     durationMs,
     replicas,
+    clients: 3,
     faultPhaseMs: 3_000,
     safetyOnly: false,
-    // The numbers are intensities, from 0 (off) to 3. `wrongClock` is off because it moves time by
-    // years, and a periodic timer would stall the run.
-    faults: faults === 'none' ? faults : { crash: 2, isolate: 3, wrongClock: 0, ...faults },
+    faults: faults === 'none' ? faults : { ...defaultFaults, ...faults },
     limits: {
       batchCommandsMax,
       commandBytesMax,
@@ -168,6 +174,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     // the restored replicas then differ, which exposes the bug.
     snapshots: (replica) => ({
       everySlots: 10 + 3 * replica,
+      keep: 2,
       retainSlots: 0,
       retainBytes: 0,
       followersOnly: false,

@@ -20,9 +20,11 @@ import type {
   ReplicaView,
   RestoredState,
 } from '@rsl/core/protocol';
+import { compareBallots, zeroBallot } from '@rsl/core/protocol';
 import { affectsVotes, InputBuffer } from './input-buffer.ts';
 
 type InstalledInput = Extract<Input, { readonly kind: 'snapshot-installed' }>;
+type Message = Extract<Input, { readonly kind: 'message' }>['message'];
 
 export interface AwaitingSnapshotContext {
   readonly self: ReplicaId;
@@ -37,6 +39,9 @@ export class AwaitingSnapshotProtocol implements Protocol {
   readonly #bufferedInputs: InputBuffer;
   readonly #inner: Protocol;
   #stage: 'new' | 'waiting' | 'installed' = 'new';
+  /** The highest ballot of a 1a so far, and how often it has risen. */
+  #latestBallot = zeroBallot;
+  #ballotCount = 0;
 
   constructor(context: AwaitingSnapshotContext) {
     this.#context = context;
@@ -78,7 +83,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
       case 'snapshot-installed':
         return this.#onInstalled(input, nowMs);
       case 'message':
-        return this.#inner.step(input, nowMs);
+        return this.#abstainsFrom(input.message) ? [] : this.#inner.step(input, nowMs);
       case 'propose':
         return [{ kind: 'reject', value: input.value, leader: undefined }];
       case 'read':
@@ -90,6 +95,21 @@ export class AwaitingSnapshotProtocol implements Protocol {
       default:
         return affectsVotes(input) ? this.#inner.step(input, nowMs) : [];
     }
+  }
+
+  /**
+   * Ignores the 1a messages of every second ballot. This replica's 1b reports its truncated slots
+   * as decided, so the leader must fetch them, but the lost snapshot may have been their only
+   * decided copy. A quorum without this replica recovers those slots from its votes instead. The
+   * remaining ballots are answered, because there may be no such quorum.
+   */
+  #abstainsFrom(message: Message): boolean {
+    if (message.kind !== '1a') return false;
+    if (compareBallots(message.ballot, this.#latestBallot) > 0) {
+      this.#latestBallot = message.ballot;
+      this.#ballotCount += 1;
+    }
+    return this.#ballotCount % 2 === 0;
   }
 
   /** Requests a snapshot that includes all slots before the log's first slot, and at least one. */
