@@ -140,7 +140,7 @@ test('the others recover a slot from their votes if its only snapshot is lost', 
   };
   await group.replica(1).propose(new Uint8Array(16));
   const { executedThrough } = group.replica(1).status();
-  await group.layer(1).save();
+  await group.layer(1).saveNow();
   await until('truncation', () => group.replica(1).status().firstSlot > executedThrough);
   await group.stop(1);
   corruptAll(group.snapshotDisk(1).snapshots, 1);

@@ -81,18 +81,27 @@ export class Disk {
     return inode;
   }
 
+  /** Like `find`, but throws ENOENT or ENOTDIR. */
+  lookUp(path: string, syscall: string): Inode {
+    const inode = this.find(path);
+    if (inode !== undefined) return inode;
+    this.parentOf(path, syscall);
+    throw systemError('ENOENT', syscall, path);
+  }
+
   /** Returns the directory that holds `path`, and the last component. Throws ENOENT or ENOTDIR. */
   parentOf(path: string, syscall: string): [Directory, string] {
     const slash = path.lastIndexOf('/');
-    const parent = this.find(path.slice(0, slash));
+    const parent = this.lookUp(path.slice(0, slash), syscall);
     if (parent instanceof Directory) return [parent, path.slice(slash + 1)];
-    throw systemError(parent === undefined ? 'ENOENT' : 'ENOTDIR', syscall, path);
+    throw systemError('ENOTDIR', syscall, path);
   }
 
   /** Gives `inode`, or a new one of that class, the name `path`. Throws EEXIST or ENOSPC. */
   link(path: string, syscall: string, inode: Inode | (new (number: number) => Inode)): Inode {
     const [parent, name] = this.parentOf(path, syscall);
     if (parent.entries.has(name)) throw systemError('EEXIST', syscall, path);
+    if (inode instanceof Directory && inode.linkCount > 0) throw systemError('EPERM', syscall, path);
     if (this.isCopyOnWrite && this.freeBytes === 0) throw systemError('ENOSPC', syscall, path);
     const linked = typeof inode === 'function' ? new inode(++this.#lastInodeNumber) : inode;
     parent.change([name, linked]);

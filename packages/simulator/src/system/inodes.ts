@@ -85,6 +85,15 @@ export class RegularFile extends Inode {
     this.#durableSize = this.size;
   }
 
+  /** Like a write with O_DSYNC: syncs the length and these pages, but no other data. */
+  syncRange(position: number, length: number): void {
+    for (const index of this.#durablePages.keys()) {
+      const isInRange = (index + 1) * pageBytes > position && index * pageBytes < position + length;
+      if (isInRange || !this.#pages.has(index)) this.#durablePages.delete(index);
+    }
+    this.#durableSize = this.size;
+  }
+
   /** Sectors reach the disk in any order, and independently of the file's length. */
   losePower(random: SeededRandom, keptPercent: number): void {
     for (const [index, durable] of this.#durablePages) {

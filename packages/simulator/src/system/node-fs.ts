@@ -27,13 +27,15 @@ export const isSimulatedFile = (target: unknown): boolean =>
     ? target >= firstDescriptor
     : typeof target === 'string' && (target === mountPoint || target.startsWith(`${mountPoint}/`));
 
-const { O_CREAT, O_EXCL, O_TRUNC } = constants;
+const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 const ext4Type = 0xef53;
 
 function parseFlags(flags: string | number): number {
   if (typeof flags === 'number') return flags;
   if (flags.includes('a')) throw new Error(`the simulated disk cannot open a file with '${flags}'`);
-  return flags.includes('w') ? O_CREAT | O_TRUNC | (flags.includes('x') ? O_EXCL : 0) : 0;
+  if (flags.includes('r')) return flags.includes('+') ? O_RDWR : O_RDONLY;
+  const access = flags.includes('+') ? O_RDWR : O_WRONLY;
+  return access | O_CREAT | O_TRUNC | (flags.includes('x') ? O_EXCL : 0);
 }
 
 function statsOf(inode: Inode, { bigint = false }: Options = {}) {
@@ -113,7 +115,7 @@ export const fileCalls = {
   mkdir(process: HostProcess, path: string, options: Options = {}): void {
     if (options.recursive === true) {
       if (process.host.disk.find(path) instanceof Directory) return;
-      fileCalls.mkdir(process, dirname(path), options);
+      if (!fileCalls.exists(process, dirname(path))) fileCalls.mkdir(process, dirname(path), options);
     }
     process.files.create(path, 'mkdir', Directory);
   },
@@ -123,7 +125,7 @@ export const fileCalls = {
     if (inode === undefined && options.force === true) return;
     if (inode instanceof Directory && options.recursive === true)
       for (const name of inode.entries.keys()) fileCalls.rm(process, `${path}/${name}`, options);
-    process.files.unlink(path);
+    process.files.unlink(path, inode instanceof Directory && options.recursive ? 'rmdir' : 'unlink');
   },
 
   readFile(process: HostProcess, target: Target, options?: Options | BufferEncoding) {

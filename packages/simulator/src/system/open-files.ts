@@ -5,7 +5,9 @@ import { systemError } from './errors.ts';
 import type { HostProcess } from './host.ts';
 import { Directory, type Inode, RegularFile } from './inodes.ts';
 
-const { O_CREAT, O_DSYNC, O_EXCL, O_TRUNC } = constants;
+const { O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants;
+
+const isWritable = (flags: number): boolean => (flags & (O_WRONLY | O_RDWR)) !== 0;
 
 /** Simulated file descriptors start here, far above any real one. */
 export const firstDescriptor = 2 ** 30;
@@ -35,9 +37,7 @@ export class OpenFiles {
   }
 
   lookUp(path: string, syscall: string): Inode {
-    const inode = this.#disk.find(path);
-    if (inode === undefined) throw systemError('ENOENT', syscall, path);
-    return inode;
+    return this.#disk.lookUp(path, syscall);
   }
 
   /** Reading a directory needs a descriptor, and can fail like opening a file. */
@@ -57,6 +57,7 @@ export class OpenFiles {
     const isCreated =
       (flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || this.#disk.find(path) === undefined);
     const inode = isCreated ? this.create(path, 'open', RegularFile) : this.lookUp(path, 'open');
+    if (inode instanceof Directory && isWritable(flags)) throw systemError('EISDIR', 'open', path);
     if ((flags & O_TRUNC) !== 0 && inode instanceof RegularFile) inode.truncate(0);
     inode.openCount += 1;
     this.#open.set(this.#nextDescriptor, { inode, path, flags, offset: 0 });
@@ -91,7 +92,7 @@ export class OpenFiles {
     const isSynced = (open.flags & O_DSYNC) !== 0;
     if (!isSynced) this.#access('write', 'write', open.path);
     file.write(bytes.subarray(0, length), start);
-    if (isSynced) this.#sync(open, 'write');
+    if (isSynced) this.#sync(open, 'write', () => file.syncRange(start, length));
     if (position === undefined) open.offset += length;
     this.#disk.hooks.onWritten(file, open.path, start, length);
     return length;
@@ -114,37 +115,40 @@ export class OpenFiles {
 
   rename(from: string, to: string): void {
     this.#access('entry', 'rename', from);
-    const inode = this.lookUp(from, 'rename');
     const [source, oldName] = this.#disk.parentOf(from, 'rename');
     const [target, newName] = this.#disk.parentOf(to, 'rename');
+    const inode = this.lookUp(from, 'rename');
+    const replaced = target.entries.get(newName);
+    if (replaced === inode) return;
+    const code = to.startsWith(`${from}/`) ? 'EINVAL' : from.startsWith(`${to}/`) ? 'ENOTEMPTY' : '';
+    if (code !== '') throw systemError(code, 'rename', from);
+    if (replaced !== undefined) checkRemovable(replaced, inode instanceof Directory, 'rename', to);
     this.#disk.hooks.beforeUnlink(from, to);
     if (source === target) return source.change([oldName, undefined], [newName, inode]);
     target.change([newName, inode]);
     source.change([oldName, undefined]);
   }
 
-  unlink(path: string): void {
-    this.#access('entry', 'unlink', path);
-    const inode = this.lookUp(path, 'unlink');
-    if (inode instanceof Directory && inode.entries.size > 0)
-      throw systemError('ENOTEMPTY', 'unlink', path);
+  unlink(path: string, syscall: 'unlink' | 'rmdir' = 'unlink'): void {
+    this.#access('entry', syscall, path);
+    checkRemovable(this.lookUp(path, syscall), syscall === 'rmdir', syscall, path);
     const [parent, name] = this.#disk.parentOf(path, 'unlink');
     this.#disk.hooks.beforeUnlink(path, undefined);
     parent.change([name, undefined]);
   }
 
   /** As on Linux, a failed sync discards what it could not write, so a retry cannot save it. */
-  #sync({ inode, path }: OpenFile, syscall: string): void {
+  #sync({ inode, path }: OpenFile, syscall: string, makeDurable = () => inode.sync()): void {
     const process = this.#process;
     try {
       this.#access('sync', syscall, path);
     } catch (error) {
       // SIGKILL does not interrupt a sync. After a power loss, nothing is left to sync.
-      if (process.isKilled) inode.sync();
+      if (process.isKilled) makeDurable();
       else if (inode instanceof RegularFile) this.#disk.tear(inode);
       throw error;
     }
-    inode.sync();
+    makeDurable();
     if (!process.isOnOtherThread) process.pause(process.blockedMs + this.#disk.hooks.latencyMs());
   }
 
@@ -164,9 +168,19 @@ export class OpenFiles {
     return open;
   }
 
-  #getRegular(fd: number, syscall: string): [OpenFile, RegularFile] {
+  #getRegular(fd: number, syscall: 'read' | 'write' | 'ftruncate'): [OpenFile, RegularFile] {
     const open = this.#get(fd, syscall);
+    if (syscall === 'read' ? (open.flags & O_WRONLY) !== 0 : !isWritable(open.flags))
+      throw systemError(syscall === 'ftruncate' ? 'EINVAL' : 'EBADF', syscall, open.path);
     if (open.inode instanceof RegularFile) return [open, open.inode];
     throw systemError('EISDIR', syscall, open.path);
   }
+}
+
+/** Throws unless `inode` is of the expected kind and, if it is a directory, empty. */
+function checkRemovable(inode: Inode, isDirectory: boolean, syscall: string, path: string): void {
+  if (inode instanceof Directory !== isDirectory)
+    throw systemError(isDirectory ? 'ENOTDIR' : 'EISDIR', syscall, path);
+  if (inode instanceof Directory && inode.entries.size > 0)
+    throw systemError('ENOTEMPTY', syscall, path);
 }

@@ -145,9 +145,9 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     this.#isReadScheduled = false;
     if (end?.isReadable !== true || (onread ? this.isPaused() : !this.#wantsData)) return;
     const isSplit = splitReadPercent > 0 && random.chance(splitReadPercent);
-    const bytes = end.read(
-      isSplit ? 1 + random.nextInt(random.pick([8, 64, 4_096])) : readBytesMax,
-    );
+    const bufferBytes = (onread?.buffer as Uint8Array | undefined)?.length ?? readBytesMax;
+    const bytesMax = isSplit ? 1 + random.nextInt(random.pick([8, 64, 4_096])) : Infinity;
+    const bytes = end.read(Math.min(bytesMax, bufferBytes));
     if (bytes === null) {
       this.push(null);
       this.read(0);
@@ -156,7 +156,7 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     } else {
       const buffer = onread.buffer as Uint8Array;
       buffer.set(bytes);
-      onread.callback(bytes.length, buffer);
+      if (!onread.callback(bytes.length, buffer)) this.pause();
     }
     this.onReadable();
   };
