@@ -7,7 +7,7 @@ import { RslError } from '@rsl/core';
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
-import { largeCommandBytesMax } from './faults/upgrade-faults.ts';
+import { largeCommandBytesMax } from './operator/upgrades.ts';
 import { commandIdBytes } from './recording-state-machine.ts';
 import { proposeBurst, randomBurst } from './resources/bursts.ts';
 import { encodeInstruction } from './sim-machine.ts';
@@ -76,6 +76,8 @@ const makeOrdinaryCall: Workload = async (turn) => {
   else if (roll < 64)
     await turn.propose(randomCommand(turn), { timeoutMs: 1 + random.nextInt(300) });
   else if (roll < 67) await proposeAndAbort(turn);
+  else if (roll < 69)
+    await turn.propose(encodeInstruction({ kind: 'timer', afterMs: random.nextInt(500) }));
   else if (roll < 99) await turn.proposeMany(randomCommands(turn, 1 + random.nextInt(4)));
   else await turn.proposeMany(randomCommands(turn, 20 + random.nextInt(60)));
 };

@@ -14,8 +14,9 @@ import type { SimNetwork } from './system/network.ts';
 export interface ExternalClientsOptions {
   readonly network: SimNetwork;
   /** The members plus the spare nodes that may join later. Clients know all their addresses. */
-  readonly allProcesses: readonly SimProcess[];
-  readonly checkers: CheckerSet;
+  readonly allProcesses: () => readonly SimProcess[];
+  /** Returns the checkers of the group that is in service. */
+  readonly checkers: () => CheckerSet;
   readonly random: SeededRandom;
   /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
@@ -36,6 +37,8 @@ const unknownReplica = 0;
 export class ExternalClients {
   readonly #options: ExternalClientsOptions;
   readonly #acknowledgedCounts = new Map<number, number>();
+  /** The addresses that the clients were given. */
+  #addresses: readonly string[] = [];
   /** While true, clients make no new calls, but still keep their sessions alive. */
   isPaused = false;
   /** Reduces the load: a client makes each scheduled call with probability 1 / `loadDivisor`. */
@@ -50,26 +53,38 @@ export class ExternalClients {
     const random = this.#options.random.fork(`client ${index}`);
     const process = new Host(network, `10.1.0.${index + 1}`, random.fork('host')).spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
-    const loop = (client: Client): void => {
-      if (shouldClientAct(this, random))
-        this.#makeRandomCall(index, client, random).catch(onFailure);
-      process.schedule(5 + random.nextInt(pauseMsMax), () => loop(client));
-    };
-    this.#acknowledgedCounts.set(index, 0);
-    process.defer(() => {
-      const { client } = connect({
+    const connectTo = (addresses: readonly string[]): Client =>
+      connect({
         group: groupName,
         logger: silentLogger,
-        addresses: allProcesses.map(({ address }) => address),
+        addresses,
         // Keep-alives must be rare enough for the group to go idle between them.
         sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
         ...(isSoak ? { timings: withInternalOptions({ tickMs: 100 }) } : {}),
         limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
         clock: process,
         random,
-      });
-      loop(client);
-    });
+      }).client;
+    let connected: { readonly addresses: readonly string[]; readonly client: Client } | undefined;
+    const loop = (): void => {
+      const addresses = this.#addresses;
+      if (connected?.addresses !== addresses) {
+        connected?.client.close().catch(onFailure);
+        connected = { addresses, client: connectTo(addresses) };
+      }
+      if (shouldClientAct(this, random))
+        this.#makeRandomCall(index, connected.client, random).catch(onFailure);
+      process.schedule(5 + random.nextInt(pauseMsMax), loop);
+    };
+    this.#addresses = allProcesses().map(({ address }) => address);
+    this.#acknowledgedCounts.set(index, 0);
+    process.defer(loop);
+  }
+
+  /** Restarts the clients with the current addresses, but only if they know no member's address. */
+  correctAddresses(members: readonly SimProcess[]): void {
+    if (members.some(({ address }) => this.#addresses.includes(address))) return;
+    this.#addresses = this.#options.allProcesses().map(({ address }) => address);
   }
 
   get acknowledgedCounts(): readonly number[] {
@@ -77,7 +92,8 @@ export class ExternalClients {
   }
 
   async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
-    const { checkers, network } = this.#options;
+    const { network } = this.#options;
+    const checkers = this.#options.checkers();
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
     const isQuery = random.chance(queryPercent);
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
@@ -96,12 +112,14 @@ export class ExternalClients {
    * with the slot of its last executed batch.
    */
   async #query(client: Client, timeoutMs: number): Promise<void> {
-    const { reads } = this.#options.checkers;
+    const checkers = this.#options.checkers();
+    const { reads } = checkers;
     const { highestAcknowledgedSlot } = reads;
     const slot = await client.query({ name: 'slot' }, { timeoutMs }).catch(ignoreRslError);
-    if (slot === undefined) return;
+    // A restored group may lack what its predecessor had acknowledged.
+    if (slot === undefined || checkers !== this.#options.checkers()) return;
     const executedThrough = Number(slot); // The replica has executed at least this slot.
-    this.#options.checkers.runGuarded(() =>
+    checkers.runGuarded(() =>
       reads.onRead(unknownReplica, highestAcknowledgedSlot, Number(slot), executedThrough),
     );
   }
@@ -113,17 +131,17 @@ export class ExternalClients {
     random: SeededRandom,
   ): Promise<void> {
     const { nextCommandId, checkers } = this.#options;
-    const { outcomes, reads } = checkers;
     const commandId = nextCommandId();
     const command = withCommandId(commandId, Buffer.alloc(random.nextInt(24), commandId));
     try {
       await client.propose(remoteCallOf(command), { timeoutMs });
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
-      return checkers.runGuarded(() => outcomes.onError(commandId, error));
+      return checkers().runGuarded(() => checkers().outcomes.onError(commandId, error));
     }
     this.#acknowledgedCounts.set(index, (this.#acknowledgedCounts.get(index) ?? 0) + 1);
-    checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));
+    const { outcomes, reads } = checkers();
+    checkers().runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));
   }
 }
 

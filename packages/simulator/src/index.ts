@@ -31,7 +31,7 @@ export {
 export type { ClockConfig } from './random-config.ts';
 export type { ResourceOptions } from './resources/resource-plan.ts';
 export { Simulation, type SimulationOptions } from './simulation.ts';
-export type { SimulationReport } from './simulation-report.ts';
+export type { OperatorStep, SimulationReport } from './simulation-report.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
 export type {
   GeneratedCall,

@@ -12,13 +12,13 @@ export interface LocalClientsOptions {
   readonly processes: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly workload: Workload;
+  readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
 
 export class LocalClients {
   readonly #options: LocalClientsOptions;
   readonly #sessions: SimSession[] = [];
-  #lastCommandId = 0;
   /** While true, no client starts a new turn. */
   isPaused = false;
   /** Reduces the load: a client takes each scheduled turn with probability 1 / `loadDivisor`. */
@@ -27,8 +27,6 @@ export class LocalClients {
   constructor(options: LocalClientsOptions) {
     this.#options = options;
   }
-
-  readonly nextCommandId = (): number => (this.#lastCommandId += 1);
 
   /** The number of session commands that succeeded after more than one attempt. */
   get retriedCount(): number {
@@ -66,8 +64,8 @@ export class LocalClients {
     session: SimSession,
     workload = this.#options.workload,
   ): Promise<void> {
-    const { world, checkers } = this.#options;
-    const shared = { world, checkers, nextCommandId: this.nextCommandId };
+    const { world, checkers, nextCommandId } = this.#options;
+    const shared = { world, checkers, nextCommandId };
     const turn = new ClientTurn({ ...shared, client, random, process, session });
     return workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }

@@ -1,8 +1,8 @@
 /**
  * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
  * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
- * an *instruction*, which makes the command throw, require a version, or behave differently on some
- * replicas.
+ * an *instruction*, which makes the command throw, require a version, set a timer, or behave
+ * differently on some replicas.
  */
 import type { Batch, BatchResults, ReplicaId, Slot, StateMachine } from '@rsl/core';
 import {
@@ -19,6 +19,8 @@ export type Instruction =
   /** Throws an exception, or cannot be decoded, on every replica. */
   | { readonly kind: 'throw' | 'undecodable' }
   | { readonly kind: 'version'; readonly version: number }
+  /** Sets a timer, which is due `afterMs` after the command's replicated time. */
+  | { readonly kind: 'timer'; readonly afterMs: number }
   /** Produces a wrong result or error on each replica in `victims`. `origin` is the proposer. */
   | {
       readonly kind: 'other-result' | 'other-error';
@@ -56,6 +58,7 @@ function readInstruction(
 }
 
 const codec = new MachineCodec(new ClassTable());
+const timersMax = 8;
 const emptyBytes = new Uint8Array(0);
 
 const discardedResults: BatchResults = { isWanted: () => false, push() {}, recordError() {} };
@@ -71,6 +74,8 @@ export class SimMachine implements StateMachine {
   readonly version: number;
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
+  /** The replicated times at which the pending timers are due. */
+  #timersMs: readonly number[] = [];
   deviation: Deviation | undefined;
 
   constructor(options: SimMachineOptions) {
@@ -92,6 +97,7 @@ export class SimMachine implements StateMachine {
         return `a command of version ${required} executed at version ${batch.version}`;
       });
     }
+    this.#timersMs = this.#timersMs.filter((dueMs) => dueMs > batch.timeMs);
     this.#digest.execute(batch, discardedResults);
     for (let i = 0; i < batch.count; i += 1) this.#executeCommand(batch, i, results);
   }
@@ -101,6 +107,8 @@ export class SimMachine implements StateMachine {
     const instruction = readInstruction(batch.bytes, batch.start(offset), batch.end(offset));
     if (instruction?.kind === 'undecodable')
       return pushDecodeError(new SyntaxError('an undecodable command'), codec, results);
+    if (instruction?.kind === 'timer')
+      this.#timersMs = [...this.#timersMs, batch.timeMs + instruction.afterMs].slice(-timersMax);
     const isWanted = results.isWanted(offset);
     let result = `${slot}.${offset}`;
     try {
@@ -133,6 +141,14 @@ export class SimMachine implements StateMachine {
     this.#options.onDeviation(deviation);
   }
 
+  wakeAtMs(): number | undefined {
+    return this.#timersMs.length === 0 ? undefined : Math.min(...this.#timersMs);
+  }
+
+  timeReset(): void {
+    this.#timersMs = [];
+  }
+
   query(): Uint8Array {
     return codec.encodeResult(resultKinds.value, this.#digest.slot);
   }
@@ -140,7 +156,8 @@ export class SimMachine implements StateMachine {
   /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */
   *save(version: number): Iterable<Uint8Array> {
     const { digest, slot } = this.#digest;
-    yield Buffer.from(JSON.stringify({ version, slot, digest, deviation: this.deviation }));
+    const state = { version, slot, digest, timersMs: this.#timersMs, deviation: this.deviation };
+    yield Buffer.from(JSON.stringify(state));
   }
 
   async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
@@ -153,6 +170,7 @@ export class SimMachine implements StateMachine {
     });
     this.#digest.slot = saved.slot;
     this.#digest.digest = saved.digest;
+    this.#timersMs = saved.timersMs;
     this.deviation = saved.deviation;
   }
 }
@@ -161,6 +179,7 @@ interface SavedState {
   readonly version: number;
   readonly slot: Slot;
   readonly digest: number;
+  readonly timersMs: readonly number[];
   readonly deviation?: Deviation;
 }
 

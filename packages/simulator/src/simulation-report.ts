@@ -2,6 +2,24 @@
 import type { SnapshotCounts } from './checkers/snapshots.ts';
 import type { DivergenceCounts } from './faults/divergence-faults.ts';
 
+/** A step that the simulated operator has completed. See docs/guide/simulation.md. */
+export type OperatorStep =
+  | 'creations'
+  | 'creationsRepeated'
+  | 'creationsStartedOver'
+  | 'creationsByMistake'
+  | 'creationsOnEmptyNodes'
+  | 'wipesDuringCreation'
+  | 'growths'
+  | 'changesRepeated'
+  | 'renewals'
+  | 'listsCorrected'
+  | 'rollingRestarts'
+  | 'duplicateStartsRefused'
+  | 'movesByRestart'
+  | 'movesOfSeveral'
+  | 'movesByHand';
+
 /** Statistics of a simulation that passed. */
 export interface SimulationReport {
   readonly seed: number;
@@ -47,6 +65,8 @@ export interface SimulationReport {
    */
   readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
   readonly faults: Readonly<Record<string, number>>;
+  /** How often the operator completed each step. Omits the steps that it never completed. */
+  readonly operator: Readonly<Partial<Record<OperatorStep, number>>>;
   /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
   readonly snapshots: SnapshotCounts;
   /** A hash of every frame, execution and fault. Identical on every machine and build. */

@@ -89,6 +89,7 @@ export class CheckerSet {
     if (record.kind === 'vote') this.decisions.checkIsVoter(id, store, record.vote.ballot);
     if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
+    if (record.kind === 'configuration') this.decisions.onGroupStored(id, store);
     if (isNewConfiguration) this.onNewConfiguration(process);
   }
 }

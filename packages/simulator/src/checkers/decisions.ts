@@ -48,9 +48,20 @@ export class DecisionChecker {
   /** Stops in the latest configuration that have at least one vote. */
   #votedStops: { readonly slot: Slot; readonly value: Value }[] = [];
 
+  /** The initial members that have ever stored a configuration. */
+  readonly foundersWithGroup = new Set<number>();
+
   /** Every configuration that is durable on some replica, oldest first. */
   get configurations(): readonly Membership[] {
     return [...this.#memberships.values()];
+  }
+
+  /** Allows a different group after all disks were emptied, provided that nothing was decided. */
+  forgetUnusedGroup(): void {
+    check(this.#decisions.size === 0, () => 'no node has the group, although it decided slots');
+    for (const map of [this.#memberships, this.#quorums, this.#attempts, this.#promised])
+      map.clear();
+    this.foundersWithGroup.clear();
   }
 
   /** The quorum of the configuration that decides `slot`, as far as it is known. */
@@ -124,6 +135,10 @@ export class DecisionChecker {
   /** Configurations must be numbered in order, follow a decided slot, and match on all replicas. */
   #onConfiguration(member: number, membership: Membership): void {
     const { firstSlot, number } = membership;
+    const { group } = this.#memberships.get(1) ?? membership;
+    check(membership.group === group, () => {
+      return `replica ${member} is in a second group, ${membership.group}, besides ${group}`;
+    });
     const existing = this.#memberships.get(number);
     const isSame =
       existing === undefined || canonicalFormOf(existing) === canonicalFormOf(membership);
@@ -136,6 +151,12 @@ export class DecisionChecker {
     this.#memberships.set(number, membership);
     this.#quorums.set(number, new Quorum(membership));
     this.#votedStops = [];
+  }
+
+  /** Call after a replica has stored a configuration. `store` is the ID of its log. */
+  onGroupStored(id: number, store: string | undefined): void {
+    const initial = this.#memberships.get(1);
+    if (initial && memberOf(initial, id, store ?? '')) this.foundersWithGroup.add(id);
   }
 
   /** A snapshot of `slot` must contain the configuration that is in effect at `slot + 1`. */

@@ -60,6 +60,11 @@ export const faultKinds = {
   electionTimeoutChange: "a replica's election timeout changes",
   stuckSlot: '2a or 2b messages are lost for a while, but heartbeats still arrive',
   bandwidthDrop: 'a replica sends or receives up to 128 times more slowly for a while',
+  repeatedCreation: 'createGroup is called on several nodes at once, and later again by mistake',
+  groupGrowth: 'the group is created with one member, and the others are added',
+  rollingRestart: 'the members restart one after the other',
+  duplicateStart: 'a node that is running is started again on the same directory',
+  addressChange: 'one, several or all members move to other addresses',
 } as const;
 
 /** The name of a kind of fault. */
@@ -114,6 +119,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     'limitsChange',
     'forgery',
     'bandwidthDrop',
+    'groupGrowth',
     ...builtInMachineKinds,
   );
   const hasFrequentEvents = kinds.some(

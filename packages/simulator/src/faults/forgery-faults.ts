@@ -70,7 +70,7 @@ export class ForgeryFaults {
     const membership = this.#configurations().at(-1);
     // Do not attack a replica that was started without a list of peers. By design, such a replica
     // trusts the first group that contacts it.
-    if (!membership || !process.replica || Object.keys(process.peers).length === 0) return;
+    if (!membership || !process.replica || Object.keys(process.startedPeers).length === 0) return;
     const removed = this.#removedMembers(process, membership);
     const attacker = this.#random.pick([stranger, ...removed]);
     this.#context.recordFault('forgery', process.id);

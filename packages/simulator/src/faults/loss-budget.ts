@@ -26,6 +26,7 @@ export class LossBudget {
   readonly #lostStores = new Set<string>();
   readonly #wiped = new Set<ReplicaId>();
   #isEnabled = false;
+  #prohibitions = 0;
   #oldestNeededConfiguration = 0;
   #lastLossMs = -Infinity;
   #pendingChange = { untilMs: -Infinity, configurationCount: 0 };
@@ -34,9 +35,19 @@ export class LossBudget {
     this.#options = options;
   }
 
-  /** Starts allowing losses. Call it after bootstrap, which cannot tolerate any loss. */
+  /** Starts allowing losses. Call it once the group exists. */
   enable(): void {
     this.#isEnabled = true;
+  }
+
+  /** Forbids all losses until the returned function is called. */
+  forbidLosses(): () => void {
+    this.#prohibitions += 1;
+    return () => void (this.#prohibitions -= 1);
+  }
+
+  get areLossesForbidden(): boolean {
+    return !this.#isEnabled || this.#prohibitions > 0;
   }
 
   /**
@@ -88,7 +99,7 @@ export class LossBudget {
 
   /** Returns true if a fault may destroy data on this replica now. */
   mayLoseData(id: ReplicaId): boolean {
-    if (!this.#isEnabled || this.#isChanging) return false;
+    if (this.areLossesForbidden || this.#isChanging) return false;
     // A wiped replica may become a voter again at any time, so its new store must stay intact.
     if (this.isWiped(id) && !this.#options.allowsMajorityLoss) return false;
     const key = this.#currentKeyOf(id);

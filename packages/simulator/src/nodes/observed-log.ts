@@ -78,6 +78,11 @@ export class ObservedLog {
     return this.#contents.decidedThrough;
   }
 
+  /** The number of the latest configuration in the log, or 0 if it has none. */
+  get configuration(): number {
+    return this.#contents.configuration;
+  }
+
   get leaseMs(): number {
     return this.#contents.leaseMs;
   }
@@ -202,8 +207,8 @@ export class ObservedLog {
     this.#contents = recovered;
     this.firstSlot = info.firstSlot;
     this.position = info.position;
-    if (!isNewStore) for (const record of survivors) on.persisted(record);
     this.store = info.store;
+    if (!isNewStore) for (const record of survivors) on.persisted(record);
     return info;
   }
 

@@ -84,13 +84,20 @@ export class SimProcess {
   readonly options: SimProcessOptions;
   /** The limits with which the process was last started. */
   limits: Limits;
-  // The next start uses the following five settings.
+  // The next start uses the following six settings.
   nextLimits: Limits;
   nextVersion = 1;
   electionOptions: ElectionOptions = {};
   address: string;
+  /** If set, `members` lists this address for the node, which listens on `address` all the same. */
+  outdatedAddress: string | undefined;
   /** The other entries of the `members` option. */
   peers: MemberAddresses;
+  /** The `peers` with which the process was last started. */
+  startedPeers: MemberAddresses = {};
+  /** While true, `start` does nothing, as for a service that an operator has stopped. */
+  isDisabled = false;
+  isClosing = false;
   /** Undefined unless the node has finished starting and is still running. */
   node: RslNode<StateMachine> | undefined;
   /** The state machine created by the latest start. */
@@ -152,7 +159,10 @@ export class SimProcess {
   /** Starts or restarts the process on its current disk. */
   start(): void {
     const { on } = this.options;
+    if (this.isDisabled) return;
     const running = this.host.spawn();
+    this.startedPeers = this.peers;
+    this.isClosing = false;
     this.#running = running;
     this.limits = this.nextLimits;
     this.startCount += 1;
@@ -188,7 +198,8 @@ export class SimProcess {
       ...this.electionOptions,
       id: this.id,
       group: groupName,
-      members: { ...this.peers, [this.id]: this.address },
+      members: { ...this.startedPeers, [this.id]: this.outdatedAddress ?? this.address },
+      ...(this.outdatedAddress === undefined ? {} : { listen: this.address }),
       dataDir,
       limits: withInternalOptions(this.limits),
       clock: running,
@@ -258,6 +269,7 @@ export class SimProcess {
   /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
   async close({ transfer = false }: CloseOptions = {}): Promise<void> {
     const running = this.#running;
+    this.isClosing ||= this.node !== undefined;
     await this.call((node) => node.close({ transfer }));
     if (running !== this.#running) return;
     const leaked = this.openPaths;

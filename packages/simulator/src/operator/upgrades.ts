@@ -1,14 +1,16 @@
 /**
  * Restarts one replica, or all replicas in turn, with a different application version or size
- * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE, as an operator would.
+ * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE.
  */
 import type { Limits } from '@rsl/core';
 import { frameOverheadBytes } from '../resources/frame-overhead.ts';
+import type { ResourcePlan } from '../resources/resource-plan.ts';
 import { Quorum } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { SimProcess } from '../nodes/process.ts';
-import type { FaultContext, RunUntil } from './fault-context.ts';
+import type { FaultContext, RunUntil } from '../faults/fault-context.ts';
+import type { OperatorContext } from './operator-context.ts';
 
 const KiB = 1024;
 export const largeCommandBytesMax = 128 * KiB;
@@ -24,14 +26,16 @@ function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
   return { ...limits, ...queueLimits, batchBytesMax, commandBytesMax, frameBytesMax };
 }
 
-export class UpgradeFaults {
+export class Upgrades {
   readonly #context: FaultContext;
   readonly #checkers: CheckerSet;
+  readonly #resources: ResourcePlan;
   readonly #random: SeededRandom;
   /** The number of times that a replica stopped with RSL_INCOMPATIBLE for a valid reason. */
   incompatibleStops = 0;
 
-  constructor(context: FaultContext, checkers: CheckerSet) {
+  constructor({ checkers, faults: context, plan }: OperatorContext) {
+    this.#resources = plan.resources;
     this.#context = context;
     this.#checkers = checkers;
     this.#random = context.random.fork('upgrades');
@@ -44,6 +48,11 @@ export class UpgradeFaults {
   tick(): void {
     const context = this.#context;
     const random = this.#random;
+    // The replica must then read a log that it wrote under different extreme limits.
+    if (this.#resources.boundaryLimits && random.chance(1)) {
+      const process = random.pick(context.processes);
+      process.nextLimits = { ...process.nextLimits, ...this.#resources.pickLimits(random) };
+    }
     if (context.shouldInject('versionChange', random)) {
       // Pick a version relative to the group's: -1 is an incompatible downgrade, 0 undoes an
       // upgrade that the group has not adopted yet, and 1 is an upgrade.
@@ -100,6 +109,8 @@ export class UpgradeFaults {
   ): void {
     const context = this.#context;
     const victims = this.#random.chance(50) ? [context.pickVictim()] : [...context.processes];
+    // Sometimes abandon a rolling change halfway.
+    if (this.#random.chance(20)) victims.splice(1 + this.#random.nextInt(victims.length));
     const gapMs = this.#random.pick([0, 200, 800]);
     for (const [i, victim] of victims.entries()) {
       context.world.schedule(i * gapMs, () => {

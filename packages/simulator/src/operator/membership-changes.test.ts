@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { type Member, type Membership, RetiredError } from '@rsl/core';
 import { SeededRandom } from '@rsl/testing';
 import type { SimProcess } from '../nodes/process.ts';
-import type { FaultContext } from './fault-context.ts';
-import { MembershipFaults } from './membership-faults.ts';
+import { MembershipChanges } from './membership-changes.ts';
+import { OperatorContext, type OperatorOptions } from './operator-context.ts';
 
 /** Retires replica 2 citing configuration `number`. Returns [is accepted, is still active]. */
 function retire(number: number, ...memberSets: number[][]): [boolean, boolean] {
@@ -12,18 +12,16 @@ function retire(number: number, ...memberSets: number[][]): [boolean, boolean] {
   const configurations = memberSets.map((ids, i): Membership => {
     return { group: 'g', number: i + 1, firstSlot: i + 1, members: ids.map(member), previous: [] };
   });
-  const process = { id: 2, disk: { store: '2' } } as SimProcess;
+  const process = { id: 2, log: { store: '2' } } as SimProcess;
   const activeProcesses = [process];
-  const faults = new MembershipFaults({
-    faultContext: { random: new SeededRandom(1) } as FaultContext,
-    activeProcesses,
-    allProcesses: [process],
-    configurations: () => configurations,
-    addressOf: member,
-    onDiskReplaced: () => {},
-  });
+  const options = {
+    faults: { random: new SeededRandom(1) },
+    checkers: { decisions: { configurations } },
+    processes: activeProcesses,
+  };
+  const changes = new MembershipChanges(new OperatorContext(options as unknown as OperatorOptions));
   return [
-    faults.handleRetirement(process, new RetiredError(number, [])),
+    changes.handleRetirement(process, new RetiredError(number, [])),
     activeProcesses.includes(process),
   ];
 }

@@ -1,0 +1,265 @@
+/**
+ * One simulated group: its hosts and processes, and the checkers, faults, operator and in-process
+ * clients that belong to it. A run has a second group if the operator restores or recovers the
+ * first.
+ */
+import type { RetiredError, RslError, StateMachine } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
+import type { Lane } from '@rsl/core/protocol';
+import type { SeededRandom } from '@rsl/testing';
+import { checkBounds } from './checkers/bounds.ts';
+import { CheckFailedError } from './checkers/check.ts';
+import { CheckerSet } from './checkers/checker-set.ts';
+import type { Workload } from './client-turn.ts';
+import { createDigestWorkload } from './digest-workload.ts';
+import { FaultContext, faultIntervalMs } from './faults/fault-context.ts';
+import { FaultSet } from './faults/fault-set.ts';
+import { admitFrame } from './faults/frame-faults.ts';
+import { LossBudget } from './faults/loss-budget.ts';
+import { LocalClients } from './local-clients.ts';
+import { SimProcess, type SimProcessEvents } from './nodes/process.ts';
+import { nameOf, unusedIpOf } from './operator/address-changes.ts';
+import { Operator } from './operator/operator.ts';
+import { randomStorageOptions } from './random-config.ts';
+import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
+import type { SimulationPlan } from './simulation-plan.ts';
+import { Host } from './system/host.ts';
+import type { SimNetwork } from './system/network.ts';
+import type { Timeline } from './timeline.ts';
+import type { Trace } from './trace.ts';
+
+/** What the groups of a run share. */
+export interface Environment {
+  readonly plan: SimulationPlan;
+  readonly network: SimNetwork;
+  readonly timeline: Timeline;
+  readonly trace: Trace;
+  readonly nextCommandId: () => number;
+}
+
+export class SimGroup {
+  readonly environment: Environment;
+  readonly #random: SeededRandom;
+  /** The processes, except for unused spares. The list changes with the membership. */
+  readonly processes: SimProcess[];
+  readonly allProcesses: readonly SimProcess[];
+  readonly checkers: CheckerSet;
+  readonly faults: FaultSet;
+  readonly operator: Operator;
+  readonly clients: LocalClients;
+  #isRunning = true;
+
+  constructor(environment: Environment, random: SeededRandom) {
+    const { network, nextCommandId, plan, timeline, trace } = environment;
+    const { clocks, faultProfile, options, replicas } = plan;
+    const { world } = network;
+    this.environment = environment;
+    this.#random = random;
+    const checkers = (this.checkers = new CheckerSet(timeline.fail));
+    const length = replicas + (options.spares ?? 4);
+    const allProcesses = Array.from({ length }, (_, i) => this.#createProcess(i + 1));
+    this.allProcesses = allProcesses;
+    const processes = (this.processes = allProcesses.slice(0, replicas));
+    const context = new FaultContext({
+      world,
+      network,
+      random: random.fork('faults'),
+      faultProfile,
+      clocks,
+      lossBudget: this.#createLossBudget(),
+      processes,
+      allProcesses,
+      recordTrace: (line) => trace.record(line),
+    });
+    const workload = options.workload ?? this.#createWorkload();
+    const shared = { world, processes, checkers, onFailure: timeline.fail };
+    const clients = (this.clients = new LocalClients({ ...shared, workload, nextCommandId }));
+    const isMember = (process: SimProcess): boolean => this.operator.context.isMember(process);
+    this.faults = new FaultSet({ context, plan, timeline, checkers, clients, isMember });
+    this.operator = new Operator({ faults: context, plan, timeline, checkers, processes });
+  }
+
+  /** Starts the nodes, has the operator create the group, and starts the in-process clients. */
+  async create(): Promise<void> {
+    const { plan, timeline } = this.environment;
+    const { faults, operator } = this;
+    timeline.outstandingTransferMs = () => faults.bandwidth.outstandingTransferMs();
+    this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
+    this.#repeatEvery(10, () => faults.leaderChurn.tick());
+    this.#repeatEvery(500, () => this.#checkReplicas());
+    faults.context.isFaultPhase = this.#random.fork('forming').chance(50);
+    await operator.createGroup(() => faults.heal());
+    for (let client = 0; client < (plan.options.clients ?? 4); client += 1)
+      this.clients.start(client, this.#random.fork(`client ${client}`));
+  }
+
+  /** Stops the faults and the clients for good. Nodes that still run are still checked. */
+  abandon(): void {
+    this.#isRunning = false;
+    this.faults.heal();
+    this.clients.isPaused = true;
+  }
+
+  #repeatEvery(periodMs: number, run: () => void): void {
+    const { world } = this.environment.network;
+    const tick = (): void => {
+      if (!this.#isRunning) return;
+      this.checkers.runGuarded(run);
+      world.schedule(periodMs, tick);
+    };
+    world.schedule(periodMs, tick);
+  }
+
+  #injectFaults(): void {
+    if (!this.faults.context.isFaultPhase) return;
+    this.faults.tick();
+    this.operator.tick({ mayChangeMembers: !this.faults.divergence.hasStarted });
+  }
+
+  #checkReplicas(): void {
+    for (const process of this.processes) {
+      const { replica, limits, log, monotonicityChecker, transport } = process;
+      if (replica === undefined) continue;
+      const status = replica.status();
+      monotonicityChecker.onStatus(status, this.checkers.time);
+      const waitingBytes = log.pendingBytes;
+      const { longestQueueBytes } = transport;
+      this.checkers.snapshots.checkListed(process);
+      checkBounds({ status, limits, waitingBytes, longestQueueBytes });
+      this.operator.membership.onStatus(process, status);
+    }
+    this.operator.membership.reactivateMembers();
+  }
+
+  #createProcess(id: number): SimProcess {
+    const { network, plan } = this.environment;
+    const { clocks, isSoak, options, renewsLostStores, resources, timings, usesNames } = plan;
+    const { initialRates, lease } = clocks;
+    const random = this.#random.fork(`process ${id}`);
+    const storage = randomStorageOptions(this.#random.fork('storage'), id, isSoak);
+    const host = new Host(network, unusedIpOf(network), random, random.pick(initialRates));
+    network.ipsByName.set(nameOf(id), host.ip);
+    const process: SimProcess = new SimProcess({
+      id,
+      host,
+      address: `${usesNames ? nameOf(id) : host.ip}:7000`,
+      peers: {},
+      limits: resources.pickLimits(random),
+      logBounds: resources.logBounds,
+      node: {
+        log: storage.log,
+        snapshots: { ...storage.snapshots, ...options.snapshots?.(id) },
+        timings: withInternalOptions(timings),
+        renewsLostStores,
+        ...(lease === undefined ? {} : { lease }),
+      },
+      stateMachine: (version) => this.#createMachine(id, version),
+      on: this.#eventsOf(() => process),
+    });
+    this.checkers.snapshots.watch(process, (run) => this.checkers.runGuarded(run));
+    return process;
+  }
+
+  #eventsOf(self: () => SimProcess): SimProcessEvents {
+    const { checkers } = this;
+    const { timeline, trace } = this.environment;
+    return {
+      executed: (executed, commands) => {
+        const { id, stateMachine } = self();
+        trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
+        if (injectedDeviationOf(stateMachine)) this.faults.divergence.observe(self());
+        checkers.onExecuted(id, executed, commands);
+      },
+      persisted: (record) => {
+        checkers.onPersisted(self(), record);
+        this.operator.creation.onPersisted(self(), record);
+      },
+      truncating: (before) =>
+        checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),
+      sent: (to, lane, frame) => this.#onSent(self(), to, lane, frame),
+      admit: (from, frame) =>
+        !this.faults.election.shouldDropFrame(from, self().id, frame) &&
+        admitFrame(this.faults.context, from, self(), frame),
+      started: () => checkers.wastedBytes.onRestart(),
+      beforeEffect: (effect) => this.faults.process.beforeEffect(self(), effect),
+      stopped: (error) => this.#onStopped(self(), error),
+      exited: () => {
+        if (this.faults.divergence.stopped.has(self())) return;
+        this.faults.context.scheduleRestart(self(), 20 + this.#random.nextInt(1_000));
+      },
+      unexpectedError: (message) =>
+        timeline.fail(new CheckFailedError('safety', `replica ${self().id}: ${message}`)),
+      guard: (run) => checkers.runGuarded(run),
+    };
+  }
+
+  #createMachine(id: number, version: number): StateMachine {
+    const onDeviation = (deviation: Deviation): void =>
+      this.faults.divergence.onDeviation(id, deviation);
+    const { stateMachine } = this.environment.plan.options;
+    const machine = stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
+    this.checkers.versions.onStart(id, machine.version ?? 1);
+    return machine;
+  }
+
+  #createWorkload(): Workload {
+    const { faultProfile, resources } = this.environment.plan;
+    return createDigestWorkload({
+      faultProfile,
+      commandBytesMax: resources.sizes?.commandBytesMax,
+      isFaultPhase: () => this.faults.context.isFaultPhase,
+      groupVersion: () => this.checkers.versions.version,
+      onThrowingCommand: (id) => this.faults.context.recordFault('throwingCommand', id),
+    });
+  }
+
+  #createLossBudget(): LossBudget {
+    const { network, plan } = this.environment;
+    const { decisions } = this.checkers;
+    return new LossBudget({
+      storeOf: (id) => this.allProcesses[id - 1]?.log.store ?? '',
+      configurations: () => decisions.configurations,
+      possibleNextMembers: () => decisions.possibleNextMembers,
+      nowMs: () => network.world.nowMs,
+      allowsMajorityLoss: plan.safetyOnly,
+    });
+  }
+
+  /** Fails the simulation unless an injected fault or a removal explains why a replica stopped. */
+  #onStopped(process: SimProcess, error: unknown): void {
+    const { network, timeline, trace } = this.environment;
+    const { code } = error as { readonly code?: string };
+    trace.record(`stopped ${process.id} ${code} ${network.world.nowMs}`);
+    const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
+    if (retirement && this.operator.membership.handleRetirement(process, retirement)) return;
+    if (this.#handleExpectedStop(process, error as RslError)) {
+      if (!process.isUp) this.faults.dataLoss.handleFailedStart(process, error as RslError);
+      return;
+    }
+    const kind =
+      code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
+    const rootCause = error instanceof Error ? (error.cause ?? error) : error;
+    const stack = rootCause instanceof Error ? rootCause.stack : String(rootCause);
+    const message = `replica ${process.id} stopped: ${stack}`;
+    timeline.fail(new CheckFailedError(kind, message, { cause: error }));
+  }
+
+  #handleExpectedStop(process: SimProcess, error: RslError): boolean {
+    if (error.code === 'RSL_DIVERGED') return this.faults.divergence.handleStop(process);
+    if (error.code !== 'RSL_INCOMPATIBLE') return process.isExpected(error);
+    return this.operator.upgrades.handleIncompatible(process, error);
+  }
+
+  #onSent(sender: SimProcess, to: number, lane: Lane, frame: Uint8Array): void {
+    const { checkers, faults } = this;
+    const { network, trace } = this.environment;
+    trace.recordFrame(sender.id, to, network.world.nowMs, frame);
+    checkers.onFrame(sender, frame);
+    checkers.runGuarded(() => {
+      faults.forgery.onSend(sender.id, to, frame);
+      faults.election.checkFrame(sender, to, frame);
+      if (lane === 'bulk') checkers.wastedBytes.onFrame(sender.id, to, frame);
+    });
+    faults.process.afterSend(sender, frame);
+  }
+}
