@@ -198,7 +198,8 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    *
    * Waits until all of the members are up, for 60 s by default, and resolves with `bootstrapped`.
    * If the node finds that the group exists, it joins the group and resolves with
-   * `already-bootstrapped`. Rejects with:
+   * `already-bootstrapped`. Either way, a majority has stored the group by then, so the group
+   * survives the loss of any minority. Rejects with:
    *
    * - RSL_BOOTSTRAP_INCOMPLETE on timeout. The call may be repeated.
    * - RSL_ALREADY_BOOTSTRAPPED if this node was already in the group when it started, or if a

@@ -1,6 +1,12 @@
 /** Tests when a node's entry in `members`, or its `listen` option, replaces its stored address. */
-import { expect, test } from 'vitest';
-import { chooseOwnAddresses } from './own-address.ts';
+import { EventEmitter } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Replica, silentLogger } from '@rsl/core';
+import { chooseOwnAddresses, OwnAddressUpdater } from './own-address.ts';
 
 const at = (tcp: string, listen = tcp) => ({ listed: { tcp }, listen });
 const unlisted = (listen: string) => ({ listed: {}, listen });
@@ -22,4 +28,73 @@ test.each([
 ])('%s', (_, own, stored, last, expected) => {
   const history = { ...last, former: ['old:1', 'a:1'] };
   expect(chooseOwnAddresses(own, { tcp: stored }, history, [{ tcp: 'c:2' }])?.tcp).toBe(expected);
+});
+
+interface Start {
+  readonly listed: string;
+  readonly stored: string;
+  /** How the node learns of its membership. By default, it has it in its log. */
+  readonly joinsAs?: 'new member' | 'wiped member';
+  /** The stored address after catching up, if it differs. */
+  readonly latest?: string;
+  readonly hasQuorum?: boolean;
+}
+
+/** Starts a node once for each entry. Returns the addresses that the last start requests. */
+async function requestsAfter(...starts: Start[]): Promise<unknown[]> {
+  const dataDir = mkdtempSync(join(tmpdir(), 'rsl-own-address-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const requests: unknown[] = [];
+  for (const { listed, stored, joinsAs, latest = stored, hasQuorum = true } of starts) {
+    const store = joinsAs === 'wiped member' ? 'old' : 'own';
+    const member = { id: 1, store, addresses: { tcp: stored } };
+    const members = joinsAs === undefined ? [member] : [];
+    const stop = new AbortController();
+    const replica = Object.assign(new EventEmitter(), {
+      id: 1,
+      ended: stop.signal,
+      status: () => ({ members, store: 'own' }),
+      async barrier() {
+        if (!hasQuorum) await new Promise(() => {});
+        member.addresses = { tcp: latest };
+      },
+    });
+    const change = async (edit: unknown): Promise<never> => requests.push(edit) as never;
+    const listedMembers = [{ id: 1, addresses: { tcp: listed } }];
+    const options = { members: listedMembers, listen: undefined, dataDir, logger: silentLogger };
+    requests.length = 0;
+    new OwnAddressUpdater(replica as unknown as Replica, { change }, options).start();
+    members[0] = member;
+    replica.emit('configuration');
+    await setImmediate(); // Runs the promise callbacks, which are all that the updater waits for.
+    stop.abort();
+  }
+  return requests;
+}
+
+const moveTo = (tcp: string) => [{ move: [{ id: 1, addresses: { tcp } }] }];
+
+test('a member stores its new address even if address.json was never written', async () => {
+  expect(await requestsAfter({ listed: 'b:1', stored: 'a:1' })).toEqual(moveTo('b:1'));
+});
+
+test('a new member keeps the address that it was added with, also after a restart', async () => {
+  const start = { listed: 'a:1', stored: 'proxy:1' };
+  expect(await requestsAfter({ ...start, joinsAs: 'new member' })).toEqual([]);
+  expect(await requestsAfter({ ...start, joinsAs: 'new member' }, start)).toEqual([]);
+});
+
+test('a wiped member that restarts before it has stored its new address tries again', async () => {
+  const start = { listed: 'b:1', stored: 'a:1' };
+  const interrupted = { ...start, joinsAs: 'wiped member', hasQuorum: false } as const;
+  expect(await requestsAfter(interrupted, start)).toEqual(moveTo('b:1'));
+});
+
+test.each(['a:1', 'c:1'])('a move to %s overrides an interrupted earlier move', async (listed) => {
+  const requests = await requestsAfter(
+    { listed: 'a:1', stored: 'a:1' },
+    { listed: 'b:1', stored: 'a:1', hasQuorum: false },
+    { listed, stored: 'a:1', latest: 'b:1' },
+  );
+  expect(requests).toEqual(moveTo(listed));
 });

@@ -6,8 +6,9 @@
  * records its address options in `dataDir`, and acts only if they have changed since the previous
  * start.
  */
+import { once } from 'node:events';
 import fs from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
@@ -33,6 +34,11 @@ export interface AddressSettings {
 export interface AddressHistory extends AddressSettings {
   /** The peer addresses that `members` listed for this node at earlier starts. */
   readonly former: readonly string[];
+  /**
+   * True if the node stopped before it knew the stored address to be right. The settings then do
+   * not count as unchanged at the next start.
+   */
+  readonly isPending?: boolean;
 }
 
 /** True if the listed address is a deliberate change that should replace the stored address. */
@@ -44,7 +50,7 @@ function isDeliberateChange(
   const address = peerAddressOf(listed);
   const wasListed = history !== undefined && Object.keys(history.listed).length > 0;
   const isSameEntry = !wasListed || haveSameAddresses(history.listed, listed);
-  if (history !== undefined && isSameEntry && history.listen === listen) return false;
+  if (isSameEntry && history?.listen === listen && history.isPending !== true) return false;
   // Accept a listed address that the node listens on, or that the group already uses.
   if (listen === address || address === peerAddressOf(stored)) return true;
   // The node does not listen on the listed address, so it may be unreachable there. Treat that
@@ -98,20 +104,17 @@ export interface OwnAddressOptions {
   readonly logger: Logger;
 }
 
-type OwnReplica = Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>;
-
 export class OwnAddressUpdater {
-  readonly #replica: OwnReplica;
+  readonly #replica: Replica;
   readonly #configChange: Pick<ConfigChange, 'change'>;
   readonly #options: OwnAddressOptions;
   readonly #own: AddressSettings;
   readonly #file: string | undefined;
   #history: AddressHistory | undefined;
-  /** The content of the file, once `#writeHistory` has run. */
   #fileContent: string | undefined;
 
   constructor(
-    replica: OwnReplica,
+    replica: Replica,
     configChange: Pick<ConfigChange, 'change'>,
     options: OwnAddressOptions,
   ) {
@@ -126,26 +129,35 @@ export class OwnAddressUpdater {
   /** Checks this node's stored address in the background, and updates it if needed. */
   start(): void {
     this.#history = readHistory(this.#file);
-    const isFirstStart = this.#history === undefined;
-    if (isFirstStart) this.#writeHistory();
-    this.#run(isFirstStart).catch((err: unknown) => {
+    this.#fileContent = JSON.stringify(this.#history);
+    if (this.#history === undefined) this.#writePendingHistory();
+    this.#run().catch((err: unknown) => {
       if (this.#replica.ended.aborted) return;
       this.#options.logger.warn({ event: 'address', err }, 'failed to store the new address');
     });
   }
 
-  async #run(isFirstStart: boolean): Promise<void> {
-    while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
-    const { addresses: stored, store } = this.#member;
-    // At its first start, a new member keeps the address that `members.add` gave it. However, if
-    // the configuration has a different `store` ID, this is an existing member that has lost its
-    // data, and it may now be on another host.
-    const mayHaveMoved = !isFirstStart || store !== this.#replica.status().store;
-    if (mayHaveMoved && this.#file !== undefined) {
-      const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);
+  async #run(): Promise<void> {
+    const replica = this.#replica;
+    const wasMember = this.#member !== undefined;
+    while (this.#member === undefined)
+      await once(replica, 'configuration', { signal: replica.ended });
+    // A new member keeps the address that `members.add` gave it. However, if the configuration has
+    // a different `store` ID, this is an existing member that has lost its data, and it may now be
+    // on another host.
+    const isNewMember = !wasMember && this.#member.store === replica.status().store;
+    const history = isNewMember
+      ? { ...(this.#history ?? { ...this.#own, former: [] }), isPending: false }
+      : this.#history;
+    // A change that this node requested before its restart may have taken effect since.
+    if (history?.isPending === true) await this.#catchUp();
+    const stored = this.#member?.addresses;
+    if (stored !== undefined && this.#file !== undefined) {
+      const chosen = chooseOwnAddresses(this.#own, stored, history, this.#otherAddresses);
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
-    this.#writeHistory();
+    const former = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
+    this.#writeHistory({ ...this.#own, former: [...former].slice(-formerAddressesMax) });
     // Before warning of a mismatch, catch up on changes that were made while this node was down.
     if (this.#listedDiffersFromStored) await waitForLatestConfiguration(this.#replica);
     const current = this.#member?.addresses;
@@ -158,6 +170,17 @@ export class OwnAddressUpdater {
         `members (${peerAddressOf(given)}) differs; correct the list, or use ` +
         'node.members.move() or `rsl-server members address`',
     );
+  }
+
+  /** Waits until this node knows the latest configuration. Rejects if the replica stops. */
+  async #catchUp(): Promise<void> {
+    for (;;) {
+      try {
+        return void (await this.#replica.barrier('linearizable'));
+      } catch {
+        await this.#sleep(retryDelayMsMin);
+      }
+    }
   }
 
   get #member() {
@@ -185,6 +208,7 @@ export class OwnAddressUpdater {
     const { id } = this.#replica;
     const { logger } = this.#options;
     const fields = { event: 'address', from: stored, to: addresses };
+    this.#writePendingHistory();
     for (let attempt = 1; ; attempt += 1) {
       try {
         await this.#replica.barrier('linearizable');
@@ -210,23 +234,23 @@ export class OwnAddressUpdater {
     return timers.setTimeout(delayMs, undefined, { signal: this.#replica.ended });
   }
 
+  #writePendingHistory(): void {
+    this.#writeHistory({ ...(this.#history ?? { ...this.#own, former: [] }), isPending: true });
+  }
+
   /**
    * Writes `address.json` if its content has changed. The write is synchronous, so that it cannot
    * continue after the node has closed.
    */
-  #writeHistory(): void {
-    const addresses = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
-    const text = JSON.stringify({
-      ...this.#own,
-      former: [...addresses].slice(-formerAddressesMax),
-    });
-    this.#fileContent ??= JSON.stringify(this.#history);
+  #writeHistory(history: AddressHistory): void {
+    const text = JSON.stringify(history);
     if (this.#file === undefined || text === this.#fileContent || this.#replica.ended.aborted)
       return;
     this.#fileContent = text;
     try {
       fs.writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
       fs.renameSync(`${this.#file}.new`, this.#file);
+      syncDirectory(dirname(this.#file));
     } catch (err) {
       // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
       if ((err as NodeJS.ErrnoException).code === 'ENOENT') return;
@@ -236,13 +260,24 @@ export class OwnAddressUpdater {
   }
 }
 
+function syncDirectory(path: string): void {
+  if (process.platform === 'win32') return; // Windows cannot sync a directory.
+  const fd = fs.openSync(path, 'r');
+  try {
+    fs.fsyncSync(fd);
+  } finally {
+    fs.closeSync(fd);
+  }
+}
+
 /** Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. */
 function readHistory(file: string | undefined): AddressHistory | undefined {
   if (file === undefined) return undefined;
   try {
-    const { former, listed, listen } = JSON.parse(fs.readFileSync(file, 'utf8')) as AddressHistory;
+    const text = fs.readFileSync(file, 'utf8');
+    const { former, isPending, listed, listen } = JSON.parse(text) as AddressHistory;
     const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
-    return isValid ? { listed, listen, former } : undefined;
+    return isValid ? { listed, listen, former, ...(isPending === true && { isPending }) } : undefined;
   } catch {
     return undefined;
   }

@@ -92,8 +92,6 @@ interface Attempt {
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
   readonly acceptedBy: Set<number>;
-  /** Members known to have stored the group's first configuration. */
-  readonly confirmed: Set<number>;
 }
 
 export class Bootstrapper {
@@ -109,6 +107,8 @@ export class Bootstrapper {
   #initialState: InitialState | undefined;
   #snapshotMembership: Membership | undefined;
   #attempt: Attempt | undefined;
+  /** The latest group that each peer has reported having, by the peer's ID. */
+  readonly #reports = new Map<number, { readonly store: string; readonly group: string }>();
   #areAllCaughtUp = false;
   #lastDiscoverMs = -Infinity;
   /** Set while a membership is being written to the log. No other membership is accepted then. */
@@ -200,13 +200,15 @@ export class Bootstrapper {
         'create a second group after losing its disk';
       return Promise.reject(new RslError('RSL_ALREADY_BOOTSTRAPPED', message));
     }
-    if (this.#membership !== undefined) {
-      const outcome = outcomeIn(this.#membership, addresses);
-      return typeof outcome === 'string' ? Promise.resolve(outcome) : Promise.reject(outcome);
+    const existing = this.#membership;
+    if (existing !== undefined) {
+      const mismatch = mismatchWith(existing, addresses);
+      if (mismatch !== undefined) return Promise.reject(mismatch);
+      if (this.#isEstablished(existing)) return Promise.resolve('already-bootstrapped');
     }
     // An omitted peer never sees the proposal, so it could not object if it had a group.
     const omitted = this.#deps.configuredPeers.filter(({ id }) => !includes(addresses, id));
-    if (omitted.length > 0 && includes(addresses, this.#deps.self.id)) {
+    if (existing === undefined && omitted.length > 0 && includes(addresses, this.#deps.self.id)) {
       const reason =
         `omits ${idsOf(omitted)}, which this replica was started with and which may have a group ` +
         'already; list them too, or restart this replica without them';
@@ -224,7 +226,7 @@ export class Bootstrapper {
   }
 
   #beginAttempt(addresses: readonly PeerAddress[]): Attempt {
-    this.#listedMembers = addresses;
+    if (this.#membership === undefined) this.#listedMembers = addresses;
     this.#updateSeeds();
     this.#attempt = {
       addresses,
@@ -232,7 +234,6 @@ export class Bootstrapper {
       conflict: undefined,
       membership: undefined,
       acceptedBy: new Set(),
-      confirmed: new Set(),
     };
     return this.#attempt;
   }
@@ -369,23 +370,41 @@ export class Bootstrapper {
   }
 
   #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
-    if (this.#attempt?.membership?.group !== group) return;
+    if (this.#attempt?.membership?.group !== group || this.#membership !== undefined) return;
     const message = `member ${from.id} refused: ${reason}; check that member's status`;
     this.#attempt.conflict ??= { message };
   }
 
+  /** Records that a peer has stored a configuration. */
+  #onConfirmed({ id, store }: Identity, { group, number }: Membership): void {
+    this.#reports.set(id, { store, group });
+    if (number > 1 && group === this.#membership?.group) this.#finish('already-bootstrapped');
+    else this.#finishIfEstablished();
+  }
+
   /**
-   * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has.
-   * A minority is not enough. If only A of A, B and C stored it and then failed, B and C would
+   * True if a quorum is known to have stored the first configuration. A minority is not enough,
+   * whoever proposed the group. If only A of A, B and C stored it and then failed, B and C would
    * never learn that all three had accepted, and could not accept another membership either.
    */
-  #onConfirmed({ id, store }: Identity, { group }: Membership): void {
-    const attempt = this.#attempt;
-    if (attempt?.membership?.group !== group) return;
-    const { confirmed, membership } = attempt;
-    if (memberOf(membership, id, store) !== undefined) confirmed.add(id);
-    if (this.#membership === undefined || !new Quorum(membership).isMetBy(confirmed)) return;
-    this.#finish('bootstrapped');
+  #isEstablished(membership: Membership): boolean {
+    if (membership.number > 1) return true;
+    const { self } = this.#deps;
+    const holders = membership.members.filter(({ id, store }) => {
+      const report = id === self.id ? { ...self, group: membership.group } : this.#reports.get(id);
+      return report?.store === store && report.group === membership.group;
+    });
+    return new Quorum(membership).isMetBy(new Set(holders.map(({ id }) => id)));
+  }
+
+  #finishIfEstablished(): void {
+    const [attempt, membership] = [this.#attempt, this.#membership];
+    if (attempt === undefined || membership === undefined) return;
+    const mismatch = mismatchWith(membership, attempt.addresses);
+    if (mismatch !== undefined) return this.#finish(mismatch);
+    if (!this.#isEstablished(membership)) return;
+    const isOwnProposal = attempt.membership?.group === membership.group && membership.number === 1;
+    this.#finish(isOwnProposal ? 'bootstrapped' : 'already-bootstrapped');
   }
 
   #onPeerConfiguration({ membership }: BootstrappedMessage): void {
@@ -488,12 +507,9 @@ export class Bootstrapper {
       this.#membership = membership;
       for (const { id } of this.#deps.peers.all)
         this.#deps.send(id, { kind: 'bootstrapped', membership });
-      const attempt = this.#attempt;
-      if (attempt === undefined) return;
-      const isOwnProposal =
-        attempt.membership?.group === membership.group && membership.number === 1;
-      if (isOwnProposal) this.#onConfirmed(this.#deps.self, membership);
-      else this.#finish(outcomeIn(membership, attempt.addresses));
+      // The refusal that the call met was due to this group.
+      if (this.#attempt !== undefined) this.#attempt.conflict = undefined;
+      this.#finishIfEstablished();
     };
   }
 
@@ -515,7 +531,9 @@ export class Bootstrapper {
     const members = addresses.map((member) => this.#deps.peers.statusOf(member));
     const missing = members.filter(({ connected }) => !connected);
     let problem = 'not every member responded in time; bootstrap again with the same members';
-    if (!includes(addresses, self)) {
+    if (this.#membership !== undefined) {
+      problem = 'no majority has confirmed the group yet; start the members, then bootstrap again';
+    } else if (!includes(addresses, self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
       problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
     } else if (this.#deps.admission.mayGroupAlreadyExist) {
@@ -537,12 +555,12 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
     .join(', ');
 
 /**
- * The outcome of `bootstrap` for a group that exists. The caller's list can be checked only against
- * the first configuration, because later ones may have other members.
+ * The error for a `bootstrap` call whose list differs from the group's members. The list can be
+ * checked only against the first configuration, because later ones may have other members.
  */
-function outcomeIn(existing: Membership, listed: readonly PeerAddress[]): Result | RslError {
+function mismatchWith(existing: Membership, listed: readonly PeerAddress[]): RslError | undefined {
   const [actual, expected] = [idsOf(existing.members), idsOf(listed)];
-  if (existing.number > 1 || actual === expected) return 'already-bootstrapped';
+  if (existing.number > 1 || actual === expected) return undefined;
   const message = `the group exists with members ${actual}, not ${expected}; nothing was changed`;
   return new RslError('RSL_ALREADY_BOOTSTRAPPED', message);
 }

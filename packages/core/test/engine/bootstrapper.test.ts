@@ -108,6 +108,29 @@ test('resolves only when a quorum has stored the configuration (S10)', async () 
   expect(await result).toBe('bootstrapped');
 });
 
+test('a repeated call also waits for a quorum to store the configuration (S10)', async () => {
+  const { bootstrapper, tick, receive, completeWrites, result } = startBootstrap();
+  for (const id of [2, 3]) receive(id, { kind: 'bootstrap-accepted', group: initial.group });
+  completeWrites();
+  tick(10_000);
+  await expect(result).rejects.toThrow('no majority has confirmed the group');
+  const repeated = bootstrapper.bootstrap(addresses, 20_000);
+  expect(await Promise.race([repeated, Promise.resolve('pending')])).toBe('pending');
+  receive(3, { kind: 'bootstrapped', membership: initial });
+  expect(await repeated).toBe('already-bootstrapped');
+});
+
+test("a call that finds another replica's group waits for a quorum to store it (S10)", async () => {
+  const five = membershipOf(1, 2, 3, 4, 5);
+  const { bootstrapper, receive, completeWrites } = createFixture(undefined, five);
+  const result = bootstrapper.bootstrap(five.members, 10_000);
+  receive(2, { kind: 'bootstrapped', membership: five });
+  completeWrites();
+  expect(await Promise.race([result, Promise.resolve('pending')])).toBe('pending');
+  receive(3, { kind: 'bootstrapped', membership: five });
+  expect(await result).toBe('already-bootstrapped');
+});
+
 test('ignores an acceptance from a member ID with a different store (S2, S10)', () => {
   const { bootstrapped, receive, completeWrites } = startBootstrap();
   receive(2, { kind: 'bootstrap-accepted', group: initial.group });

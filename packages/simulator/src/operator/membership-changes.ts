@@ -166,7 +166,7 @@ export class MembershipChanges {
   onStatus(process: SimProcess, { alarms, configuration }: ReplicaStatus): void {
     const context = this.#context;
     const group = process.node?.members.layer.group;
-    if (process.isLeader && group?.configuration === configuration && group.waitingFor.length === 0)
+    if (process.isLeader && group?.number === configuration && group.waitingFor.length === 0)
       context.faults.lossBudget.markConfigurationCaughtUp(configuration);
     if (!alarms.some(({ kind }) => kind === 'unknown-members')) return;
     const peers = context.currentPeersOf(process);
