@@ -3,6 +3,7 @@ import { defaultTimings, type StateMachine, type Timings } from '@rsl/core';
 import type { SnapshotsOptions } from '@rsl/snapshot';
 import type { SeededRandom } from '@rsl/testing';
 import type { Workload } from './client-turn.ts';
+import type { RemoteWorkload } from './external-clients.ts';
 import {
   chooseFaultProfile,
   type FaultProfile,
@@ -24,6 +25,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly stateMachine?: (replica: number) => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
+  /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
+  readonly remoteWorkload?: RemoteWorkload;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
   readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */

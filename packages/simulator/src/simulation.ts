@@ -71,6 +71,7 @@ export class Simulation {
     this.#group = new SimGroup(this.#environment, this.#random);
     this.#groups = [this.#group];
     this.#externalClients = new ExternalClients({
+      workload: options.remoteWorkload,
       network: this.network,
       allProcesses: () => this.#group.allProcesses,
       checkers: () => this.#group.checkers,
@@ -110,9 +111,8 @@ export class Simulation {
 
   async #run(): Promise<SimulationReport> {
     await this.#group.create();
-    // External (network) clients send only `DigestMachine` commands, so start none if the workload
-    // is custom.
-    const externalCount = this.#environment.plan.options.workload === undefined ? 2 : 0;
+    const { hasBuiltInMachine, options } = this.#environment.plan;
+    const externalCount = hasBuiltInMachine ? 2 : Number(options.remoteWorkload !== undefined);
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     do await this.#runRound();
     while (this.#needsAnotherRound());
