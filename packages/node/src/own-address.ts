@@ -6,7 +6,7 @@
  * records its address options in `dataDir`, and acts only if they have changed since the previous
  * start.
  */
-import { once } from 'node:events';
+import { type EventEmitter, once } from 'node:events';
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import timers from 'node:timers/promises';
@@ -104,8 +104,10 @@ export interface OwnAddressOptions {
   readonly logger: Logger;
 }
 
+type OwnReplica = EventEmitter & Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>;
+
 export class OwnAddressUpdater {
-  readonly #replica: Replica;
+  readonly #replica: OwnReplica;
   readonly #configChange: Pick<ConfigChange, 'change'>;
   readonly #options: OwnAddressOptions;
   readonly #own: AddressSettings;
@@ -114,7 +116,7 @@ export class OwnAddressUpdater {
   #fileContent: string | undefined;
 
   constructor(
-    replica: Replica,
+    replica: OwnReplica,
     configChange: Pick<ConfigChange, 'change'>,
     options: OwnAddressOptions,
   ) {
@@ -139,13 +141,14 @@ export class OwnAddressUpdater {
 
   async #run(): Promise<void> {
     const replica = this.#replica;
-    const wasMember = this.#member !== undefined;
-    while (this.#member === undefined)
+    let member = this.#member;
+    const wasMember = member !== undefined;
+    for (; member === undefined; member = this.#member)
       await once(replica, 'configuration', { signal: replica.ended });
     // A new member keeps the address that `members.add` gave it. However, if the configuration has
     // a different `store` ID, this is an existing member that has lost its data, and it may now be
     // on another host.
-    const isNewMember = !wasMember && this.#member.store === replica.status().store;
+    const isNewMember = !wasMember && member.store === replica.status().store;
     const history = isNewMember
       ? { ...(this.#history ?? { ...this.#own, former: [] }), isPending: false }
       : this.#history;
