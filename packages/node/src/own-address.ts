@@ -280,7 +280,9 @@ function readHistory(file: string | undefined): AddressHistory | undefined {
     const text = fs.readFileSync(file, 'utf8');
     const { former, isPending, listed, listen } = JSON.parse(text) as AddressHistory;
     const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
-    return isValid ? { listed, listen, former, ...(isPending === true && { isPending }) } : undefined;
+    return isValid
+      ? { listed, listen, former, ...(isPending === true && { isPending }) }
+      : undefined;
   } catch {
     return undefined;
   }

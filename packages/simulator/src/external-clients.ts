@@ -142,7 +142,9 @@ export class ExternalClients {
   #nextCommand(random: SeededRandom): Uint8Array | undefined {
     const { allProcesses, workload } = this.#options;
     if (workload === undefined) return Buffer.alloc(random.nextInt(24), random.nextInt(128));
-    const machines = allProcesses().flatMap(({ node, stateMachine }) => (node && stateMachine) ?? []);
+    const machines = allProcesses().flatMap(
+      ({ node, stateMachine }) => (node && stateMachine) ?? [],
+    );
     return machines.length === 0 ? undefined : workload.command(random, random.pick(machines));
   }
 

@@ -237,9 +237,7 @@ export class ObservedLog {
         (found.ballot === undefined || compareBallots(found.ballot, ballot) > 0);
       // After damage, the log need not have a value, as long as it does not deny the vote.
       const isAdmitted =
-        ballot === undefined ||
-        info.damaged.has(slot) ||
-        slot <= (info.lostTail?.through ?? 0);
+        ballot === undefined || info.damaged.has(slot) || slot <= (info.lostTail?.through ?? 0);
       const isExcused = this.hasNewDamage && (isAdmitted || slot <= confirmed.decidedThrough);
       expectKept(isSameValue || isNewer || isExcused, () => `its value for slot ${slot}`);
     }

@@ -115,8 +115,7 @@ export class MembershipChanges {
     const percent = faults.faultProfile.replicaLoss * lossPercentPerLevel;
     if (!faults.isFaultPhase || !this.#lossRandom.chance(percent)) return;
     faults.world.schedule(announceMs, () => {
-      if (faults.isFaultPhase && processes.includes(process))
-        this.#destroyReplica(process);
+      if (faults.isFaultPhase && processes.includes(process)) this.#destroyReplica(process);
     });
   }
 
@@ -178,7 +177,8 @@ export class MembershipChanges {
 
   /** Brings back any retired replica that has been added again. */
   reactivateMembers(): void {
-    for (const process of this.#retired) if (this.#context.isMember(process)) this.#activate(process.id);
+    for (const process of this.#retired)
+      if (this.#context.isMember(process)) this.#activate(process.id);
   }
 
   /** Returns true if the change is known to have taken effect. */
@@ -234,7 +234,8 @@ export class MembershipChanges {
     // Wipe the disks only if the replica is not a member, and no pending change could add it.
     const canWipe =
       !faults.lossBudget.areLossesForbidden &&
-      !this.#context.isMember(process) && faults.world.nowMs > this.#pendingUntilMs;
+      !this.#context.isMember(process) &&
+      faults.world.nowMs > this.#pendingUntilMs;
     if (this.#retired.delete(process) && canWipe && this.#random.chance(70)) process.data.wipe();
     processes.push(process);
     process.peers = this.#context.currentPeersOf(process);
