@@ -1,6 +1,6 @@
 /**
  * Measures the CPU time that contracts cost by running the same simulator seeds with and without
- * them. `--seeds` defaults to 20. Prints the result as JSON.
+ * them. `--seeds` defaults to 8. Prints the result as JSON.
  *
  *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs \
  *     tools/repo/contracts/cost.ts
@@ -8,7 +8,7 @@
 import { Simulation } from '@rsl/simulator';
 import { parseArgs } from 'node:util';
 
-const { values: options } = parseArgs({ options: { seeds: { type: 'string', default: '20' } } });
+const { values: options } = parseArgs({ options: { seeds: { type: 'string', default: '8' } } });
 const seeds = Number(options.seeds);
 const durations = { durationMs: 10_000, faultPhaseMs: 4_000 };
 

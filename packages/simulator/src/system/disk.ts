@@ -101,7 +101,8 @@ export class Disk {
   link(path: string, syscall: string, inode: Inode | (new (number: number) => Inode)): Inode {
     const [parent, name] = this.parentOf(path, syscall);
     if (parent.entries.has(name)) throw systemError('EEXIST', syscall, path);
-    if (inode instanceof Directory && inode.linkCount > 0) throw systemError('EPERM', syscall, path);
+    if (inode instanceof Directory && inode.linkCount > 0)
+      throw systemError('EPERM', syscall, path);
     if (this.isCopyOnWrite && this.freeBytes === 0) throw systemError('ENOSPC', syscall, path);
     const linked = typeof inode === 'function' ? new inode(++this.#lastInodeNumber) : inode;
     parent.change([name, linked]);

@@ -115,7 +115,8 @@ export const fileCalls = {
   mkdir(process: HostProcess, path: string, options: Options = {}): void {
     if (options.recursive === true) {
       if (process.host.disk.find(path) instanceof Directory) return;
-      if (!fileCalls.exists(process, dirname(path))) fileCalls.mkdir(process, dirname(path), options);
+      if (!fileCalls.exists(process, dirname(path)))
+        fileCalls.mkdir(process, dirname(path), options);
     }
     process.files.create(path, 'mkdir', Directory);
   },
@@ -125,7 +126,10 @@ export const fileCalls = {
     if (inode === undefined && options.force === true) return;
     if (inode instanceof Directory && options.recursive === true)
       for (const name of inode.entries.keys()) fileCalls.rm(process, `${path}/${name}`, options);
-    process.files.unlink(path, inode instanceof Directory && options.recursive ? 'rmdir' : 'unlink');
+    process.files.unlink(
+      path,
+      inode instanceof Directory && options.recursive ? 'rmdir' : 'unlink',
+    );
   },
 
   readFile(process: HostProcess, target: Target, options?: Options | BufferEncoding) {

@@ -120,7 +120,11 @@ export class OpenFiles {
     const inode = this.lookUp(from, 'rename');
     const replaced = target.entries.get(newName);
     if (replaced === inode) return;
-    const code = to.startsWith(`${from}/`) ? 'EINVAL' : from.startsWith(`${to}/`) ? 'ENOTEMPTY' : '';
+    const code = to.startsWith(`${from}/`)
+      ? 'EINVAL'
+      : from.startsWith(`${to}/`)
+        ? 'ENOTEMPTY'
+        : '';
     if (code !== '') throw systemError(code, 'rename', from);
     if (replaced !== undefined) checkRemovable(replaced, inode instanceof Directory, 'rename', to);
     this.#disk.hooks.beforeUnlink(from, to);

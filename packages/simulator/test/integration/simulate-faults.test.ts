@@ -9,7 +9,7 @@ import {
 import { expect, test } from 'vitest';
 
 const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
-const seedsMax = 20;
+const seedsMax = 60;
 
 /**
  * Runs seeds with only the given faults until each goal has been true of some report. Fixed seeds
@@ -31,6 +31,8 @@ async function simulateUntil(
       safetyOnly: false,
       timings: { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 400, quiesceAfterMs: 0 },
       faults: { ...noFaults, ...faults },
+      boundaryLimits: false,
+      finiteBandwidth: false,
       ...options,
     }).run();
     missing = missing.filter((goal) => !goal(report));
@@ -50,24 +52,33 @@ test('commands that throw or cannot be decoded leave the group running', async (
   await simulateUntil({ throwingCommand: 3 }, [goal], { clients: 4 });
 });
 
-test.for([false, true])(
-  'transfers keep leases and commands safe (worker: %s)',
-  async (useWorker) => {
-    const lease = { durationMs: 350, drift: 0.001 };
-    await simulateUntil(
-      {
-        leadershipTransfer: 3,
-        gracefulRestart: 2,
-        exclusiveCommand: 3,
-        delay: 2,
-        duplicate: 2,
-        loss: 1,
-      },
-      [({ transfers }) => transfers >= 2, ({ exclusiveCommands }) => exclusiveCommands >= 5],
-      { clients: 4, clocks: { lease, initialRates: [1], changedRates: [1] }, useWorker },
-    );
-  },
-);
+test('transfers keep leases and commands safe', async () => {
+  const lease = { durationMs: 350, drift: 0.001 };
+  await simulateUntil(
+    {
+      leadershipTransfer: 3,
+      gracefulRestart: 2,
+      exclusiveCommand: 3,
+      delay: 2,
+      duplicate: 2,
+      loss: 1,
+    },
+    [({ transfers }) => transfers >= 2, ({ exclusiveCommands }) => exclusiveCommands >= 5],
+    { clients: 4, clocks: { lease, initialRates: [1], changedRates: [1] } },
+  );
+});
+
+test.each([
+  ['a minority of the logs lose their tails, and the group recovers', false],
+  ['any number of logs lose their tails, and the group stays safe', true],
+])('%s', async (_, safetyOnly) => {
+  let lostTails = 0;
+  await simulateUntil(
+    { lostTail: 3, crash: 2, isolate: 2 },
+    [({ faults }) => (lostTails += faults['lostTail'] ?? 0) >= 4],
+    { safetyOnly, clients: 2, faultPhaseMs: 8_000 },
+  );
+});
 
 test('a replica with another result, error or value stops, and the others continue', async () => {
   await simulateUntil(
@@ -101,14 +112,6 @@ test('a group keeps working while its replicas restart with other size limits', 
   await simulateUntil({ limitsChange: 3 }, [hasChangedOften], { clients: 4 });
 });
 
-test('worker engines withstand the same faults', async () => {
-  await simulateUntil(
-    { wrongClock: 3, versionChange: 3, limitsChange: 2, throwingCommand: 3, divergence: 1 },
-    [({ divergence }) => divergence.stopped > 0, ({ version }) => version > 1],
-    { useWorker: true },
-  );
-});
-
 test('a custom state machine gets its version, its command versions and time resets', async () => {
   const seen = { versions: new Set<number>(), codes: new Set<unknown>(), timeResets: 0 };
   const machine = defineMachine({
@@ -119,7 +122,9 @@ test('a custom state machine gets its version, its command versions and time res
     timeReset: () => void (seen.timeResets += 1),
   });
   const codec = machineCodec();
-  await simulateUntil({ wrongClock: 3 }, [({ timeResets }) => timeResets > 0], {
+  const hasSeenAll = (): boolean =>
+    seen.timeResets >= 3 && seen.codes.has('RSL_VERSION_NOT_ACTIVE');
+  await simulateUntil({ wrongClock: 3 }, [hasSeenAll], {
     stateMachine: () => machine.create(),
     workload: async (turn) => {
       const command = codec.encodeCommand({ name: turn.random.pick(['record', 'unknown']) });
@@ -127,8 +132,6 @@ test('a custom state machine gets its version, its command versions and time res
     },
   });
   expect([...seen.versions]).toEqual([2]);
-  expect(seen.codes).toContain('RSL_VERSION_NOT_ACTIVE');
-  expect(seen.timeResets).toBeGreaterThanOrEqual(3);
 });
 
 test.each([

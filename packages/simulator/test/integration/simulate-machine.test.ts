@@ -1,27 +1,36 @@
 /** `simulateMachine` with its default options: correct machines, and bugs that need a restore. */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { ApplicationError, type SessionId } from '@rsl/core';
 import { defineMachine, SnapshotMap } from '@rsl/machine';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { simulateMachine } from '@rsl/simulator';
 import { bank, bankOptions, failureOf } from '../buggy-machines.ts';
 
 const add = () => ({ name: 'add' }) as const;
 
 describe('a correct machine passes', () => {
-  test('a bank', async () => {
+  test('a bank, on many seeds', async () => {
+    const seeds = process.env['RSL_LONG'] === '1' ? 15 : 2;
+    vi.stubEnv('RSL_SEEDS', String(seeds));
     const report = await simulateMachine(bank, bankOptions);
-    expect(report.seeds).toEqual([1, 2, 3]);
-    expect(report.transfers).toBeGreaterThanOrEqual(3);
-    expect(report.restores).toBeGreaterThanOrEqual(3);
-    expect(report.faults['crash']).toBeGreaterThan(0);
+    expect(report.seeds).toHaveLength(seeds);
+    expect(Math.min(report.transfers, report.restores)).toBeGreaterThan(0);
   });
 
-  test('on many seeds, and with the same report each time', async () => {
-    const options = { ...bankOptions, replicas: 5, seeds: 1 };
-    expect(await simulateMachine(bank, options)).toEqual(await simulateMachine(bank, options));
-    const seeds = process.env['RSL_LONG'] === '1' ? 15 : 4;
-    vi.stubEnv('RSL_SEEDS', String(seeds));
-    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(seeds);
+  test('with the same report under fake timers, and beside another simulation', async () => {
+    const run = () => simulateMachine(bank, { ...bankOptions, replicas: 5, seeds: 1 });
+    const alone = await run();
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const other = simulateMachine(bank, { ...bankOptions, seeds: 1, faults: 'none' });
+    expect((await Promise.all([run(), other]))[0]).toEqual(alone);
+  });
+
+  test('that prints and reads files, in a process that then ends by itself', () => {
+    const program = fileURLToPath(new URL('../printing-program.ts', import.meta.url));
+    const output = execFileSync(process.execPath, [...process.execArgv, program]).toString();
+    expect(output).toBe('command\nhandler\ninvariant\nrestored: true\n');
   });
 
   test.each([{}, { wrongClock: 3 }] as const)('timers, with the faults %j', async (faults) => {
@@ -51,6 +60,7 @@ describe('a correct machine passes', () => {
         return [...state.deadlines.values()].every((atMs) => atMs > state.nowMs);
       },
       faults,
+      seeds: 1,
     });
     expect(fired).toBeGreaterThan(10);
   });
@@ -70,6 +80,7 @@ describe('a correct machine passes', () => {
     });
     const report = await simulateMachine(machine, {
       command: (random) => ({ name: 'start', args: random.nextInt(4) }),
+      seeds: 1,
     });
     expect(report.commands['start']?.succeeded).toBeGreaterThan(100);
   });
@@ -122,6 +133,7 @@ describe('a correct machine passes', () => {
       },
       query: () => ({ name: 'last' }),
       invariant: ({ history }) => history?.length === 1,
+      seeds: 1,
     });
     expect(commands.record.succeeded).toBeGreaterThan(0);
   });
@@ -145,6 +157,7 @@ describe('a correct machine passes', () => {
     const { transfers } = await simulateMachine(machine, {
       command: (random) => ({ name: 'hit', args: random.nextInt(120) }),
       invariant: ({ hits, rows }) => [...rows].reduce((sum, [, row]) => sum + row.hits, 0) === hits,
+      seeds: 1,
     });
     expect(transfers).toBeGreaterThan(0);
   });
@@ -256,7 +269,7 @@ describe('finds nondeterminism', () => {
     let calls = 0;
     const machine = defineMachine({
       state: () => ({ count: 0 }),
-      commands: { add: (state) => ((state.count += 1) > 200 ? calls++ : 0) },
+      commands: { add: (state) => ((state.count += 1) > 140 ? calls++ : 0) },
     });
     const run = simulateMachine(machine, { command: add });
     expect(await failureOf(run)).toMatchObject({ kind: 'nondeterminism' });

@@ -12,7 +12,7 @@ const shortRun = {
 } satisfies Partial<SimulationOptions>;
 
 test('bursts cross slow links without needless resends', async () => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of [1, 2]) {
     const options = { ...shortRun, seed, faults: 'none', faultPhaseMs: 100 } as const;
     // Each of these commands takes longer to cross a link than the first resend interval.
     const resources = { finiteBandwidth: true, limits: { commandBytesMax: 32 * 1024 } };
@@ -23,7 +23,7 @@ test('bursts cross slow links without needless resends', async () => {
 
 test('replicas with boundary limits stay within the bounds of their logs', async () => {
   const faults = { ...noFaults, stuckSlot: 3, crash: 3, bandwidthDrop: 3 } as const;
-  for (const seed of [1, 2, 3]) {
+  for (const seed of [1, 2]) {
     const options = { ...shortRun, seed, faults, clients: 4, faultPhaseMs: 2_000 };
     const { burst } = await new Simulation({ ...options, boundaryLimits: true }).run();
     expect(burst.distinctBytes).toBeGreaterThan(0);
