@@ -127,8 +127,14 @@ export class DataDirectory {
 
   /** Zeroes the newest `count` writes, as a disk does that only claimed to have synced them. */
   loseWrites(count: number): void {
-    for (const { file, length, position } of this.#writes.splice(-count))
+    const lastSegment = [...this.#disk.walk(logDirectory)]
+      .filter(([name]) => name.endsWith('.log'))
+      .reduce((a, b) => (b[0] > a[0] ? b : a));
+    for (const { file, length, position } of this.#writes.splice(-count)) {
       file.corrupt(new Uint8Array(length), position);
+      // That leaves a segment without its header, or a hole before the next segment.
+      this.log.mayBeBeyondRepair ||= position === 0 || file !== lastSegment[1];
+    }
     this.log.recordDamage();
   }
 
