@@ -273,9 +273,12 @@ export class SimServer extends EventEmitter implements KernelObject {
       this.#sockets.delete(socket);
       this.#reportIfClosed();
     });
+    // The process never sees a connection that is reset while it waits in the backlog.
+    const ignore = (): void => {};
+    socket.on('error', ignore);
     this.process.defer(() => {
-      if (this.#key === undefined) socket.destroy();
-      else this.emit('connection', socket);
+      if (this.#key === undefined || socket.destroyed) socket.destroy();
+      else this.emit('connection', socket.off('error', ignore));
     });
   }
 
