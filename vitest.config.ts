@@ -46,12 +46,12 @@ if (process.env['RSL_CONTRACT_REPORTS'] !== undefined) {
   setupFiles.push(pathOf('tools/repo/test/record-contracts.ts'));
 }
 
-/** For coverage: removes contracts from the protocol sources so they do not count as branches. */
+/** For coverage: removes contracts from the sources so they do not count as branches. */
 const removeContracts = {
   name: 'without-contracts',
   enforce: 'pre' as const,
   transform(text: string, path: string): string | undefined {
-    if (!/packages\/core\/src\/paxos\/(?!contracts\/).+\.ts$/.test(path)) return undefined;
+    if (!/packages\/[^/]+\/src\/(?!.*contracts\/).+\.ts$/.test(path)) return undefined;
     return path.endsWith('.test.ts') ? undefined : withoutContracts(path, text);
   },
 };

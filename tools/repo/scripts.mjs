@@ -73,8 +73,8 @@ const checks = {
     steps: (args) => [buildAll, onBuild('tools/repo/api-reports/main.ts', ...args)],
   },
   coverage: {
-    description: 'unit tests cover 95% of the branches in core/src/paxos',
-    steps: () => [buildCode, node('tools/repo/coverage/main.mjs')],
+    description: 'unit tests cover 95% of core/src/paxos; --simulation reports on the simulator',
+    steps: (args) => [buildCode, node('tools/repo/coverage/main.mjs', ...args)],
   },
   'nvm-model': {
     description: 'the NVM log survives a crash at every point of a model of persistent memory',

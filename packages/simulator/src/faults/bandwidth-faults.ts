@@ -27,7 +27,7 @@ export class BandwidthFaults {
     this.#random = random;
     this.#isShared = random.chance(70);
     const lowest = Math.max(bytesPerSecondMin, largeCommandsPerSecondMin * commandBytesMax);
-    this.#normalBytesPerSecond = lowest * random.pick([1, 1, 4, 16]);
+    this.#normalBytesPerSecond = isLimited ? lowest * random.pick([1, 1, 4, 16]) : Infinity;
     this.#isLimited = isLimited;
     context.network.socketBufferBytes = random.pick([2, 8, 64, 4_096, 4_096]) * KiB;
     this.heal();
@@ -57,8 +57,14 @@ export class BandwidthFaults {
 
   /** Lowers the bandwidth of all replicas until `heal`, but not below what the workload needs. */
   slowDownTo(bytesPerSecond: number): void {
+    if (!this.#isLimited) return;
     const lowered = Math.max(bytesPerSecondMin, bytesPerSecond);
     this.#setBandwidth(Math.min(this.#normalBytesPerSecond, lowered));
+  }
+
+  /** Gives each link its own limit until `heal`, however low. */
+  throttleLinks(bytesPerSecond: number): void {
+    this.#setBandwidth(bytesPerSecond, /* isShared */ false);
   }
 
   /**
@@ -68,7 +74,7 @@ export class BandwidthFaults {
    * as resends, are not included.
    */
   outstandingTransferMs(): number {
-    if (!this.#isLimited) return 0;
+    if (this.#bytesPerSecond === Infinity) return 0;
     const { network, processes } = this.#context;
     const furthestAhead = processes.reduce((a, b) => (b.log.lastSlot > a.log.lastSlot ? b : a));
     const { log } = furthestAhead;
@@ -84,17 +90,16 @@ export class BandwidthFaults {
     return (1_000 * bytes) / (this.#bytesPerSecond / 2);
   }
 
-  #setBandwidth(bytesPerSecond: number): void {
-    if (!this.#isLimited) return;
+  #setBandwidth(bytesPerSecond: number, isShared = this.#isShared): void {
     this.#bytesPerSecond = bytesPerSecond;
-    for (const sender of this.#context.allProcesses) this.#restoreBandwidth(sender);
+    for (const sender of this.#context.allProcesses) this.#restoreBandwidth(sender, isShared);
   }
 
-  #restoreBandwidth({ host }: SimProcess): void {
+  #restoreBandwidth({ host }: SimProcess, isShared = this.#isShared): void {
     for (const peer of this.#context.allProcesses) {
       const { bandwidth, senderBandwidth } = this.#context.network.link(host, peer.host);
-      senderBandwidth.bytesPerSecond = this.#isShared ? this.#bytesPerSecond : Infinity;
-      bandwidth.bytesPerSecond = this.#isShared ? Infinity : this.#bytesPerSecond;
+      senderBandwidth.bytesPerSecond = isShared ? this.#bytesPerSecond : Infinity;
+      bandwidth.bytesPerSecond = isShared ? Infinity : this.#bytesPerSecond;
     }
   }
 }

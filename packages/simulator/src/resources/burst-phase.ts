@@ -30,6 +30,9 @@ export interface BurstPhaseOptions {
  * lowered so that a burst takes about this long.
  */
 const burstMs = 1_500;
+const slowCommandMs = 6_000;
+/** With smaller commands, the links would be too slow even for heartbeats. */
+const slowCommandBytesMin = 64 * 1024;
 /** Effectively no timeout, so that a stuck command fails the liveness check. */
 const timeoutMs = 2 ** 31 - 1;
 
@@ -76,6 +79,14 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   if (laggard?.isUp === false && faultContext.processes.includes(laggard)) laggard.start();
   await options.awaitCatchUp();
   wastedBytes.stop();
+  // A link is not broken just because one command takes longer than every timeout to cross it.
+  const [leader] = faultContext.leaders();
+  if (leader !== undefined && commandBytes >= slowCommandBytesMin) {
+    bandwidth.throttleLinks((1_000 * commandBytes) / slowCommandMs);
+    clients.takeExtraTurn(leader, random, workload);
+    await runUntil('a command to cross slow links', () => pendingCount === 0);
+    await options.awaitCatchUp();
+  }
   bandwidth.heal();
   clients.isPaused = false;
 }

@@ -5,6 +5,8 @@ import { EventQueue } from '@rsl/testing/internal';
 
 /** The number of events that run in one pass of the real event loop. */
 const eventsPerPass = 64;
+/** Events take no simulated time, so a loop of them would never reach a deadline. */
+const eventsPerInstantMax = 1_000_000;
 
 /**
  * The clock whose callback is running, or has just run and left promise callbacks behind. It tells
@@ -34,6 +36,7 @@ export class SimWorld {
   #run: Run | undefined;
   #isStopped = false;
   #isPassQueued = false;
+  #stepsWhenTimeMoved = 0;
   nowMs = 0;
   /** The number of events that have run. */
   steps = 0;
@@ -86,9 +89,12 @@ export class SimWorld {
       this.#run = undefined;
       return run.resolve();
     }
+    if (queue.firstAtMs > this.nowMs) this.#stepsWhenTimeMoved = this.steps;
     this.nowMs = queue.firstAtMs;
     this.steps += 1;
     try {
+      if (this.steps - this.#stepsWhenTimeMoved > eventsPerInstantMax)
+        throw new Error(`${eventsPerInstantMax} events ran while no time passed; some code spins`);
       queue.pop()();
     } catch (error) {
       activeClock = undefined;
