@@ -80,6 +80,11 @@ export class ObservedLog {
     return this.#contents.decidedThrough;
   }
 
+  /** The number of the latest configuration in the log, or 0 if it has none. */
+  get configuration(): number {
+    return this.#contents.configuration;
+  }
+
   get leaseMs(): number {
     return this.#contents.leaseMs;
   }
@@ -206,8 +211,8 @@ export class ObservedLog {
     this.#contents = recovered;
     this.firstSlot = info.firstSlot;
     this.position = info.position;
-    if (!isNewStore) for (const record of survivors) on.persisted(record);
     this.store = info.store;
+    if (!isNewStore) for (const record of survivors) on.persisted(record);
     return info;
   }
 
@@ -232,9 +237,7 @@ export class ObservedLog {
         (found.ballot === undefined || compareBallots(found.ballot, ballot) > 0);
       // After damage, the log need not have a value, as long as it does not deny the vote.
       const isAdmitted =
-        ballot === undefined ||
-        info.damaged.has(slot) ||
-        slot <= (info.lostTail?.through ?? 0);
+        ballot === undefined || info.damaged.has(slot) || slot <= (info.lostTail?.through ?? 0);
       const isExcused = this.hasNewDamage && (isAdmitted || slot <= confirmed.decidedThrough);
       expectKept(isSameValue || isNewer || isExcused, () => `its value for slot ${slot}`);
     }
