@@ -83,9 +83,11 @@ export class TcpEnd {
     }
     if (length === 0) return this.#unread.shift() ?? null;
     const { other } = this;
-    const wasFull = other.freeBytes === 0;
+    // As on Linux, a writer is not woken for a few bytes, but once half of its buffer is free.
+    const halfBytes = this.#network.socketBufferBytes / 2;
+    const wasCrowded = other.freeBytes < halfBytes;
     other.bufferedBytes -= length;
-    if (wasFull) other.events?.onWritable();
+    if (wasCrowded && other.freeBytes >= halfBytes) other.events?.onWritable();
     return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts, length);
   }
 
