@@ -43,10 +43,6 @@ async function findUnsafety(clocks: ClockConfig, seeds: number): Promise<string 
     try {
       await createSimulation(seed, clocks).run();
     } catch (error) {
-      if (process.env.DBG) {
-        console.log(seed, String(error).slice(0, 100));
-        continue;
-      } // DBG
       if (!(error instanceof CheckFailedError)) throw error;
       // Clocks that differ this much may also prevent progress.
       if (error.kind !== 'liveness') return `seed ${seed}: ${error.message}`;
@@ -57,9 +53,8 @@ async function findUnsafety(clocks: ClockConfig, seeds: number): Promise<string 
 
 test('an understated drift bound causes a stale read', async () => {
   // This shows that the checker can detect an unsafe lease, so the next test is meaningful.
-  expect(await findUnsafety(clocksOf(0.00001, 0.6), process.env.DBG ? 12 : 60)).toMatch(
-    /stale read at \d/,
-  );
+  // About one seed in four has a stale read.
+  expect(await findUnsafety(clocksOf(0.00001, 0.6), 60)).toMatch(/stale read at \d/);
 });
 
 test('drifting clocks cause no stale read if the drift bound is correct', async () => {

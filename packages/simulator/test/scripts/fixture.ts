@@ -265,7 +265,7 @@ export class ScriptFixture {
       peers: Object.fromEntries(peers.map((peer) => [peer, addressOf(peer)])),
       limits: settings.limits,
       node: {
-        log: { segmentBytes: 256 * 1024 },
+        log: () => ({ segmentBytes: 256 * 1024 }),
         timings: withInternalOptions(settings.timings),
         renewsLostStores: false,
       },
