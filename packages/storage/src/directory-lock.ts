@@ -50,9 +50,8 @@ async function acquireLock(directory: string, fd: number): Promise<DirectoryLock
     return { release: () => release(server, fd) };
   } catch (error) {
     await closeServer(server);
-    throw error;
-  } finally {
     removeSocket(path.join(directory, tempName));
+    throw error;
   }
 }
 

@@ -14,6 +14,7 @@ import { type WriteGroup, buildWriteGroup } from '../format/record.ts';
 import type { RecordOwner } from './record-owner.ts';
 import type { SharedStorage } from './shared-storage.ts';
 import { withPinnedSegments } from '../read/segment.ts';
+import { toStorageError } from '../format/directory.ts';
 import { replayOwnerRecords } from './replay-owner.ts';
 import { closedError } from '../write/errors.ts';
 import type { AppendCallback } from '../write/write-buffer.ts';
@@ -60,7 +61,9 @@ export class GroupLog implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    await replayOwnerRecords(this.#storage.state, this.#owner, visit);
+    await replayOwnerRecords(this.#storage.state, this.#owner, visit).catch((error: unknown) => {
+      throw toStorageError(this.#storage.directory, error);
+    });
     return { ...this.info(), position: this.#positionAtOpen };
   }
 

@@ -185,6 +185,7 @@ export class SimProcess {
         (node) => this.#onStarted(running, node),
         (error: unknown) => {
           if (running.isKilled) return;
+          this.#checkNothingIsOpen(`a start that failed with ${String(error)}`);
           this.kill();
           on.stopped(error);
           on.exited();
@@ -275,10 +276,17 @@ export class SimProcess {
     this.isClosing ||= this.node !== undefined;
     await this.call((node) => node.close({ transfer }));
     if (running !== this.#running) return;
-    const leaked = this.openPaths;
-    if (leaked.length > 0) this.options.on.unexpectedError(`close left ${leaked.join()} open`);
+    this.#checkNothingIsOpen('close');
     this.#exit({ wasClosed: true });
     this.options.on.exited();
+  }
+
+  /** An application may go on running after its node has closed, and start another. */
+  #checkNothingIsOpen(after: string): void {
+    const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
+    const sockets = [...kernelObjects].map(() => 'a socket');
+    const open = [...this.openPaths, ...sockets, ...[...threadWakers].map(() => 'a thread')];
+    if (open.length > 0) this.options.on.unexpectedError(`${after} left open: ${open.join(', ')}`);
   }
 
   #onStarted(running: HostProcess, node: RslNode<StateMachine>): void {

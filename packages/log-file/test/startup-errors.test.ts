@@ -1,0 +1,48 @@
+/** An I/O error at any step of a start has a code of RSL, and leaves the directory unlocked. */
+import fs from 'node:fs';
+import { afterEach, expect, test, vi } from 'vitest';
+import { append, createTempDirectory, decidedRecord } from './fixture.ts';
+import { openAndRecover, openFileLog } from './fixture.ts';
+
+afterEach(() => void vi.restoreAllMocks());
+
+const throwIoError = (): never => {
+  throw Object.assign(new Error('i/o error'), { code: 'EIO' });
+};
+const unusable = { code: 'RSL_STORAGE_UNUSABLE' };
+
+test.each(['linkSync', 'unlinkSync'] as const)('%s fails while the lock is taken', async (call) => {
+  const directory = createTempDirectory();
+  const spy = vi.spyOn(fs, call).mockImplementation(throwIoError);
+  await expect(openFileLog(directory)).rejects.toMatchObject(unusable);
+  spy.mockRestore();
+  await (await openFileLog(directory)).close();
+});
+
+test('a start does not keep the lock, whichever removal fails', async () => {
+  const { unlinkSync } = fs;
+  for (const failing of [1, 2, 3]) {
+    const directory = createTempDirectory();
+    let count = 0;
+    const spy = vi
+      .spyOn(fs, 'unlinkSync')
+      .mockImplementation((file) =>
+        String(file).includes('lock.') && ++count === failing ? throwIoError() : unlinkSync(file),
+      );
+    const log = await openFileLog(directory).catch(() => undefined);
+    spy.mockRestore();
+    await log?.close();
+    await expect(openFileLog(directory).then((next) => next.close())).resolves.toBeUndefined();
+  }
+});
+
+test('a read fails while the records are replayed', async () => {
+  const directory = createTempDirectory();
+  const first = await openAndRecover(directory);
+  await append(first.log, [decidedRecord(1, 10)]);
+  await first.log.close();
+  const log = await openFileLog(directory);
+  vi.spyOn(fs.promises, 'open').mockImplementation(throwIoError);
+  await expect(log.recover(() => {})).rejects.toMatchObject(unusable);
+  await log.close();
+});
