@@ -18,7 +18,12 @@ export type OperatorStep =
   | 'duplicateStartsRefused'
   | 'movesByRestart'
   | 'movesOfSeveral'
-  | 'movesByHand';
+  | 'movesByHand'
+  | 'backups'
+  | 'restores'
+  | 'recoveries'
+  | 'toolsInterrupted'
+  | 'oldNodesReturned';
 
 /** Statistics of a simulation that passed. */
 export interface SimulationReport {

@@ -9,6 +9,7 @@ import { ExternalClients } from './external-clients.ts';
 import { type FaultProfile, frameFaultKinds } from './faults/fault-profile.ts';
 import { IdlePhase } from './idle-phase.ts';
 import type { SimProcess } from './nodes/process.ts';
+import { DisasterRecovery } from './operator/disaster-recovery.ts';
 import type { ClockConfig } from './random-config.ts';
 import { awaitCatchUp, runRecoveryPhase } from './recovery-phase.ts';
 import { runBurstPhase } from './resources/burst-phase.ts';
@@ -114,8 +115,9 @@ export class Simulation {
     const { hasBuiltInMachine, options } = this.#environment.plan;
     const externalCount = hasBuiltInMachine ? 2 : Number(options.remoteWorkload !== undefined);
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
-    do await this.#runRound();
-    while (this.#needsAnotherRound());
+    await this.#runRound();
+    if (!this.safetyOnly) await this.#runDisaster();
+    while (this.#needsAnotherRound()) await this.#runRound();
     await checkStates(this.processes);
     await this.#group.faults.divergence.run();
     return this.#report();
@@ -145,6 +147,25 @@ export class Simulation {
     if (await soakPhase.run()) await recover();
     if (plan.hasBuiltInMachine) await this.#setTimer(random);
     await checkTimers({ processes: this.processes, clients, timeline, world: this.world });
+  }
+
+  /** Replaces the group in the middle of a fault phase, and runs a round on the new group. */
+  async #runDisaster(): Promise<void> {
+    if (this.faultProfile.restore + this.faultProfile.majorityLoss === 0) return;
+    const random = this.#random.fork('disaster');
+    const recover = (): Promise<void> =>
+      runRecoveryPhase(this.#group, this.#externalClients, random);
+    const disaster = new DisasterRecovery(this.#group, random);
+    await disaster.prepare();
+    this.#group.faults.context.isFaultPhase = true;
+    await this.#environment.timeline.advance(random.nextInt(2_000));
+    const successor = await disaster.replace();
+    if (successor === undefined) return recover();
+    this.#group = successor;
+    this.#groups.push(successor);
+    await successor.create();
+    await this.#runRound();
+    await disaster.bringBackOldNodes(successor, recover);
   }
 
   /** Sets a timer that may become due only after the group has suspended its heartbeats. */

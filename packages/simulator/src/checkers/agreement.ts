@@ -25,6 +25,11 @@ export class AgreementChecker {
     return this.#firstExecutions.size;
   }
 
+  /** Returns the last batch in the slots up to `through`. */
+  lastBatchThrough(through: Slot): ExecutedBatch | undefined {
+    return [...this.#firstExecutions.values()].findLast(({ slot }) => slot <= through);
+  }
+
   /**
    * Records and checks an executed batch. Returns true if no replica has executed the slot before.
    */

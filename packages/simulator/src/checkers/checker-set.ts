@@ -1,9 +1,10 @@
-/** Passes every executed batch, durable record and sent frame of a simulation to the checkers. */
+/** Passes every executed batch, durable record and sent frame of one group to the checkers. */
+import type { Slot } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
 import { DecisionChecker } from './decisions.ts';
-import { OutcomeChecker } from './outcomes.ts';
+import { type CommandPosition, OutcomeChecker } from './outcomes.ts';
 import { PlacementChecker } from './placement.ts';
 import { ReadChecker } from './reads.ts';
 import { DurabilityChecker } from './durability.ts';
@@ -12,6 +13,17 @@ import { TimeChecker } from './time.ts';
 import { VersionChecker } from './versions.ts';
 import { WastedBytesChecker } from './wasted-bytes.ts';
 import type { SimProcess } from '../nodes/process.ts';
+
+/** What the checkers must know about the state from which a restored or recovered group starts. */
+export interface InheritedState {
+  /** The old group's last slot with a batch, and the replicated time and version in that slot. */
+  readonly slot: Slot;
+  readonly timeMs: number;
+  readonly version: number;
+  readonly commands: ReadonlyMap<number, CommandPosition>;
+  /** The checksums of the saved state; see `SnapshotChecker`. */
+  readonly checksums: ReadonlyMap<string, number>;
+}
 
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
@@ -35,6 +47,24 @@ export class CheckerSet {
 
   constructor(onFailure: (error: unknown) => void) {
     this.#onFailure = onFailure;
+  }
+
+  /** Describes a snapshot that a replica has saved after slot `through`. */
+  stateAt(through: Slot): InheritedState {
+    const { slot = 0, timeMs = 0, version = 1 } = this.agreement.lastBatchThrough(through) ?? {};
+    const commands = this.outcomes.commandsThrough(slot);
+    return { slot, timeMs, version, commands, checksums: this.snapshots.checksumsAt(slot) };
+  }
+
+  /** Requires this group to continue from `state`, whose version is at most `versionMax`. */
+  inherit(state: InheritedState, versionMax: number): void {
+    this.outcomes.inherit(state.commands);
+    this.snapshots.inherit(state.checksums);
+    this.reads.onAcknowledged(state.slot);
+    this.time.timeMs = state.timeMs;
+    this.versions.version = state.version;
+    this.versions.inheritedVersionMax = versionMax;
+    this.decisions.isRestored = true;
   }
 
   onPersisted(process: SimProcess, record: LogRecord): void {

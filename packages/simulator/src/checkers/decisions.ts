@@ -48,6 +48,8 @@ export class DecisionChecker {
   /** Stops in the latest configuration that have at least one vote. */
   #votedStops: { readonly slot: Slot; readonly value: Value }[] = [];
 
+  /** True if the group starts from the state of another group. */
+  isRestored = false;
   /** The initial members that have ever stored a configuration. */
   readonly foundersWithGroup = new Set<number>();
 
@@ -62,6 +64,11 @@ export class DecisionChecker {
     for (const map of [this.#memberships, this.#quorums, this.#attempts, this.#promised])
       map.clear();
     this.foundersWithGroup.clear();
+  }
+
+  /** The slot of the state from which the group starts. */
+  get #initialSlot(): Slot {
+    return (this.#memberships.get(1)?.firstSlot ?? 1) - 1;
   }
 
   /** The quorum of the configuration that decides `slot`, as far as it is known. */
@@ -120,7 +127,7 @@ export class DecisionChecker {
       case 'configuration':
         return this.#onConfiguration(member, record.membership);
       case 'decided-through':
-        check(this.#decisions.has(record.slot) || record.slot === 0, () => {
+        check(this.#decisions.has(record.slot) || record.slot === this.#initialSlot, () => {
           return `replica ${member} marked undecided slot ${record.slot} as decided`;
         });
         return;
@@ -148,6 +155,9 @@ export class DecisionChecker {
     check(number === 1 || this.#decisions.has(firstSlot - 1), () => {
       return `configuration ${number} starts after slot ${firstSlot - 1}, which is not decided`;
     });
+    check(this.isRestored === (membership.initialState !== undefined), () => {
+      return `configuration ${number} ${this.isRestored ? 'lacks' : 'has'} an initial state`;
+    });
     this.#memberships.set(number, membership);
     this.#quorums.set(number, new Quorum(membership));
     this.#votedStops = [];
@@ -161,6 +171,7 @@ export class DecisionChecker {
 
   /** A snapshot of `slot` must contain the configuration that is in effect at `slot + 1`. */
   checkSnapshotMembership(replica: number, slot: Slot, { number }: Membership): void {
+    if (this.isRestored && number === emptyMembership.number) return; // The initial state.
     const expected = 1 + [...this.#stopSlots.values()].filter((end) => end <= slot).length;
     check(number === expected, () => {
       return `snapshot ${slot} of replica ${replica} has configuration ${number}, not ${expected}`;

@@ -19,6 +19,9 @@ export class OutcomeChecker {
   readonly #withoutId = { allowedToExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
   unknownCount = 0;
+  #inheritedCount = 0;
+  /** True once a group that replaces this one has acknowledged a command. */
+  isSuperseded = false;
 
   get acknowledged(): number {
     return this.#acknowledged.size;
@@ -29,7 +32,17 @@ export class OutcomeChecker {
   }
 
   get executed(): number {
-    return this.#executed.size;
+    return this.#executed.size - this.#inheritedCount;
+  }
+
+  commandsThrough(slot: number): Map<number, CommandPosition> {
+    return new Map([...this.#executed].filter(([, position]) => position.slot <= slot));
+  }
+
+  /** Records the commands in a new group's initial state, which must not execute again. */
+  inherit(commands: ReadonlyMap<number, CommandPosition>): void {
+    for (const [id, position] of commands) this.#executed.set(id, position);
+    this.#inheritedCount = commands.size;
   }
 
   /** Records an execution. Called only for the first replica that reaches `position`. */
@@ -61,6 +74,7 @@ export class OutcomeChecker {
 
   /** Records an acknowledgement and returns where the command was executed. */
   onResult(commandId: number): CommandPosition {
+    check(!this.isSuperseded, () => `a group that was replaced acknowledged command ${commandId}`);
     const position = this.#executed.get(commandId);
     check(position !== undefined, () => `command ${commandId} was acknowledged but not executed`);
     check(!this.#acknowledged.has(commandId), () => `command ${commandId} was acknowledged twice`);

@@ -59,6 +59,16 @@ export class SnapshotChecker {
       });
   }
 
+  /** Returns the checksums of the saved states whose last batch was in `slot`. */
+  checksumsAt(slot: Slot): Map<string, number> {
+    return new Map([...this.#savedChecksums].filter(([key]) => key.startsWith(`${slot} `)));
+  }
+
+  /** Allows a new group to load the given states of its predecessor, and no others. */
+  inherit(checksums: ReadonlyMap<string, number>): void {
+    for (const [key, checksum] of checksums) this.#savedChecksums.set(key, checksum);
+  }
+
   /** Checks the configuration in each snapshot that a running node lists. */
   checkListed({ id, node }: SimProcess): void {
     for (const meta of node?.snapshots.list ?? []) this.#checkMeta(id, meta);
@@ -140,4 +150,4 @@ function undoFatalCorruption({ data }: SimProcess, intact: readonly Slot[], firs
 /** A save and a fetch may both commit before the older snapshots are discarded. */
 const extraSnapshotsMax = 2;
 
-const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;
+export const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

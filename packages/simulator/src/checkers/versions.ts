@@ -12,6 +12,13 @@ export class VersionChecker {
   readonly #supported = new Map<ReplicaId, { current: number; highest: number }>();
   /** The group's version in the last slot that any replica has executed. */
   version = 1;
+  /** The highest version that the state may have had when the group was restored or recovered. */
+  inheritedVersionMax = 1;
+
+  /** The highest version that any replica has ever supported. */
+  get highestSupported(): number {
+    return Math.max(1, ...[...this.#supported.values()].map(({ highest }) => highest));
+  }
 
   onStart(id: ReplicaId, current: number): void {
     const highest = Math.max(current, this.#supported.get(id)?.highest ?? 1);

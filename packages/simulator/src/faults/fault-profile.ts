@@ -65,6 +65,9 @@ export const faultKinds = {
   rollingRestart: 'the members restart one after the other',
   duplicateStart: 'a node that is running is started again on the same directory',
   addressChange: 'one, several or all members move to other addresses',
+  backup: 'a running node is backed up',
+  restore: 'the group is stopped, and a backup is restored into a new group',
+  majorityLoss: 'a majority is lost for good, and a new group is recovered from a survivor',
 } as const;
 
 /** The name of a kind of fault. */
@@ -82,12 +85,16 @@ const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRoll
 /** These faults need spare replicas and a protocol extension that changes the membership. */
 const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];
 
+/** These faults replace the group, which loses acknowledged commands and lengthens the run. */
+const disasterKinds: readonly FaultKind[] = ['restore', 'majorityLoss'];
+
 /** These faults need the simulator's default state machine and workload. */
 const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'throwingCommand',
   'divergence',
   'exclusiveCommand',
+  ...disasterKinds,
 ];
 
 export const hasDataLossFaults = (profile: FaultProfile): boolean =>
@@ -108,9 +115,9 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
  */
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
-  const randomLevel = (): FaultLevel =>
-    random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
-  const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
+  const randomLevel = (kind: FaultKind): FaultLevel =>
+    random.chance(enabledPercent / (disasterKinds.includes(kind) ? 2 : 1)) ? random.pick([1, 1, 2, 3]) : 0;
+  const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel(kind)])) as FaultProfile;
   // These kinds may cause few fault events or none. If no other kind is enabled, add crashes.
   const infrequentKinds = [frameFaultKinds, dataLossKinds, membershipKinds].flat();
   infrequentKinds.push(

@@ -275,7 +275,7 @@ export class SimProcess {
     this.isClosing ||= this.node !== undefined;
     await this.call((node) => node.close({ transfer }));
     if (running !== this.#running) return;
-    const leaked = this.openPaths;
+    const leaked = this.openPaths.filter((path) => path.startsWith(dataDir));
     if (leaked.length > 0) this.options.on.unexpectedError(`close left ${leaked.join()} open`);
     this.#exit({ wasClosed: true });
     this.options.on.exited();

@@ -37,6 +37,8 @@ export class OperatorContext {
   readonly processes: SimProcess[];
   readonly counts: Partial<Record<OperatorStep, number>> = {};
   #procedureCount = 0;
+  /** True once the operator has given up on this group. It then starts no more nodes. */
+  isDecommissioned = false;
 
   constructor(options: OperatorOptions) {
     this.faults = options.faults;
@@ -135,6 +137,7 @@ export class OperatorContext {
   }
 
   start(process: SimProcess): void {
+    if (this.isDecommissioned) return;
     process.isDisabled = false;
     if (!process.isUp && this.processes.includes(process)) process.start();
   }

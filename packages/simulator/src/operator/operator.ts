@@ -3,6 +3,7 @@
  * public API, but it also repeats steps and abandons them halfway.
  */
 import { AddressChanges } from './address-changes.ts';
+import { Backups } from './backups.ts';
 import { GroupCreation } from './group-creation.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { OperatorContext, type OperatorOptions } from './operator-context.ts';
@@ -17,6 +18,7 @@ export class Operator {
   readonly creation: GroupCreation;
   readonly membership: MembershipChanges;
   readonly upgrades: Upgrades;
+  readonly backups: Backups;
   readonly #addresses: AddressChanges;
   readonly #restarts: Restarts;
   #hasCreatedGroup = false;
@@ -26,6 +28,7 @@ export class Operator {
     this.creation = new GroupCreation(context);
     this.membership = new MembershipChanges(context);
     this.upgrades = new Upgrades(context);
+    this.backups = new Backups(context);
     this.#addresses = new AddressChanges(context);
     this.#restarts = new Restarts(context);
   }
@@ -57,6 +60,7 @@ export class Operator {
     if (!this.#hasCreatedGroup) return;
     this.membership.tick();
     this.#addresses.tick();
+    this.backups.tick();
   }
 
   /** Finishes what the faults have interrupted, and checks that the configuration is up to date. */

@@ -78,7 +78,7 @@ export class Upgrades {
       versions.highestCommonVersion(new Quorum(m)),
     );
     const version = process.stateMachine?.version ?? 1;
-    if (version >= Math.max(...possibleVersions)) return false;
+    if (version >= Math.max(versions.inheritedVersionMax, ...possibleVersions)) return false;
     process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
     this.incompatibleStops += 1;
     return true;
