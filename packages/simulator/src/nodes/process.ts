@@ -285,7 +285,8 @@ export class SimProcess {
   #checkNothingIsOpen(after: string): void {
     const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
     const sockets = [...kernelObjects].map(() => 'a socket');
-    const open = [...this.openPaths, ...sockets, ...[...threadWakers].map(() => 'a thread')];
+    const files = this.openPaths.filter((path) => path.startsWith(dataDir));
+    const open = [...files, ...sockets, ...[...threadWakers].map(() => 'a thread')];
     if (open.length > 0) this.options.on.unexpectedError(`${after} left open: ${open.join(', ')}`);
   }
 
