@@ -3,6 +3,7 @@ import { defaultTimings, type LeaseOptions, type Limits, type Timings } from '@r
 import { leaseRangeOf, withInternalOptions } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
 import type { FixedNodeOptions } from './nodes/process.ts';
+import { canSimulateZlib } from './system/system-calls.ts';
 
 const KiB = 1024;
 
@@ -62,7 +63,7 @@ export function randomStorageOptions(
 ): Required<Pick<FixedNodeOptions, 'log' | 'snapshots'>> {
   const random = groupRandom.fork(`replica ${id}`);
   const store = withInternalOptions({
-    compression: random.pick(['none', 'none', 'deflate'] as const),
+    compression: random.pick(['none', 'none', canSimulateZlib ? 'deflate' : 'none'] as const),
     deleteBytesPerSecondMax: random.pick([0, 0, 8 * KiB]),
     direct: random.chance(10),
     chunkBytes: random.pick([4 * KiB, 64 * KiB]),

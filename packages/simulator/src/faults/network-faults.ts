@@ -1,7 +1,7 @@
 /** Injects faults into the links between hosts, their TCP connections, and the name service. */
 import type { SimProcess } from '../nodes/process.ts';
-import type { Host } from '../system/host.ts';
-import type { Link, NameAnswer } from '../system/network.ts';
+import type { Link, NetworkHost } from '../system/link.ts';
+import type { NameAnswer } from '../system/network.ts';
 import type { FaultContext } from './fault-context.ts';
 import type { FaultKind } from './fault-profile.ts';
 
@@ -10,7 +10,7 @@ type Direction = 'in' | 'out' | 'both';
 export class NetworkFaults {
   readonly #context: FaultContext;
   /** What each host is told instead of the correct answer, and until when. */
-  readonly #dnsOutages = new Map<Host, { untilMs: number; answer: Partial<NameAnswer> }>();
+  readonly #dnsOutages = new Map<NetworkHost, { untilMs: number; answer: Partial<NameAnswer> }>();
 
   constructor(context: FaultContext) {
     const { network, random, world } = context;

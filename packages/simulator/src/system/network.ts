@@ -1,43 +1,9 @@
 /** A simulated IP network and its name service. Faults change the `Link` between two hosts. */
 import type { SeededRandom } from '@rsl/testing';
 import { systemError } from './errors.ts';
-import type { Host, HostProcess } from './host.ts';
-import type { SimServer } from './sockets.ts';
-import type { TcpConnection } from './tcp.ts';
+import { Bandwidth, Link, type NetworkHost } from './link.ts';
+import type { TcpConnection, TcpListener, TcpNetwork, TcpOwner } from './tcp.ts';
 import type { SimWorld } from './world.ts';
-
-/** A rate limit that several connections share. */
-export class Bandwidth {
-  bytesPerSecond = Infinity;
-  #busyUntilMs = 0;
-
-  /** Returns the time at which `bytes` have been sent, if they start no earlier than `atMs`. */
-  reserve(atMs: number, bytes: number): number {
-    if (this.bytesPerSecond === Infinity) return atMs;
-    this.#busyUntilMs = Math.max(this.#busyUntilMs, atMs) + (1_000 * bytes) / this.bytesPerSecond;
-    return this.#busyUntilMs;
-  }
-}
-
-/** One direction between two hosts. Each fault lasts until the simulated time in its field. */
-export class Link {
-  /** All packets are lost. */
-  cutUntilMs = 0;
-  /** Full-size packets are lost, as on a path with a wrong MTU. */
-  dropsLargePacketsUntilMs = 0;
-  /** New connections hang, but established ones work, as behind a firewall whose table is full. */
-  dropsDialsUntilMs = 0;
-  /** Packets take `extraLatencyMs` longer. */
-  slowUntilMs = 0;
-  extraLatencyMs = 0;
-  readonly bandwidth = new Bandwidth();
-  /** The limit that all links from the same host share. */
-  readonly senderBandwidth: Bandwidth;
-
-  constructor(senderBandwidth: Bandwidth) {
-    this.senderBandwidth = senderBandwidth;
-  }
-}
 
 /** The answer to a lookup: an address, or else an error code, after `delayMs`. */
 export interface NameAnswer {
@@ -46,32 +12,33 @@ export interface NameAnswer {
   readonly delayMs: number;
 }
 
-export class SimNetwork {
+export class SimNetwork implements TcpNetwork {
   readonly world: SimWorld;
   readonly random: SeededRandom;
-  readonly hosts: Host[] = [];
+  readonly hosts: NetworkHost[] = [];
   /** The servers that listen, by `ip:port` or by the file of their Unix domain socket. */
-  readonly servers = new Map<unknown, SimServer>();
+  readonly servers = new Map<unknown, TcpListener>();
   readonly connections = new Set<TcpConnection>();
   /** The name server's records. */
   readonly ipsByName = new Map<string, string>();
-  readonly #links = new Map<Host, { shared: Bandwidth; to: Map<Host, Link> }>();
+  readonly #links = new Map<NetworkHost, { shared: Bandwidth; to: Map<NetworkHost, Link> }>();
   #lastPort = 32_767;
   /** The bytes that the two kernels buffer for one direction of a connection. */
   socketBufferBytes = 4 * 1024 * 1024;
   /** The chance, in percent, that a read returns only a part of what has arrived. */
   splitReadPercent = 0;
   /** Returns the one-way latency of a packet that is sent now. */
-  latencyMs: (from: Host) => number = () => 0.1;
+  latencyMs: (from: NetworkHost) => number = () => 0.1;
   /** Lets a fault change what `host` is told about `name`. */
-  distortAnswer: (host: Host, name: string, answer: NameAnswer) => NameAnswer = (_, __, a) => a;
+  distortAnswer: (host: NetworkHost, name: string, answer: NameAnswer) => NameAnswer = (_, __, a) =>
+    a;
 
   constructor(world: SimWorld, random: SeededRandom) {
     this.world = world;
     this.random = random;
   }
 
-  link(from: Host, to: Host): Link {
+  link(from: NetworkHost, to: NetworkHost): Link {
     let links = this.#links.get(from);
     if (links === undefined)
       this.#links.set(from, (links = { shared: new Bandwidth(), to: new Map() }));
@@ -81,7 +48,7 @@ export class SimNetwork {
   }
 
   /** True if a small packet that is sent now would arrive. */
-  reaches(from: Host, to: Host): boolean {
+  reaches(from: NetworkHost, to: NetworkHost): boolean {
     return to.isPoweredOn && this.link(from, to).cutUntilMs <= this.world.nowMs;
   }
 
@@ -100,11 +67,7 @@ export class SimNetwork {
     return this.#lastPort;
   }
 
-  lookUp(
-    process: HostProcess,
-    name: string,
-    done: (error: Error | null, ip: string) => void,
-  ): void {
+  lookUp(process: TcpOwner, name: string, done: (error: Error | null, ip: string) => void): void {
     const correct = { ip: this.ipsByName.get(name), delayMs: 0.3 };
     const { code = 'ENOTFOUND', delayMs, ip } = this.distortAnswer(process.host, name, correct);
     process.schedule(delayMs, () =>

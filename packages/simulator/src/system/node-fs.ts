@@ -142,7 +142,12 @@ export const fileCalls = {
     });
   },
 
-  writeFile(process: HostProcess, target: Target, data: string | Uint8Array, options?: Options) {
+  writeFile: (
+    process: HostProcess,
+    target: Target,
+    data: string | Uint8Array,
+    options?: Options,
+  ) => {
     const { files } = process;
     const bytes = typeof data === 'string' ? Buffer.from(data) : data;
     withDescriptor(process, target, options?.flag ?? 'w', (fd) => {

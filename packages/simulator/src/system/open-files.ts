@@ -2,8 +2,8 @@
 import { constants } from 'node:fs';
 import type { Disk, DiskAccess } from './disk.ts';
 import { systemError } from './errors.ts';
-import type { HostProcess } from './host.ts';
 import { Directory, type Inode, RegularFile } from './inodes.ts';
+import type { ProcessClock } from './world.ts';
 
 const { O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 
@@ -11,6 +11,12 @@ const isWritable = (flags: number): boolean => (flags & (O_WRONLY | O_RDWR)) !==
 
 /** Simulated file descriptors start here, far above any real one. */
 export const firstDescriptor = 2 ** 30;
+
+/** The process that makes the calls. */
+interface FileOwner extends ProcessClock {
+  readonly host: { readonly disk: Disk };
+  readonly isOnOtherThread: boolean;
+}
 
 interface OpenFile {
   readonly inode: Inode;
@@ -21,12 +27,12 @@ interface OpenFile {
 }
 
 export class OpenFiles {
-  readonly #process: HostProcess;
+  readonly #process: FileOwner;
   readonly #disk: Disk;
   readonly #open = new Map<number, OpenFile>();
   #nextDescriptor = firstDescriptor;
 
-  constructor(process: HostProcess) {
+  constructor(process: FileOwner) {
     this.#process = process;
     this.#disk = process.host.disk;
   }

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { systemError } from './errors.ts';
 import type { HostProcess, KernelObject } from './host.ts';
 import { SocketFile } from './inodes.ts';
-import { TcpConnection, type TcpEnd, type TcpEvents } from './tcp.ts';
+import { TcpConnection, type TcpEnd, type TcpEvents, type TcpListener } from './tcp.ts';
 
 type Callback = (error?: Error | null) => void;
 
@@ -103,7 +103,12 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     });
   }
 
-  #establish(server: SimServer | undefined, port: number, refusal: string, address: string): void {
+  #establish(
+    server: TcpListener | undefined,
+    port: number,
+    refusal: string,
+    address: string,
+  ): void {
     if (this.destroyed) return;
     if (server === undefined) return void this.destroy(systemError(refusal, 'connect', address));
     const { dialer, listener } = new TcpConnection(this.#process, server.process, port);
@@ -208,7 +213,7 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
 
 type ListenAddress = string | { readonly host: string; readonly port: number };
 
-export class SimServer extends EventEmitter implements KernelObject {
+export class SimServer extends EventEmitter implements KernelObject, TcpListener {
   readonly process: HostProcess;
   readonly #sockets = new Set<SimSocket>();
   /** This server's key in `SimNetwork.servers`, while it listens. */

@@ -49,14 +49,26 @@ const promiseFileCalls = {
 const withCallback =
   (call: SimulatedCall): SimulatedCall =>
   (process, ...args) => {
-    const done = args.pop() as unknown as AnyFunction;
-    onThreadPool(process, () => call(process, ...args)).then((result) => done(null, result), done);
+    const finish = args.pop() as unknown as AnyFunction;
+    onThreadPool(process, () => call(process, ...args)).then(
+      (value) => finish(null, value),
+      finish,
+    );
   };
 
 const clearTimer = (_: HostProcess, timer: SimTimer): void => timer.close();
 
-/** A function, because a test's fake timers may replace the global `performance` at any time. */
-export const listReplacements = (): readonly Replacements[] => [
+/** False on Deno, which freezes the module. A simulated node must then not compress snapshots. */
+export const canSimulateZlib =
+  Object.getOwnPropertyDescriptor(zlib, 'deflateRaw')?.configurable === true;
+
+// The real thread pool would finish at a time that the seed does not determine.
+const zlibCalls = {
+  deflateRaw: withCallback((_, ...args: [Uint8Array]) => zlib.deflateRawSync(...args)),
+  inflateRaw: withCallback((_, ...args: [Uint8Array]) => zlib.inflateRawSync(...args)),
+};
+
+const fixedReplacements: readonly Replacements[] = [
   {
     owner: fs,
     appliesTo: isSimulatedFile,
@@ -104,7 +116,6 @@ export const listReplacements = (): readonly Replacements[] => [
     calls: { clearTimeout: clearTimer, clearInterval: clearTimer, clearImmediate: clearTimer },
   },
   { owner: timers, calls: { setTimeout: sleep, setImmediate: (process) => sleep(process, 0) } },
-  { owner: performance, calls: { now: (process) => process.nowMs() } },
   {
     owner: crypto,
     calls: {
@@ -114,14 +125,7 @@ export const listReplacements = (): readonly Replacements[] => [
         end === undefined ? host.random.nextInt(first) : first + host.random.nextInt(end - first),
     },
   },
-  {
-    // The real thread pool would finish at a time that the seed does not determine.
-    owner: zlib,
-    calls: {
-      deflateRaw: withCallback((_, ...args: [Uint8Array]) => zlib.deflateRawSync(...args)),
-      inflateRaw: withCallback((_, ...args: [Uint8Array]) => zlib.inflateRawSync(...args)),
-    },
-  },
+  { owner: zlib, calls: canSimulateZlib ? zlibCalls : {} },
   {
     owner: threads,
     calls: {
@@ -140,6 +144,12 @@ export const listReplacements = (): readonly Replacements[] => [
       },
     },
   },
+];
+
+/** Looks up the global `performance` anew, because a test's fake timers may have replaced it. */
+export const listReplacements = (): readonly Replacements[] => [
+  ...fixedReplacements,
+  { owner: performance, calls: { now: (process) => process.nowMs() } },
 ];
 
 /** Returns a function that undoes the replacement. */

@@ -2,8 +2,8 @@
  * The kernel's side of a simulated TCP connection. Bytes arrive in order or not at all. A packet
  * that a fault would lose is instead held back, and sent again with exponential backoff.
  */
-import type { Host, HostProcess } from './host.ts';
-import type { Link, SimNetwork } from './network.ts';
+import type { Link, NetworkHost } from './link.ts';
+import type { ProcessClock, SimWorld } from './world.ts';
 
 /** The payload of the largest packet that passes a link which drops large ones. */
 const smallPacketBytesMax = 1_200;
@@ -13,6 +13,28 @@ const retransmitMsMin = 200;
 const retransmitMsMax = 120_000;
 /** Linux's default for `tcp_retries2`, which amounts to 15 minutes. */
 const retransmitsMax = 15;
+
+/** What connections need from `SimNetwork`, which describes these members. */
+export interface TcpNetwork {
+  readonly world: SimWorld;
+  readonly connections: Set<TcpConnection>;
+  readonly socketBufferBytes: number;
+  latencyMs(from: NetworkHost): number;
+  link(from: NetworkHost, to: NetworkHost): Link;
+  reaches(from: NetworkHost, to: NetworkHost): boolean;
+  nextEphemeralPort(): number;
+}
+
+/** The process that owns one end of a connection. */
+export interface TcpOwner extends ProcessClock {
+  readonly host: NetworkHost & { readonly network: TcpNetwork };
+}
+
+/** A server socket. */
+export interface TcpListener {
+  readonly process: TcpOwner;
+  accept(end: TcpEnd): void;
+}
 
 /** What the kernel tells the process that owns one end of a connection. */
 export interface TcpEvents {
@@ -25,10 +47,10 @@ export interface TcpEvents {
 
 /** One end of a connection. */
 export class TcpEnd {
-  readonly process: HostProcess;
+  readonly process: TcpOwner;
   readonly ip: string;
   readonly port: number;
-  readonly #network: SimNetwork;
+  readonly #network: TcpNetwork;
   readonly #connection: TcpConnection;
   other: TcpEnd = this;
   /** Undefined once the process has closed this end. */
@@ -43,7 +65,7 @@ export class TcpEnd {
   #retransmits = 0;
   #lastArrivalMs = 0;
 
-  constructor(connection: TcpConnection, process: HostProcess, port: number) {
+  constructor(connection: TcpConnection, process: TcpOwner, port: number) {
     this.process = process;
     this.ip = process.host.ip;
     this.port = port;
@@ -51,7 +73,7 @@ export class TcpEnd {
     this.#connection = connection;
   }
 
-  get host(): Host {
+  get host(): NetworkHost {
     return this.process.host;
   }
 
@@ -186,7 +208,7 @@ export class TcpConnection {
   /** True if all of this connection's packets are lost from now on, as after a NAT forgot it. */
   isSevered = false;
 
-  constructor(dialer: HostProcess, listener: HostProcess, port: number) {
+  constructor(dialer: TcpOwner, listener: TcpOwner, port: number) {
     const { network } = dialer.host;
     this.dialer = new TcpEnd(this, dialer, network.nextEphemeralPort());
     this.listener = new TcpEnd(this, listener, port);

@@ -191,7 +191,7 @@ export class ScriptFixture {
     this.cutCable(from, to);
     const hosts = [this.process(from).host, this.process(to).host];
     for (const { ends } of this.#network.connections)
-      if (ends.every(({ host }) => hosts.includes(host)))
+      if (ends.every(({ host }) => hosts.some((other) => other === host)))
         for (const end of ends) end.abort('ECONNRESET');
   }
 

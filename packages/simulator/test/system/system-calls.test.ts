@@ -19,7 +19,7 @@ const descriptors = (): unknown[] =>
 test('the originals return when the last of several runs has ended, even by failing', async () => {
   const before = descriptors();
   const original = setTimeout;
-  let fail = (_: Error): void => {};
+  let fail: (error: Error) => void = () => {};
   const first = withSimulatedSystem(() => new Promise((_, reject) => (fail = reject)));
   await withSimulatedSystem(async () => {});
   expect(setTimeout).not.toBe(original);

@@ -1,0 +1,40 @@
+/** The path that packets take from one simulated host to another. */
+
+/** A host, as far as the network is concerned. */
+export interface NetworkHost {
+  readonly ip: string;
+  readonly isPoweredOn: boolean;
+}
+
+/** A rate limit that several connections share. */
+export class Bandwidth {
+  bytesPerSecond = Infinity;
+  #busyUntilMs = 0;
+
+  /** Returns the time at which `bytes` have been sent, if they start no earlier than `atMs`. */
+  reserve(atMs: number, bytes: number): number {
+    if (this.bytesPerSecond === Infinity) return atMs;
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, atMs) + (1_000 * bytes) / this.bytesPerSecond;
+    return this.#busyUntilMs;
+  }
+}
+
+/** One direction between two hosts. Each fault lasts until the simulated time in its field. */
+export class Link {
+  /** All packets are lost. */
+  cutUntilMs = 0;
+  /** Full-size packets are lost, as on a path with a wrong MTU. */
+  dropsLargePacketsUntilMs = 0;
+  /** New connections hang, but established ones work, as behind a firewall whose table is full. */
+  dropsDialsUntilMs = 0;
+  /** Packets take `extraLatencyMs` longer. */
+  slowUntilMs = 0;
+  extraLatencyMs = 0;
+  readonly bandwidth = new Bandwidth();
+  /** The limit that all links from the same host share. */
+  readonly senderBandwidth: Bandwidth;
+
+  constructor(senderBandwidth: Bandwidth) {
+    this.senderBandwidth = senderBandwidth;
+  }
+}
