@@ -11,6 +11,7 @@ import dns from 'node:dns';
 import fs from 'node:fs';
 import fsPromises from 'node:fs/promises';
 import net from 'node:net';
+import { performance as realPerformance } from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
@@ -146,10 +147,15 @@ const fixedReplacements: readonly Replacements[] = [
   },
 ];
 
-/** Looks up the global `performance` anew, because a test's fake timers may have replaced it. */
+const performanceCalls = { now: (process: HostProcess) => process.nowMs() };
+
+/** A test's fake timers may have replaced the global `performance`, but not the module's. */
 export const listReplacements = (): readonly Replacements[] => [
   ...fixedReplacements,
-  { owner: performance, calls: { now: (process) => process.nowMs() } },
+  ...[...new Set([performance, realPerformance])].map((owner) => ({
+    owner,
+    calls: performanceCalls,
+  })),
 ];
 
 /** Returns a function that undoes the replacement. */

@@ -1,6 +1,7 @@
 /** Tests that system calls are simulated only in a simulated process, and only during a run. */
 import crypto from 'node:crypto';
 import fs from 'node:fs';
+import perfHooks from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { mountPoint } from '../../src/system/disk.ts';
@@ -45,7 +46,7 @@ test.each(['real', 'fake'])('a process has simulated time under %s timers', asyn
     await new Promise((resolve) => setTimeout(resolve, 1_000_000));
     clearInterval(interval);
     await timers.setTimeout(1_000_000);
-    return [...seen, performance.now()];
+    return [...seen, perfHooks.performance.now()];
   });
   expect(times).toEqual([400_000, 800_000, 2_000_000]);
 });
