@@ -116,8 +116,12 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (kind: FaultKind): FaultLevel =>
-    random.chance(enabledPercent / (disasterKinds.includes(kind) ? 2 : 1)) ? random.pick([1, 1, 2, 3]) : 0;
-  const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel(kind)])) as FaultProfile;
+    random.chance(enabledPercent / (disasterKinds.includes(kind) ? 2 : 1))
+      ? random.pick([1, 1, 2, 3])
+      : 0;
+  const profile = Object.fromEntries(
+    kinds.map((kind) => [kind, randomLevel(kind)]),
+  ) as FaultProfile;
   // These kinds may cause few fault events or none. If no other kind is enabled, add crashes.
   const infrequentKinds = [frameFaultKinds, dataLossKinds, membershipKinds].flat();
   infrequentKinds.push(

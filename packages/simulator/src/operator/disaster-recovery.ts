@@ -179,7 +179,8 @@ export class DisasterRecovery {
     checkers.outcomes.isSuperseded = true;
     clients.isPaused = false;
     for (const process of returning) {
-      if (this.#random.chance(50)) process.peers = successor.operator.context.currentPeersOf(process);
+      if (this.#random.chance(50))
+        process.peers = successor.operator.context.currentPeersOf(process);
       process.isDisabled = false;
       process.start();
     }

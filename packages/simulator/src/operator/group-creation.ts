@@ -20,6 +20,7 @@ export class GroupCreation {
   #founders: readonly SimProcess[] = [];
   /** The disks that were lost since the operator last started over. */
   #lossCount = 0;
+  readonly #calledNodes = new WeakSet<object>();
   /** Prepares a node's empty data directory for the new group. */
   prepare: (process: SimProcess) => Promise<void> = async () => {};
   isDone = false;
@@ -153,13 +154,17 @@ export class GroupCreation {
     const { faults, processes } = this.#context;
     const random = this.#random;
     if (!this.isDone || faults.faultProfile.repeatedCreation === 0) return;
-    const empty = processes.filter((process) => process.node !== undefined && !hasGroup(process));
+    // Limit these calls, because no data may be lost during one.
+    const empty = processes.filter(
+      (process) => process.node && !hasGroup(process) && !this.#calledNodes.has(process.node),
+    );
     const isTempted = empty.length > 0 && random.chance(20);
     if (!isTempted && !faults.shouldInject('repeatedCreation', random)) return;
     const spares = faults.allProcesses.filter((process) => !processes.includes(process));
     const spare = isTempted || spares.length === 0 ? undefined : random.pick(spares);
     const isUnused = spare?.startCount === 0 && random.chance(30);
     const caller = isUnused ? spare : random.pick(isTempted ? empty : processes);
+    if (caller.node !== undefined) this.#calledNodes.add(caller.node);
     this.#context.spawn(this.#callByMistake(caller));
   }
 

@@ -63,8 +63,9 @@ export class MembershipChanges {
     const repeated = random.chance(15) ? this.#lastEdit : undefined;
     const edit = (this.#lastEdit = repeated ?? this.#randomEdit(membership));
     if (!faults.lossBudget.allowsNextVoters(...votersAfter(membership, edit))) return;
-    if (repeated !== undefined) this.#context.count('changesRepeated');
-    for (let calls = random.pick([1, 1, 1, 2]); calls > 0; calls -= 1) {
+    const calls = random.pick([1, 1, 2]);
+    if (repeated !== undefined || calls > 1) this.#context.count('changesRepeated');
+    for (let call = 0; call < calls; call += 1) {
       const caller = random.pick(candidates);
       faults.recordFault('membershipChange', caller.id);
       this.#request(caller, edit, timeoutMs).catch(this.#context.timeline.fail);
