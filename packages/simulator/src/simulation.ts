@@ -123,9 +123,9 @@ export class Simulation {
     return this.#report();
   }
 
-  async #runRound(): Promise<void> {
+  async #runRound(defaultPhaseMs = 4_000 + this.#random.nextInt(8_000)): Promise<void> {
     const { plan, timeline } = this.#environment;
-    const { faultPhaseMs = 4_000 + this.#random.nextInt(8_000), soakMsMax = 0 } = plan.options;
+    const { faultPhaseMs = defaultPhaseMs, soakMsMax = 0 } = plan.options;
     const { faults } = this.#group;
     const random = this.#random.fork(`round ${this.#rounds}`);
     const recover = (): Promise<void> =>
@@ -164,7 +164,7 @@ export class Simulation {
     this.#group = successor;
     this.#groups.push(successor);
     await successor.create();
-    await this.#runRound();
+    await this.#runRound(1_000 + random.nextInt(4_000));
     await disaster.bringBackOldNodes(successor, recover);
   }
 

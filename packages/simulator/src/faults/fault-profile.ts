@@ -116,7 +116,7 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (kind: FaultKind): FaultLevel =>
-    random.chance(enabledPercent / (disasterKinds.includes(kind) ? 2 : 1))
+    random.chance(enabledPercent / (disasterKinds.includes(kind) ? 3 : 1))
       ? random.pick([1, 1, 2, 3])
       : 0;
   const profile = Object.fromEntries(
