@@ -6,7 +6,7 @@
  */
 export * from './digest-machine.ts';
 export { MemoryDisk } from './memory-disk.ts';
-export { MemoryClientNetwork, type MemoryClientNetworkOptions } from './memory-client-network.ts';
+export { MemoryClientNetwork } from './memory-client-network.ts';
 export { memoryLog, type MemoryLogOptions } from './memory-log-store.ts';
 export { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
 export { memorySnapshots } from './memory-snapshot-store.ts';

@@ -7,27 +7,6 @@ import type {
 } from '@rsl/core/protocol';
 import { concatBytes } from './concat-bytes.ts';
 
-/** Which way a frame travels, between a client and the replica that listens at `address`. */
-export interface ClientDirection {
-  readonly address: string;
-  readonly toward: 'client' | 'replica';
-}
-
-/** Schedules deliveries. Implemented by the network. */
-interface Scheduler {
-  /** Calls `run` after the simulated network delay for `frame`. */
-  transmit(
-    direction: ClientDirection,
-    frame: Uint8Array,
-    clock: Clock | undefined,
-    run: Task,
-  ): void;
-  /** Calls `run` asynchronously, with no simulated delay. */
-  soon(clock: Clock | undefined, run: Task): void;
-}
-
-type Task = () => void;
-
 /** The clock and limits of the process that owns one side of a connection. */
 export interface ConnectionProcess {
   readonly clock: Clock | undefined;
@@ -38,16 +17,14 @@ export interface ConnectionProcess {
 interface InFlightItem {
   readonly bytes: number;
   arrived: boolean;
-  readonly run: Task;
+  readonly run: () => void;
 }
 
 const noBytes = new Uint8Array(0);
 
 export class MemoryClientConnection implements ClientConnection {
-  remote: string;
+  readonly remote: string;
   onClosed: () => void = () => {};
-  readonly #scheduler: Scheduler;
-  readonly #direction: ClientDirection;
   readonly #process: ConnectionProcess;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
@@ -65,11 +42,9 @@ export class MemoryClientConnection implements ClientConnection {
   #isClosed = false;
   #isDelivering = false;
 
-  constructor(scheduler: Scheduler, direction: ClientDirection, process: ConnectionProcess) {
-    this.#scheduler = scheduler;
-    this.#direction = direction;
+  constructor(remote: string, process: ConnectionProcess) {
     this.#process = process;
-    this.remote = direction.address;
+    this.remote = remote;
     this.#frameBytesMax = process.limits.frameBytesMax;
   }
 
@@ -109,8 +84,7 @@ export class MemoryClientConnection implements ClientConnection {
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
     if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
       // Check for `drain` once even if no delivery follows. Each delivery also checks.
-      if (this.#refusedBytes === 0)
-        this.#scheduler.soon(this.#process.clock, () => this.#emitDrainIfDue());
+      if (this.#refusedBytes === 0) this.#defer(() => this.#emitDrainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
       return false;
     }
@@ -133,7 +107,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (!this.#isPaused || other === undefined) return;
     this.#isPaused = false;
-    this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
+    this.#defer(() => other.#deliverArrived());
   }
 
   close(): void {
@@ -164,15 +138,21 @@ export class MemoryClientConnection implements ClientConnection {
     // queued forever.
     const other = this.#other;
     if (this.#isPaused && other !== undefined) {
-      this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
+      this.#defer(() => other.#deliverArrived());
     }
     return true;
+  }
+
+  #defer(run: () => void): void {
+    const { clock } = this.#process;
+    if (clock === undefined) setImmediate(run);
+    else clock.defer(run);
   }
 
   #transmit(frame: Uint8Array, run: () => void): void {
     const item: InFlightItem = { bytes: frame.length, arrived: false, run };
     this.#inFlight.push(item);
-    this.#scheduler.transmit(this.#direction, frame, this.#process.clock, () => {
+    this.#defer(() => {
       item.arrived = true;
       this.#deliverArrived();
     });

@@ -8,37 +8,16 @@ import {
   type ClientTransportLimits,
   listenError,
 } from '@rsl/core/protocol';
-import {
-  type ClientDirection,
-  type ConnectionProcess,
-  MemoryClientConnection,
-} from './memory-client-connection.ts';
-
-/** Controls the latency of a `MemoryClientNetwork`. */
-export interface MemoryClientNetworkOptions {
-  /** Calls `run` after a delay. By default, frames arrive on the next pass of the event loop. */
-  readonly schedule?: (delayMs: number, run: () => void) => void;
-  /**
-   * Returns a frame's latency in milliseconds (default 0). Ignored unless `schedule` is set. Frames
-   * are never reordered within a connection. Opening or closing a connection has the latency of an
-   * empty frame.
-   */
-  readonly delayMs?: (direction: ClientDirection, frame: Uint8Array) => number;
-}
+import { type ConnectionProcess, MemoryClientConnection } from './memory-client-connection.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
 /**
  * Connects clients and replicas within one process, for tests and examples. Any
- * string is a valid address. The network itself uses neither time nor randomness.
+ * string is a valid address. A frame arrives in a `defer` callback of its sender's clock.
  */
 export class MemoryClientNetwork {
-  readonly #options: MemoryClientNetworkOptions;
   readonly #listeners = new Map<string, MemoryClientListener>();
-
-  constructor(options: MemoryClientNetworkOptions = {}) {
-    this.#options = options;
-  }
 
   /** Returns a listener factory. Its `open` rejects (RSL_LISTEN_FAILED) if `address` is in use. */
   listener(address: string): Factory<ClientListener> {
@@ -72,26 +51,6 @@ export class MemoryClientNetwork {
     return this.#listeners.get(address)?.connections.size ?? 0;
   }
 
-  /** Calls `run` when a frame sent now would arrive. */
-  transmit(
-    direction: ClientDirection,
-    frame: Uint8Array,
-    clock: Clock | undefined,
-    run: () => void,
-  ): void {
-    const { schedule, delayMs } = this.#options;
-    if (schedule !== undefined) schedule(delayMs?.(direction, frame) ?? 0, run);
-    else this.soon(clock, run);
-  }
-
-  /** Calls `run` asynchronously, with no simulated delay. */
-  soon(clock: Clock | undefined, run: () => void): void {
-    const { schedule } = this.#options;
-    if (schedule !== undefined) schedule(0, run);
-    else if (clock !== undefined) clock.defer(run);
-    else setImmediate(run);
-  }
-
   /** Frees the listener's address. */
   removeListener(listener: MemoryClientListener): void {
     if (this.#listeners.get(listener.address) === listener) {
@@ -104,7 +63,7 @@ export class MemoryClientNetwork {
     handlers: ClientConnectionEvents & { open(): void },
     process: ConnectionProcess,
   ): ClientConnection {
-    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, process);
+    const client = new MemoryClientConnection(address, process);
     client.setEventHandlers(handlers);
     client.transmitControl(() => {
       const listener = this.#listeners.get(address);
@@ -142,10 +101,8 @@ class MemoryClientListener implements ClientListener {
     const accept = this.#acceptHandler;
     if (accept === undefined || client.isClosed) return;
     this.#acceptedCount += 1;
-    const { address } = this;
-    const direction = { address, toward: 'client' } as const;
-    const connection = new MemoryClientConnection(this.#network, direction, this.#process);
-    connection.remote = `client ${this.#acceptedCount} of ${address}`;
+    const remote = `client ${this.#acceptedCount} of ${this.address}`;
+    const connection = new MemoryClientConnection(remote, this.#process);
     connection.onClosed = () => this.connections.delete(connection);
     this.connections.add(connection);
     connection.pairWith(client, onOpen);

@@ -1,11 +1,10 @@
-/** Tests MemoryClientNetwork: the conformance suite, then delays, resets and backpressure. */
+/** Tests MemoryClientNetwork: the conformance suite, then resets and backpressure. */
 import { clientTransportCases, MemoryClientNetwork, SeededRandom } from '@rsl/testing';
 import { defaultLimits, silentLogger } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '@rsl/core/internal';
 import { ConnectionProbe } from '../src/conformance/client-transport-fixture.ts';
-import { EventQueue } from '../src/event-queue.ts';
 
 const context = (limits: Partial<ClientTransportLimits> = {}) => ({
   group: 'conformance',
@@ -32,21 +31,18 @@ describe('MemoryClientNetwork conformance', () => {
   }
 });
 
-/** A network whose time advances only in `runUntil`. */
+/** A network on which nothing arrives until `deliver` is called. */
 class ManualNetwork {
-  readonly queue = new EventQueue();
-  nowMs = 0;
-  readonly network: MemoryClientNetwork;
+  readonly #deferred: (() => void)[] = [];
+  readonly #clock = { ...systemClock, defer: (run: () => void) => void this.#deferred.push(run) };
+  readonly network = new MemoryClientNetwork();
   /** The listeners' ends of the connections, in the order accepted. */
   readonly accepted: ConnectionProbe[] = [];
 
-  constructor(delayMs: () => number = () => 1) {
-    const schedule = (ms: number, run: () => void): void => this.queue.push(this.nowMs + ms, run);
-    this.network = new MemoryClientNetwork({ schedule, delayMs });
-  }
-
   async listen(address: string, limits?: Partial<ClientTransportLimits>): Promise<void> {
-    const listener = await this.network.listener(address).open(context(limits));
+    const listener = await this.network
+      .listener(address)
+      .open({ ...context(limits), clock: this.#clock });
     listener.serve((connection) => {
       const probe = new ConnectionProbe();
       probe.connection = connection;
@@ -57,53 +53,31 @@ class ManualNetwork {
 
   connect(address: string, limits: Partial<ClientTransportLimits> = {}): ConnectionProbe {
     const client = new ConnectionProbe();
-    const connector = this.network.connector(undefined, { ...defaultLimits, ...limits });
+    const connector = this.network.connector(this.#clock, { ...defaultLimits, ...limits });
     client.connection = connector.connect(address, client.handlers);
     return client;
   }
 
-  runUntil(throughMs: number): void {
-    while (this.queue.size > 0 && this.queue.firstAtMs <= throughMs) {
-      this.nowMs = this.queue.firstAtMs;
-      this.queue.pop()();
-    }
-    this.nowMs = throughMs;
+  deliver(countMax = Infinity): void {
+    for (let i = 0; i < countMax && this.#deferred.length > 0; i += 1) this.#deferred.shift()?.();
   }
 }
 
-test('delivers frames in order despite random delays, and only as time advances', async () => {
-  const random = new SeededRandom(7);
-  const world = new ManualNetwork(() => random.nextInt(20));
-  await world.listen('a');
-  const client = world.connect('a');
-  world.runUntil(100);
-  const [replica] = world.accepted;
-  const sent = Array.from({ length: 200 }, (_, i) => `frame ${i}`);
-  for (const text of sent) expect(client.send(text)).toBe(true);
-  expect(replica?.texts).toEqual([]);
-  world.runUntil(109);
-  expect(replica?.frames.length).toBeLessThan(sent.length);
-  client.connection.close();
-  world.runUntil(200);
-  expect(replica?.texts).toEqual(sent);
-  expect(replica?.events.at(-1)).toBe('closed');
-});
-
 test('a reset drops the frames in flight in both directions', async () => {
-  const world = new ManualNetwork(() => 10);
+  const world = new ManualNetwork();
   await world.listen('a');
   await world.listen('b');
   const [first, second, other] = [world.connect('a'), world.connect('a'), world.connect('b')];
-  world.runUntil(50);
+  world.deliver();
   const [firstPeer, secondPeer, otherPeer] = world.accepted;
   const probes = [first, second, other, firstPeer, secondPeer, otherPeer];
   for (const probe of probes) probe?.send('arrives');
-  world.runUntil(70);
+  world.deliver();
   for (const probe of probes) probe?.send('in flight');
   expect(world.network.connectionCountOf('a')).toBe(2);
   world.network.resetConnections('a');
   expect(world.network.connectionCountOf('a')).toBe(0);
-  world.runUntil(200);
+  world.deliver();
   for (const probe of [first, second, firstPeer, secondPeer]) {
     expect(probe?.texts).toEqual(['arrives']);
     expect(probe?.events.at(-1)).toBe('closed');
@@ -112,19 +86,19 @@ test('a reset drops the frames in flight in both directions', async () => {
   for (const probe of [other, otherPeer]) expect(probe?.texts).toEqual(['arrives', 'in flight']);
   // The listener still accepts connections.
   const reconnected = world.connect('a');
-  world.runUntil(300);
+  world.deliver();
   expect(reconnected.events).toEqual(['open']);
 });
 
 test('a reset after the client has closed drops the frames that it sent last', async () => {
-  const world = new ManualNetwork(() => 10);
+  const world = new ManualNetwork();
   await world.listen('a');
   const client = world.connect('a');
-  world.runUntil(50);
+  world.deliver();
   client.send('lost');
   client.connection.close();
   world.network.resetConnections('a');
-  world.runUntil(100);
+  world.deliver();
   expect(world.accepted[0]?.events).toEqual(['closed']);
   expect(world.accepted[0]?.error).toBeInstanceOf(Error);
   expect(client.events).toEqual(['open']);
@@ -134,7 +108,7 @@ test('the smaller frameBytesMax of the two ends applies to both', async () => {
   const world = new ManualNetwork();
   await world.listen('a', { frameBytesMax: 100 });
   const client = world.connect('a');
-  world.runUntil(10);
+  world.deliver();
   const [replica] = world.accepted;
   for (const probe of [client, replica]) {
     expect(() => probe?.connection.send([new Uint8Array(101)])).toThrow(RangeError);
@@ -146,26 +120,24 @@ test('copies frames, so the sender may reuse its buffer', async () => {
   const world = new ManualNetwork();
   await world.listen('a');
   const client = world.connect('a');
-  world.runUntil(10);
+  world.deliver();
   const bytes = new TextEncoder().encode('before');
   client.connection.send([bytes]);
   bytes.fill(0);
-  world.runUntil(20);
+  world.deliver();
   expect(world.accepted[0]?.texts).toEqual(['before']);
 });
 
 test('delays drain until the refused frame fits, even if the queue is half empty', async () => {
-  let frames = 0;
-  const world = new ManualNetwork(() => 10 * (frames += 1));
+  const world = new ManualNetwork();
   await world.listen('a');
   const client = world.connect('a', { frameBytesMax: 100, sendQueueBytesMax: 120 });
-  world.runUntil(100);
-  frames = 0;
+  world.deliver();
   for (let i = 0; i < 3; i++) expect(client.connection.send([new Uint8Array(20)])).toBe(true);
   expect(client.connection.send([new Uint8Array(100)])).toBe(false);
-  world.runUntil(115);
+  world.deliver(1);
   expect([client.connection.queuedBytes, client.drainCount]).toEqual([40, 0]);
-  world.runUntil(125);
+  world.deliver(1);
   expect(client.connection.queuedBytes).toBe(20);
   expect(client.drainCount).toBe(1);
   expect(client.connection.send([new Uint8Array(100)])).toBe(true);
