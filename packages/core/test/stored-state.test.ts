@@ -43,7 +43,7 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-test('a state that is ahead of the log is read only once the log has confirmed it (P7)', async () => {
+test('a state ahead of the log is read only once the log has confirmed it (P7)', async () => {
   // Replicas 1 and 2 decide "z", while the vote of replica 3 never becomes durable.
   const disk = cluster.disks.get(3) as MemoryDisk;
   const persist = vi.spyOn(disk, 'persist').mockImplementation(() => {});

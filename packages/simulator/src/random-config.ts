@@ -52,8 +52,8 @@ export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<T
 }
 
 /**
- * Returns a node's options for its log and snapshots. Segments are small, snapshots are frequent and
- * little of the log is retained, so that files are created, recycled and fetched constantly.
+ * Returns a node's options for its log and snapshots. Segments are small, snapshots are frequent
+ * and little of the log is retained, so that files are created, recycled and fetched constantly.
  * `groupRandom` must be in the same state for every node.
  */
 export function randomStorageOptions(

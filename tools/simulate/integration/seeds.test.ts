@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { runSeed } from '../run-seed.ts';
 
-test('a coverSnapshots seed continues until every kind of snapshot event has happened', async () => {
+test('a coverSnapshots seed continues until every snapshot event has happened', async () => {
   const seedCase = { seed: 1, coverSnapshots: true, replicas: 3, faultPhaseMs: 4_000 };
   const { failure, report } = await runSeed({ ...seedCase, faults: { snapshotLoss: 3 } });
   expect(failure).toBeUndefined();

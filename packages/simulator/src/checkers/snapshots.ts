@@ -130,7 +130,8 @@ export class SnapshotChecker {
     const hasGap = !coversTruncatedSlots(remaining, log.firstSlot) && !data.isSnapshotLossExpected;
     // A gap is acceptable only if the removed snapshot was corrupt, or too old to close it.
     check(!hasGap || !intact.includes(slot) || slot < log.firstSlot - 1, () => {
-      return `replica ${id} removed its snapshot at ${slot}, but its log starts at ${log.firstSlot}`;
+      const { firstSlot } = log;
+      return `replica ${id} removed its snapshot at ${slot}, but its log starts at ${firstSlot}`;
     });
     const intactAfter = intact.filter((other) => other !== slot);
     undoFatalCorruption(process, intactAfter, log.firstSlot);

@@ -130,7 +130,7 @@ export class Disk {
     }
   }
 
-  /** Fails or interrupts a write to `file`: some of its unsynced sectors stay, and become durable. */
+  /** Fails or interrupts a write to `file`: some unsynced sectors stay, and become durable. */
   tear(file: Inode): void {
     file.losePower(this.#random, this.#random.pick([0, 50, 100]));
   }

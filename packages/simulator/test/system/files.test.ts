@@ -72,8 +72,8 @@ function makeRandomCalls(root: string, random: SeededRandom): string[] {
   return lines;
 }
 
-// The simulator imitates Linux. Other systems differ in some error codes.
-test.runIf(process.platform === 'linux')('random calls have the real results', async () => {
+test('random calls have the real results', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'the simulator has the error codes of Linux');
   for (let seed = 1; seed <= 30; seed += 1)
     await expectSameAsReal((root) => makeRandomCalls(root, new SeededRandom(seed)));
 });

@@ -183,7 +183,7 @@ test('the death of a process ends its connections', async () => {
   expect(await finish(eventsOf(dialer))).toEqual(['end', 'close false']);
 });
 
-test('after a power loss, a connection is half-open until a write meets the new kernel', async () => {
+test('a power loss leaves a connection half-open until a write meets the new kernel', async () => {
   const { client, dialer, finish, otherHost, world } = await connectHosts();
   const events = eventsOf(dialer);
   otherHost.losePower();
