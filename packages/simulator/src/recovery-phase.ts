@@ -17,6 +17,7 @@ export async function runRecoveryPhase(
   faults.heal();
   if (environment.plan.safetyOnly) return advance(5_000);
   await runUntil("the operator's steps to end", () => operator.context.isIdle);
+  externalClients.correctAddresses(operator.context.runningMembers);
   const target = outcomes.acknowledged + 10;
   await runUntil('commands to be acknowledged', () => outcomes.acknowledged >= target);
   await awaitCatchUp(group);
