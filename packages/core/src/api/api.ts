@@ -586,7 +586,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    *
    * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
    * replica was already in the group when it started, or if the group still has its first
-   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`.
+   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`,
+   * which also waits until a quorum has stored the group.
    */
   bootstrap(
     members: readonly PeerAddress[],

@@ -84,7 +84,7 @@ export class GroupCreation {
     const storedBy = [...decisions.foundersWithGroup];
     const isSafe = storedBy.length > toleratedLossesOf(this.#founders.length);
     check(isSafe || decisions.configurations.length > 1, () => {
-      const holders = `only members [${storedBy.join()}] of ${this.#founders.length} have the group`;
+      const holders = `only nodes [${storedBy.join()}] of ${this.#founders.length} have the group`;
       return `createGroup on node ${id} resolved with ${result}, but ${holders}`;
     });
     this.#finish();

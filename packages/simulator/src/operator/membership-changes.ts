@@ -23,9 +23,9 @@ interface MembershipEdit {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** The chance that `#onNewConfiguration` destroys a replica, per level of `replicaLoss` (0 to 3). */
+/** The chance that a new configuration costs a replica, per level of `replicaLoss` (0 to 3). */
 const lossPercentPerLevel = 20;
-/** How long `#onNewConfiguration` lets a replica announce the configuration before destroying it. */
+/** How long that replica may announce the configuration before it is destroyed. */
 const announceMs = 0.15;
 
 export class MembershipChanges {
