@@ -12,7 +12,7 @@ import type { SimProcess } from './nodes/process.ts';
 import { DisasterRecovery } from './operator/disaster-recovery.ts';
 import type { ClockConfig } from './random-config.ts';
 import { awaitCatchUp, runRecoveryPhase } from './recovery-phase.ts';
-import { runBurstPhase } from './resources/burst-phase.ts';
+import { crossSlowLinks, runBurstPhase } from './resources/burst-phase.ts';
 import type { ResourceOptions } from './resources/resource-plan.ts';
 import { type Environment, SimGroup } from './sim-group.ts';
 import { encodeInstruction } from './sim-machine.ts';
@@ -185,8 +185,7 @@ export class Simulation {
   async #runBurstPhase(): Promise<void> {
     const { plan, timeline } = this.#environment;
     const { checkers, clients, faults } = this.#group;
-    if (!plan.resources.hasBoundaryLimitsOrFiniteBandwidth) return;
-    await runBurstPhase({
+    const options = {
       faultContext: faults.context,
       bandwidth: faults.bandwidth,
       wastedBytes: checkers.wastedBytes,
@@ -195,7 +194,9 @@ export class Simulation {
       runUntil: timeline.runUntil,
       lastExecutedSlot: () => checkers.agreement.lastSlot,
       awaitCatchUp: () => awaitCatchUp(this.#group),
-    });
+    };
+    if (plan.resources.hasBoundaryLimitsOrFiniteBandwidth) await runBurstPhase(options);
+    if (plan.hasBuiltInMachine) await crossSlowLinks(options);
   }
 
   #needsAnotherRound(): boolean {

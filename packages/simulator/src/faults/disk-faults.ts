@@ -7,13 +7,25 @@ import type { FaultKind } from './fault-profile.ts';
 
 /** The chance, in percent, that an access is slow, for each intensity of the `slowDisk` fault. */
 const slowAccessPercent = [0, 0.3, 1, 4] as const;
-/** The same for a crash, with `crashMidWrite`. Changes of a directory are rarer than writes. */
-const crashPercent = { write: [0, 0.02, 0.05, 0.1], entry: [0, 0.5, 1, 3] } as const;
+/** The chance, in percent, of a fault at an access of a new kind; see `#rarityOf`. */
+const novelAccessPercent = [0, 2, 5, 10] as const;
+
+/** The faults that fail an access: their error codes, and the accesses that they affect. */
+const errorFaults = {
+  writeError: { code: 'EIO', accesses: ['write', 'sync', 'entry'] },
+  readError: { code: 'EIO', accesses: ['read', 'open'] },
+  descriptorShortage: { code: 'EMFILE', accesses: ['open'] },
+} as const satisfies Partial<Record<FaultKind, { code: string; accesses: DiskAccess[] }>>;
+
+type ErrorFault = keyof typeof errorFaults;
+const errorFaultKinds = Object.keys(errorFaults) as ErrorFault[];
+
+const affects = (kind: ErrorFault, access: DiskAccess): boolean =>
+  errorFaults[kind].accesses.some((affected) => affected === access);
 
 /** Fails some of the accesses to a directory, until `untilMs`. */
 interface Outage {
-  readonly code: string;
-  readonly accesses: readonly DiskAccess[];
+  readonly kind: ErrorFault;
   readonly directory: string;
   readonly percent: number;
   readonly untilMs: number;
@@ -22,6 +34,9 @@ interface Outage {
 export class DiskFaults {
   readonly #context: FaultContext;
   readonly #stalledUntilMs = new Map<SimProcess, number>();
+  readonly #slowUntilMs = new Map<SimProcess, number>();
+  readonly #accessCounts = new Map<string, number>();
+  readonly #previousAccesses = new Map<string, string>();
   readonly #outages = new Map<SimProcess, Outage>();
 
   constructor(context: FaultContext) {
@@ -41,11 +56,12 @@ export class DiskFaults {
       context.recordFault('diskStall', victim.id);
       this.#stalledUntilMs.set(victim, world.nowMs + 100 + random.nextInt(3_000));
     }
-    if (context.shouldInject('writeError'))
-      this.#fail('writeError', 'EIO', 'write', 'sync', 'entry');
-    if (context.shouldInject('readError')) this.#fail('readError', 'EIO', 'read', 'open');
-    if (context.shouldInject('descriptorShortage'))
-      this.#fail('descriptorShortage', 'EMFILE', 'open');
+    if (context.shouldInject('slowDisk')) {
+      const victim = context.pickVictim();
+      context.recordFault('slowDisk', victim.id);
+      this.#slowUntilMs.set(victim, world.nowMs + random.nextInt(8_000));
+    }
+    for (const kind of errorFaultKinds) if (context.shouldInject(kind)) this.#startOutage(kind);
     if (context.shouldInject('diskFull'))
       for (const victim of random.chance(30) ? context.processes : [context.pickVictim()])
         this.#fill(victim);
@@ -53,6 +69,7 @@ export class DiskFaults {
 
   heal(): void {
     this.#stalledUntilMs.clear();
+    this.#slowUntilMs.clear();
     this.#outages.clear();
     for (const { host } of this.#context.allProcesses) host.disk.resetCapacity();
   }
@@ -62,6 +79,7 @@ export class DiskFaults {
     if (!isFaultPhase) return 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
+    if (world.nowMs < (this.#slowUntilMs.get(process) ?? 0)) return 5 + random.nextInt(40);
     if (!random.chance(slowAccessPercent[faultProfile.slowDisk]))
       return 0.1 + random.nextInt(20) / 10;
     this.#context.recordFault('slowDisk', process.id);
@@ -72,36 +90,55 @@ export class DiskFaults {
     const context = this.#context;
     const { faultProfile, isFaultPhase, random, world } = context;
     if (!isFaultPhase) return undefined;
-    if (faultProfile.crashMidWrite > 0 && access !== 'read' && access !== 'open') {
-      const isEntry = access === 'entry' || path === logDirectory || path === snapshotDirectory;
-      if (random.chance(crashPercent[isEntry ? 'entry' : 'write'][faultProfile.crashMidWrite])) {
-        context.recordFault('crashMidWrite', process.id);
-        context.crash(process, 1 + random.nextInt(random.pick([30, 800])));
-      }
+    const rarity = this.#rarityOf(process, access, path);
+    const strikes = (kind: FaultKind): boolean =>
+      faultProfile[kind] > 0 && random.chance(rarity * novelAccessPercent[faultProfile[kind]]);
+    if (access !== 'read' && strikes('crashMidWrite')) {
+      context.recordFault('crashMidWrite', process.id);
+      context.crash(process, 1 + random.nextInt(random.pick([30, 800])));
+      return undefined;
+    }
+    const single = errorFaultKinds.find((kind) => affects(kind, access) && strikes(kind));
+    if (single !== undefined) {
+      this.#recordError(single, process);
+      return errorFaults[single].code;
     }
     const outage = this.#outages.get(process);
     if (outage === undefined || world.nowMs >= outage.untilMs) return undefined;
-    const isAffected = outage.accesses.includes(access) && path.startsWith(outage.directory);
-    return isAffected && random.chance(outage.percent) ? outage.code : undefined;
+    const isAffected = affects(outage.kind, access) && path.startsWith(outage.directory);
+    return isAffected && random.chance(outage.percent) ? errorFaults[outage.kind].code : undefined;
   }
 
-  #fail(kind: FaultKind, code: string, ...accesses: DiskAccess[]): void {
-    const context = this.#context;
-    const { random, world } = context;
-    const victim = context.pickVictim();
+  /**
+   * Nearly all accesses append to the log, so uniform faults would seldom hit a step such as the
+   * rename of a snapshot. The nth access of a kind therefore has a weight of 1 / n. Its kind
+   * includes the previous access to the same directory, which roughly identifies the calling code.
+   */
+  #rarityOf({ id }: SimProcess, access: DiskAccess, path: string): number {
+    const name = `${access} ${path.replace(/lock\..*|copy-.*|\d+/g, '')}`;
+    const directory = `${id} ${path.startsWith(snapshotDirectory)}`;
+    const kind = `${this.#previousAccesses.get(directory)}, ${name}`;
+    const count = (this.#accessCounts.get(kind) ?? 0) + 1;
+    this.#previousAccesses.set(directory, name);
+    this.#accessCounts.set(kind, count);
+    return 1 / count;
+  }
+
+  #startOutage(kind: ErrorFault): void {
+    const { random, world } = this.#context;
+    const victim = this.#context.pickVictim();
     const directory = random.pick([dataDir, logDirectory, snapshotDirectory]);
     const untilMs = world.nowMs + 50 + random.nextInt(random.pick([500, 3_000]));
-    context.recordFault(kind, victim.id);
-    this.#outages.set(victim, {
-      code,
-      accesses,
-      directory,
-      untilMs,
-      percent: random.pick([10, 100]),
-    });
+    this.#recordError(kind, victim);
+    this.#outages.set(victim, { kind, directory, untilMs, percent: random.pick([10, 100]) });
+  }
+
+  #recordError(kind: ErrorFault, victim: SimProcess): void {
+    this.#context.recordFault(kind, victim.id);
     // A running node must outlast a shortage of descriptors, though a start may fail.
-    const expected = code === 'EMFILE' ? victim.expectedStartErrorCodes : victim.expectedErrorCodes;
-    for (const each of ['RSL_STORAGE_FAILED', 'RSL_STORAGE_UNUSABLE']) expected.add(each);
+    const expected =
+      kind === 'descriptorShortage' ? victim.expectedStartErrorCodes : victim.expectedErrorCodes;
+    expected.add('RSL_STORAGE_FAILED').add('RSL_STORAGE_UNUSABLE');
     // Unreadable data looks corrupt. That includes slots that exist only in a snapshot.
     if (kind !== 'writeError') expected.add('RSL_LOG_CORRUPT').add('RSL_LOAD_FAILED');
   }

@@ -79,14 +79,27 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   if (laggard?.isUp === false && faultContext.processes.includes(laggard)) laggard.start();
   await options.awaitCatchUp();
   wastedBytes.stop();
-  // A link is not broken just because one command takes longer than every timeout to cross it.
+  bandwidth.heal();
+  clients.isPaused = false;
+}
+
+/**
+ * Checks that a link is not given up just because one command takes longer than every timeout to
+ * cross it. Does nothing unless the limits allow a large command.
+ */
+export async function crossSlowLinks(options: BurstPhaseOptions): Promise<void> {
+  const { faultContext, bandwidth, clients, random, runUntil } = options;
   const [leader] = faultContext.leaders();
-  if (leader !== undefined && commandBytes >= slowCommandBytesMin) {
-    bandwidth.throttleLinks((1_000 * commandBytes) / slowCommandMs);
-    clients.takeExtraTurn(leader, random, workload);
-    await runUntil('a command to cross slow links', () => pendingCount === 0);
-    await options.awaitCatchUp();
-  }
+  const bytes = Math.min(...faultContext.processes.map(({ limits }) => limits.commandBytesMax));
+  if (leader === undefined || bytes < slowCommandBytesMin) return;
+  let isDone = false;
+  clients.isPaused = true;
+  bandwidth.throttleLinks((1_000 * bytes) / slowCommandMs);
+  clients.takeExtraTurn(leader, random, async (turn) => {
+    await turn.proposeOfSize(bytes, timeoutMs).finally(() => (isDone = true));
+  });
+  await runUntil('a command to cross slow links', () => isDone);
+  await options.awaitCatchUp();
   bandwidth.heal();
   clients.isPaused = false;
 }
