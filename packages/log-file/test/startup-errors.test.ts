@@ -1,6 +1,7 @@
 /** An I/O error at any step of a start has a code of RSL, and leaves the directory unlocked. */
 import fs from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
+import { ThreadWriter } from '../src/write/writer.ts';
 import { append, createTempDirectory, decidedRecord } from './fixture.ts';
 import { openAndRecover, openFileLog } from './fixture.ts';
 
@@ -34,6 +35,18 @@ test('a start does not keep the lock, whichever removal fails', async () => {
     await log?.close();
     await expect(openFileLog(directory).then((next) => next.close())).resolves.toBeUndefined();
   }
+});
+
+test('the writer is closed if the last segment cannot be opened for writing', async () => {
+  const directory = createTempDirectory();
+  await (await openFileLog(directory)).close();
+  const { openSync } = fs;
+  const close = vi.spyOn(ThreadWriter.prototype, 'close');
+  vi.spyOn(fs, 'openSync').mockImplementation((file, flags, mode) =>
+    String(file).endsWith('.log') && flags !== 'r' ? throwIoError() : openSync(file, flags, mode),
+  );
+  await expect(openFileLog(directory, { sync: 'thread' })).rejects.toMatchObject(unusable);
+  expect(close).toHaveBeenCalledOnce();
 });
 
 test('a read fails while the records are replayed', async () => {

@@ -128,7 +128,14 @@ export async function openLogComponents<S extends SegmentCatalog>(
   if (options.moved && recovered.copiedSegments.size === 0)
     warnMovedOptionIgnored(context.logger, directory);
   const copyStatus = resolveCopyStatus(recovered, options, files);
-  return { ...createComponents(setup, state, recovered, spares, markers), created, copyStatus };
+  const writer = setup.writer ?? createWriter(setup);
+  try {
+    const components = createComponents({ ...setup, writer }, state, recovered, spares, markers);
+    return { ...components, created, copyStatus };
+  } catch (error) {
+    await writer.close();
+    throw error;
+  }
 }
 
 /**
@@ -227,7 +234,7 @@ const createWriter = <S extends SegmentCatalog>({
     : new InlineWriter(files, (run) => context.clock.defer(run));
 
 function createComponents<S extends SegmentCatalog>(
-  setup: LogSetup<S>,
+  setup: LogSetup<S> & { readonly writer: Writer },
   state: S,
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
   spares: readonly Spare[],
@@ -235,6 +242,7 @@ function createComponents<S extends SegmentCatalog>(
 ): Omit<LogComponents<S>, 'created' | 'copyStatus'> {
   const { directory, options, context, files } = setup;
   const { logger, clock, random } = context;
+  const volume = String(fs.statSync(directory, { bigint: true }).dev);
   const diskMonitor = new DiskMonitor({
     directory,
     clock,
@@ -245,7 +253,7 @@ function createComponents<S extends SegmentCatalog>(
   });
   const usesThread = options.sync === 'thread';
   const descriptorWaiter = new DescriptorWaiter(directory, clock, logger);
-  const writer = descriptorWaiter.wrap(setup.writer ?? createWriter(setup));
+  const writer = descriptorWaiter.wrap(setup.writer);
   const isDirect = usesDirectIo(setup, state.current.file);
   const poolOptions = {
     isDirect,
@@ -278,7 +286,6 @@ function createComponents<S extends SegmentCatalog>(
   );
   pool.adjustSpares();
   endMarker.schedule();
-  const volume = String(fs.statSync(directory, { bigint: true }).dev);
   const components = { pool, diskMonitor, writer, descriptorWaiter, appender, endMarker };
   return { ...setup, ...components, volume, state };
 }
