@@ -1,5 +1,6 @@
 /** An I/O error at any step of a start has a code of RSL, and leaves the directory unlocked. */
 import fs from 'node:fs';
+import threads from 'node:worker_threads';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ThreadWriter } from '../src/write/writer.ts';
 import { append, createTempDirectory, decidedRecord } from './fixture.ts';
@@ -41,9 +42,10 @@ test('the writer is closed if the last segment cannot be opened for writing', as
   const directory = createTempDirectory();
   await (await openFileLog(directory)).close();
   const { openSync } = fs;
+  const channel = vi.spyOn(threads, 'MessageChannel'); // Created with the writer.
   const close = vi.spyOn(ThreadWriter.prototype, 'close');
   vi.spyOn(fs, 'openSync').mockImplementation((file, flags, mode) =>
-    String(file).endsWith('.log') && flags !== 'r' ? throwIoError() : openSync(file, flags, mode),
+    channel.mock.calls.length > 0 ? throwIoError() : openSync(file, flags, mode),
   );
   await expect(openFileLog(directory, { sync: 'thread' })).rejects.toMatchObject(unusable);
   expect(close).toHaveBeenCalledOnce();
