@@ -77,7 +77,12 @@ export class FileLogStore implements LogStore {
     requires(isRange, 'file-8: a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
     // The read is retried if no file descriptor is free.
-    return this.#components.descriptorWaiter.run(() => this.#reader.read(from, to, bytesMax));
+    const { descriptorWaiter, directory } = this.#components;
+    return descriptorWaiter
+      .run(() => this.#reader.read(from, to, bytesMax))
+      .catch((error: unknown) => {
+        throw toStorageError(directory, error);
+      });
   }
 
   truncate(before: Slot): void {

@@ -1,5 +1,6 @@
 /** An I/O error at any step of a start has a code of RSL, and leaves the directory unlocked. */
 import fs from 'node:fs';
+import path from 'node:path';
 import threads from 'node:worker_threads';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ThreadWriter } from '../src/write/writer.ts';
@@ -51,7 +52,17 @@ test('the writer is closed if the last segment cannot be opened for writing', as
   expect(close).toHaveBeenCalledOnce();
 });
 
-test('a read fails while the records are replayed', async () => {
+test('a new log syncs the directories above it, even if they already exist', async () => {
+  const parent = createTempDirectory();
+  const directory = path.join(parent, 'data', 'log');
+  fs.mkdirSync(directory, { recursive: true }); // As a start that was killed leaves it.
+  const open = vi.spyOn(fs, 'openSync');
+  await (await openFileLog(directory, { sync: 'inline' })).close();
+  const opened = open.mock.calls.map(([file]) => file);
+  expect(opened).toEqual(expect.arrayContaining([parent, path.join(parent, 'data')]));
+});
+
+test('a read fails while the records are replayed, or later', async () => {
   const directory = createTempDirectory();
   const first = await openAndRecover(directory);
   await append(first.log, [decidedRecord(1, 10)]);
@@ -59,5 +70,6 @@ test('a read fails while the records are replayed', async () => {
   const log = await openFileLog(directory);
   vi.spyOn(fs.promises, 'open').mockImplementation(throwIoError);
   await expect(log.recover(() => {})).rejects.toMatchObject(unusable);
+  await expect(log.read(1, 1, 100)).rejects.toMatchObject(unusable);
   await log.close();
 });

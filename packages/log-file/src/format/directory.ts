@@ -61,7 +61,7 @@ export function listDirectory(directory: string): DirectoryListing {
 /** Creates the directory if necessary and checks that it is writable. */
 export function prepareDirectory(directory: string, files: FileSystem): void {
   try {
-    makeDirectory(path.resolve(directory), files);
+    makeDirectory(path.resolve(directory));
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
     // Create a test file. Its name is random because the directory is not locked yet, so another
     // process may have temporary files here. After a crash, the next start deletes the file.
@@ -76,13 +76,13 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
 }
 
 /**
- * Creates `directory` and any missing parents, and syncs each new entry to disk. Node's recursive
+ * Creates `directory` and any missing parents, which `createStore` makes durable. Node's recursive
  * mkdir is not used, because it hangs under a directory such as /proc.
  */
-function makeDirectory(directory: string, files: FileSystem): void {
+function makeDirectory(directory: string): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);
-  if (parent !== directory) makeDirectory(parent, files);
+  if (parent !== directory) makeDirectory(parent);
   try {
     fs.mkdirSync(directory, { mode: 0o700 });
   } catch (error) {
@@ -90,7 +90,6 @@ function makeDirectory(directory: string, files: FileSystem): void {
     if (isDirectory(directory)) return;
     throw error;
   }
-  files.syncDirectory(parent);
 }
 
 const isDirectory = (file: string): boolean =>

@@ -116,7 +116,9 @@ export class GroupLog implements LogStore {
     const segments = new Set(located.map(({ segment }) => segment));
     return withPinnedSegments([...segments], () =>
       this.#storage.descriptorWaiter.run(() => readValues(located)),
-    );
+    ).catch((error: unknown) => {
+      throw toStorageError(this.#storage.directory, error);
+    });
   }
 
   #locateValues(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import timers from 'node:timers/promises';
 import { CorruptionError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
-import { generateStoreId, unknownFileId } from '@rsl/storage';
+import { ancestorsOf, generateStoreId, unknownFileId, ignoreUnsyncable } from '@rsl/storage';
 import {
   type DirectoryListing,
   createIdentity,
@@ -36,6 +36,13 @@ export async function createStore(
   sizes: SegmentSizes,
   files: FileSystem,
 ): Promise<StoreId> {
+  for (const ancestor of ancestorsOf(directory)) {
+    try {
+      files.syncDirectory(ancestor);
+    } catch (error) {
+      ignoreUnsyncable(error);
+    }
+  }
   const store = generateStoreId(context.random);
   const preallocatedFile = spareFile(directory, 1);
   const { segmentBytes, writeBytesMax } = sizes;

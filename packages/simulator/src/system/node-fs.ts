@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { mountPoint } from './disk.ts';
 import { systemError } from './errors.ts';
-import type { HostProcess } from './host.ts';
+import { currentProcess, type HostProcess } from './host.ts';
 import { Directory, type Inode, pageBytes, RegularFile } from './inodes.ts';
 import { firstDescriptor } from './open-files.ts';
 
@@ -25,7 +25,10 @@ type Range = [bytes: Uint8Array, offset?: number, length?: number, position?: nu
 export const isSimulatedFile = (target: unknown): boolean =>
   typeof target === 'number'
     ? target >= firstDescriptor
-    : typeof target === 'string' && (target === mountPoint || target.startsWith(`${mountPoint}/`));
+    : typeof target === 'string' &&
+      (`${target}/`.startsWith(`${mountPoint}/`) ||
+        // A store syncs the directories above its own, up to the root.
+        (target === '/' && currentProcess() !== undefined));
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 const ext4Type = 0xef53;

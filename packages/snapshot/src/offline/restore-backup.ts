@@ -6,6 +6,7 @@ import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { emptyMembership } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
+import { withStorageErrors } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { isCommittedFileName } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
@@ -74,7 +75,7 @@ async function findBackupFile(backup: string): Promise<string> {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
     throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
   });
-  return stats.isFile() ? backup : findNewestFile(backup);
+  return stats.isFile() ? backup : withStorageErrors(backup, () => findNewestFile(backup));
 }
 
 /** Throws if the choice of a snapshot could lose data without the operator knowing it. */

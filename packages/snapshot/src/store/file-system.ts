@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';
+import { ancestorsOf, ignoreUnsyncable } from '@rsl/storage';
 import { directFlag } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import { DirectFile, type WritableHandle } from './direct-file.ts';
@@ -34,7 +35,7 @@ export interface FileSystem {
   list(directory: string): Promise<readonly string[]>;
   /** Makes the creations, renames and deletions in the directory durable. */
   syncDirectory(directory: string): Promise<void>;
-  /** Durably creates the directory and any missing parents. */
+  /** Creates the directory and any missing parents. Makes them durable even if they existed. */
   makeDirectory(directory: string): Promise<void>;
   /** The bytes that this process may still use on the directory's file system. */
   freeSpace(directory: string): Promise<number>;
@@ -84,10 +85,9 @@ export const nodeFileSystem: FileSystem = {
     for (let dir = path.resolve(directory); !(await exists(dir)); dir = path.dirname(dir)) {
       missing.unshift(dir);
     }
-    for (const dir of missing) {
-      await fs.mkdir(dir, { mode: 0o700, recursive: true });
-      await nodeFileSystem.syncDirectory(path.dirname(dir));
-    }
+    for (const dir of missing) await fs.mkdir(dir, { mode: 0o700, recursive: true });
+    for (const ancestor of ancestorsOf(directory))
+      await nodeFileSystem.syncDirectory(ancestor).catch(ignoreUnsyncable);
   },
 };
 

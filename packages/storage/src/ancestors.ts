@@ -1,0 +1,28 @@
+/**
+ * A directory survives a power loss only if its parent was synced, and so on upwards. That is not
+ * implied by its existence: whoever created it may have crashed before the sync, or skipped it, as
+ * `mkdir -p` does.
+ */
+import path from 'node:path';
+
+/** Returns the directories to sync so that `directory` is durable, from its parent to the root. */
+export function ancestorsOf(directory: string): string[] {
+  const absolute = path.resolve(directory);
+  const parent = path.dirname(absolute);
+  return parent === absolute ? [] : [parent, ...ancestorsOf(parent)];
+}
+
+/** An ancestor may be unreadable for this user, or on a file system that has nothing to sync. */
+const unsyncableCodes = new Set([
+  'EACCES',
+  'EINVAL',
+  'ENOTSUP',
+  'EPERM',
+  'EROFS',
+  'ERR_ACCESS_DENIED',
+]);
+
+/** Rethrows the error of an ancestor's sync, unless that directory can never be synced. */
+export function ignoreUnsyncable(error: unknown): void {
+  if (!unsyncableCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+}
