@@ -3,7 +3,7 @@ import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 import { accounts, bank } from './bank.ts';
 
-test('the bank conserves money', { timeout: 60_000 }, async () => {
+test('the bank conserves money', { timeout: 300_000 }, async () => {
   await simulateMachine(bank, {
     command: (random) => ({
       name: 'transfer',

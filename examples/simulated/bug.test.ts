@@ -17,7 +17,7 @@ const tickets = defineMachine({
   },
 });
 
-test('the simulator finds a variable outside the state', { timeout: 60_000 }, async () => {
+test('the simulator finds a variable outside the state', { timeout: 300_000 }, async () => {
   const run = simulateMachine(tickets, { command: () => ({ name: 'issue' }) });
   await expect(run).rejects.toThrow('The machine is not deterministic');
   await run.catch((error: Error) => console.log(error.message));

@@ -177,6 +177,8 @@ const awake: Action = (fixture, args) =>
 
 /** `silent MS`: no replica may send a frame or append to its log for this long. */
 const silent: Action = async (fixture, [arg]) => {
+  // Status requests may still be in flight when the last replica quiesces.
+  await fixture.wait(1_000);
   const { effectCount } = fixture;
   await fixture.wait(parseInteger(arg));
   assert.equal(fixture.effectCount, effectCount, 'expected no frames and no appends');
