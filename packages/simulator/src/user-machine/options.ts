@@ -49,8 +49,8 @@ export interface SimulateMachineOptions<M> {
   readonly replicas?: number;
   /**
    * Sets how often each kind of fault occurs, from 0 (never) to 3 (frequently); `'none'` disables
-   * all. By default, `crash`, `isolate` and `snapshotLoss` are on, `wrongClock` is off, and the
-   * seed determines the other faults.
+   * all. By default, `crash`, `isolate` and `snapshotLoss` are on; `wrongClock`, `replicaLoss`,
+   * `addressChange` and `repeatedCreation` are off; and the seed determines the other faults.
    */
   readonly faults?: Partial<FaultProfile> | 'none';
 }

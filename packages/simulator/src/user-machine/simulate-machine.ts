@@ -134,12 +134,20 @@ const roundsMax = 10;
 const hasEnoughCoverage = ({ executed, snapshots }: SimulationReport): boolean =>
   executed >= 150 && snapshots.fetches > 0 && snapshots.installs + snapshots.loads > 0;
 
-/**
- * The numbers are intensities, from 0 (off) to 3. `snapshotLoss` makes a replica fetch a peer's
- * snapshot. `wrongClock` is off because it moves time by years, and a periodic timer would stall
- * the run.
- */
-const defaultFaults = { crash: 2, isolate: 2, snapshotLoss: 3, wrongClock: 0 } as const;
+/** The numbers are intensities, from 0 (off) to 3. */
+const defaultFaults = {
+  crash: 2,
+  isolate: 2,
+  // Makes a replica fetch a peer's snapshot.
+  snapshotLoss: 3,
+  // Once a replica is lost for good, no other one may lose its snapshots.
+  replicaLoss: 0,
+  // These take long, and do not exercise the machine.
+  addressChange: 0,
+  repeatedCreation: 0,
+  // Moves time by years, so a periodic timer would stall the run.
+  wrongClock: 0,
+} as const;
 
 function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
   const { durationMs = 3_000, faults = {}, replicas = 3 } = options;
