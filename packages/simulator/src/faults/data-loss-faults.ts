@@ -162,7 +162,9 @@ export class DataLossFaults {
     const slot = open ?? random.pick(slots.slice(0, random.pick([1, slots.length])));
     const durable = data.durableSnapshotSlots;
     const others = data.intactSnapshotSlots.filter((s) => s !== slot && durable.includes(s));
-    if (!coversTruncatedSlots(others, log.firstSlot)) return;
+    // A restored node's log is not truncated before its group exists, but it has no slot 1.
+    if (!coversTruncatedSlots(others, log.firstSlot) || !(others.length > 0 || log.values.has(1)))
+      return;
     this.#context.recordFault('snapshotCorruption', id);
     data.damageSnapshot(slot, random);
     if (open === undefined && random.chance(50))
