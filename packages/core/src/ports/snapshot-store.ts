@@ -63,6 +63,11 @@ export interface SnapshotStore {
    * recently quarantined snapshot is retained for inspection.
    */
   quarantine(meta: SnapshotMeta): Promise<void>;
+  /**
+   * Returns the location of the quarantined snapshot, if any. A store that never quarantines a
+   * snapshot by itself, as when it opens, may omit this method.
+   */
+  findQuarantined?(): Promise<string | undefined>;
   /** Returns the free space for new snapshots. A store that cannot tell may omit this method. */
   bytesFree?(): Promise<number>;
   /**

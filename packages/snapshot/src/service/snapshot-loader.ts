@@ -86,11 +86,20 @@ export class SnapshotLoader {
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
+    if (log.group === undefined) await this.#refuseQuarantinedBackup();
     if (firstSlot > 1 || state.storedState === 'untrusted')
       return this.#handleLostState(firstSlot, log, lastError);
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     if (state.storedState === 'empty') await this.#saveEmptyState();
     return { kind: 'none' };
+  }
+
+  /** A store quarantines a file with a corrupt header or footer before this class can see it. */
+  async #refuseQuarantinedBackup(): Promise<void> {
+    const location = await this.#context.catalog.store.findQuarantined?.();
+    if (location === undefined) return;
+    const advice = 'empty the data directory, and restore the backup again';
+    throw new SnapshotCorruptError(location, 0, `the restored backup is corrupt; ${advice}`);
   }
 
   async #saveEmptyState(): Promise<void> {

@@ -28,6 +28,7 @@ import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import { type SnapshotFileInfo, isReadable, readMetadata } from './read-metadata.ts';
 import { committedPath, quarantinePath, copyPath, draftPath } from './file-names.ts';
+import { quarantineFileName } from './file-names.ts';
 import {
   isCommittedFileName,
   isCopyFileName,
@@ -294,6 +295,11 @@ export class FileSnapshotStore implements SnapshotStore {
     } finally {
       await this.#lock?.release();
     }
+  }
+
+  async findQuarantined(): Promise<string | undefined> {
+    const names = await withStorageErrors(this.#directory, () => this.#files.list(this.#directory));
+    return names.includes(quarantineFileName) ? quarantinePath(this.#directory) : undefined;
   }
 
   async #open(): Promise<void> {

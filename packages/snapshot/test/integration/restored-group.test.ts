@@ -176,6 +176,17 @@ test('a replica with a corrupt backup fails every start instead of starting empt
   expect(fs.readFileSync(location)).toEqual(bytes);
 });
 
+test.each([0, -1])('the same holds if byte %i, in the header or footer, is corrupt', async (at) => {
+  const backup = await createBackup();
+  group = createGroup('new');
+  const { location } = await restore(1, backup);
+  const bytes = fs.readFileSync(location);
+  bytes.subarray(at).fill(0xff, 0, 1);
+  fs.writeFileSync(location, bytes);
+  for (const _ of [1, 2])
+    await expect(group.start(1)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_CORRUPT' });
+});
+
 test('a restored group reuses no slot or fencing token of the old group', async () => {
   const recordTokens = (tokens: string[]): void => {
     for (const id of group.ids)
