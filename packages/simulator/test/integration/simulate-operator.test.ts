@@ -18,17 +18,8 @@ const cases: [Partial<FaultProfile>, number, OperatorStep[]][] = [
     ['growths', 'creationsByMistake', 'creationsOnEmptyNodes', 'renewals'],
   ],
   [{ membershipChange: 3 }, 4_000, ['changesRepeated']],
-  [
-    { addressChange: 3, rollingRestart: 2, duplicateStart: 3 },
-    5_000,
-    [
-      'movesByRestart',
-      'movesOfSeveral',
-      'movesByHand',
-      'rollingRestarts',
-      'duplicateStartsRefused',
-    ],
-  ],
+  [{ addressChange: 3 }, 10_000, ['movesByRestart', 'movesOfSeveral', 'movesByHand']],
+  [{ rollingRestart: 3, duplicateStart: 3 }, 2_000, ['rollingRestarts', 'duplicateStartsRefused']],
   [{ restore: 1 }, 1, ['backups', 'restores', 'oldNodesReturned']],
   [{ majorityLoss: 1 }, 1, ['recoveries', 'toolsInterrupted', 'oldNodesReturned']],
 ];
