@@ -61,7 +61,10 @@ export class DataLossFaults {
       if (wasClosed && !mayHaveFailed && this.#context.isFaultPhase && this.#mayDamageLog(victim))
         damage();
     });
-    void victim.close();
+    // A planned stop often follows a snapshot, which makes the next start faster.
+    const close = (): Promise<void> => victim.close();
+    if (this.#random.chance(50)) void close();
+    else void victim.call(({ snapshots }) => snapshots.saveNow()).then(close, close);
   }
 
   #corruptLog(victim: SimProcess): void {
@@ -101,7 +104,7 @@ export class DataLossFaults {
     const { length } = victim.data.writes;
     if (length === 0) return;
     this.#recordLoss('lostTail', victim);
-    victim.data.loseWrites(1 + this.#random.nextInt(this.#random.pick([2, 10, length])));
+    victim.data.loseWrites(1 + this.#random.nextInt(this.#random.pick([2, 3, 10, length])));
   }
 
   #wipe(victim: SimProcess): void {

@@ -8,14 +8,21 @@ import type { FaultKind } from './fault-profile.ts';
 /** The chance, in percent, that an access is slow, for each intensity of the `slowDisk` fault. */
 const slowAccessPercent = [0, 0.3, 1, 4] as const;
 /** The chance, in percent, of a fault at an access of a new kind; see `#rarityOf`. */
-const novelAccessPercent = [0, 2, 5, 10] as const;
+const novelAccessPercent = [0, 4, 8, 16] as const;
+/** A start makes dozens of rare calls. At full weight, few starts would succeed. */
+const startWeight = 0.1;
 
-/** The faults that fail an access: their error codes, and the accesses that they affect. */
+/**
+ * The faults that fail an access: their error codes, and the accesses that they affect. An error
+ * that a node survives has a higher `weight`, because it costs the run no time.
+ */
 const errorFaults = {
-  writeError: { code: 'EIO', accesses: ['write', 'sync', 'entry'] },
-  readError: { code: 'EIO', accesses: ['read', 'open'] },
-  descriptorShortage: { code: 'EMFILE', accesses: ['open'] },
-} as const satisfies Partial<Record<FaultKind, { code: string; accesses: DiskAccess[] }>>;
+  writeError: { code: 'EIO', accesses: ['write', 'sync', 'entry'], weight: 0.5 },
+  readError: { code: 'EIO', accesses: ['read', 'open'], weight: 2 },
+  descriptorShortage: { code: 'EMFILE', accesses: ['open'], weight: 4 },
+} as const satisfies Partial<
+  Record<FaultKind, { code: string; accesses: DiskAccess[]; weight: number }>
+>;
 
 type ErrorFault = keyof typeof errorFaults;
 const errorFaultKinds = Object.keys(errorFaults) as ErrorFault[];
@@ -44,7 +51,7 @@ export class DiskFaults {
     for (const process of context.allProcesses) {
       const { hooks } = process.host.disk;
       hooks.latencyMs = () => this.#latencyMs(process);
-      hooks.beforeAccess = (access, path) => this.#beforeAccess(process, access, path);
+      hooks.beforeAccess = (...call) => this.#beforeAccess(process, ...call);
     }
   }
 
@@ -79,26 +86,37 @@ export class DiskFaults {
     if (!isFaultPhase) return 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
-    if (world.nowMs < (this.#slowUntilMs.get(process) ?? 0)) return 5 + random.nextInt(40);
+    // Every other start finds the page cache cold, so that timers fire while it reads its files.
+    const isCold = process.node === undefined && process.startCount % 2 === 0;
+    if (isCold || world.nowMs < (this.#slowUntilMs.get(process) ?? 0))
+      return 2 + random.nextInt(30);
     if (!random.chance(slowAccessPercent[faultProfile.slowDisk]))
       return 0.1 + random.nextInt(20) / 10;
     this.#context.recordFault('slowDisk', process.id);
     return random.nextInt(random.pick([50, 800]));
   }
 
-  #beforeAccess(process: SimProcess, access: DiskAccess, path: string): string | undefined {
+  #beforeAccess(
+    process: SimProcess,
+    access: DiskAccess,
+    path: string,
+    syscall: string,
+  ): string | undefined {
     const context = this.#context;
     const { faultProfile, isFaultPhase, random, world } = context;
     if (!isFaultPhase) return undefined;
-    const rarity = this.#rarityOf(process, access, path);
-    const strikes = (kind: FaultKind): boolean =>
-      faultProfile[kind] > 0 && random.chance(rarity * novelAccessPercent[faultProfile[kind]]);
+    const rarity = this.#rarityOf(process, syscall, path) * (process.node ? 1 : startWeight);
+    const strikes = (kind: FaultKind, weight = 1): boolean =>
+      faultProfile[kind] > 0 &&
+      random.chance(weight * rarity * novelAccessPercent[faultProfile[kind]]);
     if (access !== 'read' && strikes('crashMidWrite')) {
       context.recordFault('crashMidWrite', process.id);
       context.crash(process, 1 + random.nextInt(random.pick([30, 800])));
       return undefined;
     }
-    const single = errorFaultKinds.find((kind) => affects(kind, access) && strikes(kind));
+    const single = errorFaultKinds.find(
+      (kind) => affects(kind, access) && strikes(kind, errorFaults[kind].weight),
+    );
     if (single !== undefined) {
       this.#recordError(single, process);
       return errorFaults[single].code;
@@ -114,8 +132,8 @@ export class DiskFaults {
    * rename of a snapshot. The nth access of a kind therefore has a weight of 1 / n. Its kind
    * includes the previous access to the same directory, which roughly identifies the calling code.
    */
-  #rarityOf({ id }: SimProcess, access: DiskAccess, path: string): number {
-    const name = `${access} ${path.replace(/lock\..*|copy-.*|\d+/g, '')}`;
+  #rarityOf({ id }: SimProcess, syscall: string, path: string): number {
+    const name = `${syscall} ${path.replace(/lock\..*|copy-.*|\d+/g, '')}`;
     const directory = `${id} ${path.startsWith(snapshotDirectory)}`;
     const kind = `${this.#previousAccesses.get(directory)}, ${name}`;
     const count = (this.#accessCounts.get(kind) ?? 0) + 1;

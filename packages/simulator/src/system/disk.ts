@@ -14,7 +14,7 @@ export interface DiskHooks {
   /** The duration of an access that starts now, in milliseconds. */
   latencyMs(): number;
   /** Returns an error code to fail the access with. May also end the calling process. */
-  beforeAccess(access: DiskAccess, path: string): string | undefined;
+  beforeAccess(access: DiskAccess, path: string, syscall: string): string | undefined;
   /** Called after a write has succeeded. */
   onWritten(file: RegularFile, path: string, position: number, length: number): void;
   /** Called before a file is renamed to `to`, or removed if `to` is undefined. */

@@ -168,7 +168,9 @@ export class OpenFiles {
    */
   #access(access: DiskAccess, syscall: string, path: string): void {
     const process = this.#process;
-    const code = process.isKilled ? undefined : this.#disk.hooks.beforeAccess(access, path);
+    const code = process.isKilled
+      ? undefined
+      : this.#disk.hooks.beforeAccess(access, path, syscall);
     if (process.isKilled || code !== undefined) throw systemError(code ?? 'EIO', syscall, path);
   }
 
