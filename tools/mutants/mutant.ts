@@ -10,6 +10,8 @@ export interface Mutant {
   readonly replace: string;
   /** The test file that must fail. */
   readonly killer: string;
+  /** For a mutant of the protocol that `npm run explore -- --mutants` cannot find: the reason. */
+  readonly unexplored?: string;
 }
 
 /** Returns the mutated source. Throws unless `find` occurs exactly once. */

@@ -144,6 +144,7 @@ const scripts = {
     ...(args.some((arg) => arg.startsWith('--build')) ? [buildCode] : []),
     onSources('tools/simulate/main.ts', ...args),
   ],
+  explore: (args) => [onSources('tools/explorer/main.ts', ...args)],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
   stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],
   fuzz: (args) => [onSources('tools/fuzz/main.ts', ...args)],

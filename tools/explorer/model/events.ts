@@ -1,0 +1,95 @@
+/** What goes into a modeled replica and what comes out, each with a text that identifies it. */
+import type { Ballot, Membership, ReplicaId, Slot } from '@rsl/core';
+import { fingerprintOf } from '@rsl/core/internal';
+import { formatBallot, type Message, type Value } from '@rsl/core/protocol';
+import type { ConfigMessage } from '../../../packages/config-change/src/messages.ts';
+import { textOf } from '../../../packages/config-change/test/protocol/fixture.ts';
+
+/** A message of the protocol or of the config-change layer. */
+export type Payload =
+  | { readonly isLayer: false; readonly message: Message }
+  | { readonly isLayer: true; readonly message: ConfigMessage };
+
+/** An event that another replica has made possible. It stays possible forever. */
+export type Arrival = { readonly text: string; readonly to: ReplicaId } & (
+  | {
+      readonly kind: 'receive';
+      readonly from: ReplicaId;
+      readonly payload: Payload;
+      /** The sender's configuration, if the message is valid only there. */
+      readonly membership: Membership | undefined;
+    }
+  /** A client that has seen the result of `slot` starts a read. */
+  | { readonly kind: 'read'; readonly slot: Slot }
+);
+
+/** An event that depends only on the replica's own state. */
+export type Action = { readonly text: string } & (
+  | { readonly kind: 'campaign' | 'propose' | 'change' | 'transfer' | 'tick' | 'timeout' }
+  | { readonly kind: 'crash' | 'wipe' | 'truncate' | 'sync' | 'execute' }
+  | { readonly kind: 'damage'; readonly slot: Slot }
+);
+
+export type Event = Action | Arrival;
+
+/** A proposal or a durable vote. Together, the facts determine what is decided. */
+export interface Fact {
+  readonly kind: 'fact';
+  readonly text: string;
+  /** Undefined for a proposal. */
+  readonly voter: ReplicaId | undefined;
+  readonly ballot: Ballot;
+  readonly slot: Slot;
+  readonly value: Value;
+}
+
+/** Something that a replica acted on, and that the facts must support at that moment. */
+export type Claim = { readonly text: string } & (
+  | { readonly kind: 'decision'; readonly slot: Slot; readonly value: Value | undefined }
+  | { readonly kind: 'configuration'; readonly membership: Membership }
+);
+
+export type Output = Arrival | Fact | Claim;
+
+export const isArrival = (item: Output | Event): item is Arrival =>
+  item.kind === 'receive' || item.kind === 'read';
+
+export const isClaim = (output: Output): output is Claim =>
+  output.kind === 'decision' || output.kind === 'configuration';
+
+/** `describe` omits a field that has this value. */
+const usualValues: Readonly<Record<string, string>> = {
+  base: '1',
+  fromSlot: '1',
+  firstSlot: '1',
+  decidedThrough: '0',
+  releasedLeaseBallot: '0.0.0',
+  payload: '0',
+  leaseMs: '0',
+  isDiskFull: 'false',
+  reports: '[]',
+  state: 'voted',
+};
+
+/** Describes a message, or a part of one. Messages that differ get different texts. */
+export function describe(item: unknown): string {
+  if (typeof item !== 'object' || item === null) return String(item);
+  if (Array.isArray(item)) return `[${item.map(describe).join('; ')}]`;
+  if ('proposer' in item) return formatBallot(item as Ballot);
+  if ('checksum' in item) {
+    const text = textOf(item as Value);
+    return text === '(stop)' ? `(stop ${(item as Value).checksum.toString(16)})` : text;
+  }
+  if ('members' in item) {
+    const membership = item as Membership;
+    return `${membership.number}/${fingerprintOf(membership).toString(16)}`;
+  }
+  const fields: string[] = [];
+  for (const [name, value] of Object.entries(item)) {
+    // `bytesMax` is the same throughout a scenario.
+    if (name === 'kind' || name === 'bytesMax' || value === undefined) continue;
+    const text = describe(value);
+    if (usualValues[name] !== text) fields.push(`${name} ${text}`);
+  }
+  return fields.join(', ');
+}
