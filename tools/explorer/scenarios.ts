@@ -236,7 +236,14 @@ export const largeScenarios: readonly Scenario[] = [
     name: 'two-leaders-with-crashes',
     slotsMax: 2,
     setup: elected,
-    replicas: [{ propose: 2, ...slowDisk }, { campaign: 1, propose: 1, ...slowDisk }, slowDisk],
+    replicas: [{ propose: 2, ...slowDisk }, { campaign: 1, propose: 1 }, slowDisk],
+    lost: [...feedback, ...notices],
+  },
+  {
+    name: 'new-leader-crashes',
+    slotsMax: 2,
+    setup: elected,
+    replicas: [{ propose: 2 }, { campaign: 1, propose: 1, pendingWritesMax: 2, crash: 1 }, {}],
     lost: [...feedback, ...notices],
   },
   {
@@ -244,7 +251,7 @@ export const largeScenarios: readonly Scenario[] = [
     slotsMax: 1,
     usesLeases: true,
     setup: leased,
-    replicas: [{ read: 1, transfer: 1 }, {}, { ownCampaign: 1, propose: 1 }],
+    replicas: [{ read: 1, transfer: 1 }, { ownCampaign: 1, propose: 1 }, {}],
     lost: ['nack', 'decided'],
   },
   {

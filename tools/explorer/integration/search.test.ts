@@ -35,7 +35,7 @@ const slowLeader: Scenario = {
   replicas: [{ propose: 1, pendingWritesMax: 1, crash: 1 }, { campaign: 1, propose: 1 }, {}],
 };
 
-test('a printed trace fails in the same way when it runs as code, and only with the bug', async () => {
+test('a printed trace runs as code, and fails in the same way if the bug is there', async () => {
   const scenario = scenarioNamed('crashes');
   const [report] = await runJob({ scenarios: [scenario], memoryMbMax, mutant: earlyVote });
   expect(report?.failure?.invariant).toBe('quorum');
@@ -77,7 +77,7 @@ test.each([earlyVote, staleVote])(
   },
 );
 
-test('a scenario that exceeds the memory limit ends with an error that says what to do', async () => {
+test('exceeding the memory limit gives an error that says what to do', async () => {
   const [report] = await runJob({ scenarios: [scenarioNamed('two-leaders')], memoryMbMax: 1 });
   expect(report?.error).toMatch(/two-leaders needs more than 1 MB of memory; raise --memory-mb/);
 });

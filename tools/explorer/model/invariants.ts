@@ -1,6 +1,6 @@
 /**
  * The safety properties, and the decided log as an observer of all disks would compute it. This
- * file has its own ballot order and quorum size, so that a bug in the protocol's cannot hide itself.
+ * file has its own ballot order and quorum size, so that a bug in the real ones cannot hide.
  */
 import type { Ballot, Membership, Slot } from '@rsl/core';
 import { decodeStopValue } from '@rsl/core/internal';

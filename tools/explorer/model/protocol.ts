@@ -7,7 +7,7 @@ import {
   type StoreId,
 } from '@rsl/core';
 import type { Protocol, ProtocolFactory, RestoredState } from '@rsl/core/protocol';
-import { ConfigurationChain } from '../../../packages/config-change/src/protocol/configuration-chain.ts';
+import * as layer from '../../../packages/config-change/src/protocol/engine-layer.ts';
 import { allCompatible } from '../../../packages/config-change/test/protocol/capabilities.ts';
 import { member, membershipOf } from '../../../packages/config-change/test/protocol/fixture.ts';
 import { defaultTimings as timings } from '../../../packages/core/src/limits.ts';
@@ -60,18 +60,13 @@ export function createProtocol(
   const createPaxos: ProtocolFactory = (configuration, state) =>
     new MultiPaxos(configuration, state, { ...common, ...lease, random: { nextInt } }, host.nowMs);
   if (scenario.change === undefined) return createPaxos(membership, restored);
-  return new ConfigurationChain({
-    createProtocol: createPaxos,
-    membership,
-    restored,
-    lingerMs: 5_000,
-    renewsLostStores: false,
-    layerContext: {
-      ...common,
-      ...allCompatible,
-      isNewStore: host.restarts === 0,
-      randomInt: nextInt,
-      links: () => zeroDelayLinks,
-    },
+  const changeLayer = layer.createChangeEngineLayer({ lingerMs: 5_000, renewsLostStores: false });
+  const createChain = changeLayer.wrap(createPaxos, {
+    ...common,
+    ...allCompatible,
+    isNewStore: host.restarts === 0,
+    randomInt: nextInt,
+    links: () => zeroDelayLinks,
   });
+  return createChain(membership, restored);
 }

@@ -301,8 +301,8 @@ export class ModelReplica {
 
   #onDispatched({ membership, slot, value }: Extract<Effect, { kind: 'execute' }>): void {
     if (slot !== this.dispatchedThrough + 1) {
-      const detail = `replica ${this.id} executed slot ${slot} after slot ${this.dispatchedThrough}`;
-      throw new Violation('order', detail);
+      const detail = `executed slot ${slot} after slot ${this.dispatchedThrough}`;
+      throw new Violation('order', `replica ${this.id} ${detail}`);
     }
     this.dispatchedThrough = slot;
     this.#claimDecision('executed', slot, value);

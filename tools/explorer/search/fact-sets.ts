@@ -1,4 +1,4 @@
-/** Sets of proposals and durable votes. Equal sets are the same object, with remembered verdicts. */
+/** Sets of proposals and durable votes. Equal sets are one object, which is checked once. */
 import type { Membership } from '@rsl/core';
 import type { Claim, Fact } from '../model/events.ts';
 import { DecidedLog, Violation } from '../model/invariants.ts';

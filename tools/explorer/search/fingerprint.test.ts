@@ -12,13 +12,16 @@ class Box {
 }
 
 test('objects that differ in any way get different fingerprints, and equal ones the same', () => {
-  const createItems = (shared = new Box(1)): unknown[] => [
-    ...[0, 1, -1, 0.5, 2 ** 40, Infinity, -Infinity, 1n, '1', '', true, false, null, undefined],
-    ...[[], [[]], [[], 1], [[1]], {}, { a: 1 }, { b: 1 }, Uint8Array.of(1), [1]],
-    ...[new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]]), new Box(1), new Box(2)],
-    [shared, shared],
-    [shared, new Box(1)],
-  ];
+  const createItems = (shared = new Box(1)): unknown[] =>
+    [
+      [0, 1, -1, 0.5, 2 ** 40, Infinity, -Infinity, 1n, '1', '', true, false, null, undefined],
+      [[], [[]], [[], 1], [[1]], {}, { a: 1 }, { b: 1 }, Uint8Array.of(1), [1]],
+      [new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]]), new Box(1), new Box(2)],
+      [
+        [shared, shared],
+        [shared, new Box(1)],
+      ],
+    ].flat();
   const fingerprinter = new Fingerprinter([]);
   const hashes = createItems().map((item) => fingerprinter.hash(item));
   expect(new Set(hashes).size).toBe(hashes.length);

@@ -85,7 +85,7 @@ function isViolation({ group }: Cluster, items: readonly (Output | Violation)[])
   return outputs.filter(isClaim).some((claim) => log.check(claim) !== undefined);
 }
 
-/** Wherever two paths lead to one state, runs the state's events after the path that was dropped. */
+/** Where two paths lead to one state, runs the state's events after the path that was dropped. */
 async function compareMerges(cluster: Cluster, graphs: readonly LocalGraph[]) {
   const differences: string[] = [];
   let count = 0;
