@@ -90,7 +90,7 @@ function formatProblem({ counts, error, failure, scenario }: Report): string {
   const { invariant, message, steps } = failure;
   return `${message}
 The rule is that ${invariants[invariant]}.
-This trace of ${steps.length} steps is a shortest one. Paste it into a test in tools/explorer:
+No trace is shorter than this one. Paste it into tools/explorer/replay.test.ts:
 
 ${formatTrace(scenario, steps)}
 `;
@@ -123,7 +123,10 @@ async function checkMutants(only: readonly string[] | undefined): Promise<Outcom
 
 /** A contract may only restate the mutated line, so prefer a violation of any other invariant. */
 async function checkMutant(mutant: Mutant, { showsTrace = false }): Promise<Outcome> {
-  const reports = await runJob({ scenarios, memoryMbMax, mutant, looksBeyondContracts: true });
+  const job = { memoryMbMax, mutant, looksBeyondContracts: true };
+  const reports = await runJob({ ...job, scenarios });
+  if (scenarios === smallScenarios && reports.every(({ failure }) => failure === undefined))
+    reports.push(...(await runJob({ ...job, scenarios: largeScenarios })));
   const report = reports.findLast(({ failure }) => failure !== undefined);
   if (report?.failure === undefined) {
     const errors = reports.flatMap(({ error }) => error ?? []);
@@ -131,7 +134,7 @@ async function checkMutant(mutant: Mutant, { showsTrace = false }): Promise<Outc
     return 'failed';
   }
   const { invariant, steps } = report.failure;
-  const where = steps.length === 0 ? 'the setup' : `${steps.length} steps`;
+  const where = steps.length === 0 ? 'the setup' : `step ${steps.length}`;
   console.log(`${mutant.name} → ${invariant}, in ${where} of ${report.scenario}`);
   if (showsTrace) console.log(formatProblem(report));
   return 'passed';

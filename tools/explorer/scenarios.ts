@@ -200,6 +200,21 @@ export const smallScenarios: readonly Scenario[] = [
     lost: [...feedback, ...reports, 'heartbeat'],
   },
   {
+    name: 'votes-after-stop',
+    slotsMax: 2,
+    setup: [
+      ...elected,
+      [1, 'propose'],
+      [1, 'propose'],
+      [2, 'campaign'],
+      [3, 'receive 1a from 2'],
+      [2, 'receive 1b from 3'],
+    ],
+    change: remove3,
+    replicas: [{ crash: 1 }, { change: 1, ownCampaign: 1, propose: 1 }, {}],
+    lost: [...feedback, ...reports, 'heartbeat', 'announce'],
+  },
+  {
     name: 'contested-change',
     slotsMax: 2,
     setup: elected,

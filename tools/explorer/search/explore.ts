@@ -65,14 +65,6 @@ export async function explore(scenario: Scenario, memoryMbMax: number): Promise<
     const steps = finding && traceOf(finding, await search.derivationsOf(finding.state), graphs);
     let isComplete = true;
     for (const messages of obsolete) if (!(await messages.verify())) isComplete = false;
-    if (process.env.V)
-      console.log(
-        '  pass',
-        search.stateCount,
-        graphs.map((g) => g.states.length).join(),
-        graphs.map((g) => g.transitionCount).join(),
-        process.uptime(),
-      );
     if (!isComplete) continue;
     const failure = steps && (await failureOf(scenario, steps));
     if (steps !== undefined && failure === undefined)

@@ -150,6 +150,7 @@ export const paxosMutants: readonly Mutant[] = [
     replace: `if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot) &&
       sameValue(previousVote.value, value)) {`,
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    unexplored: 'only a leader that is already faulty sends a second value',
   },
   {
     name: 'P3: acknowledges a second value in the same ballot',
@@ -157,6 +158,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (sameValue(previousVote.value, value)) return this.acknowledge(ballot, base, out);',
     replace: 'return this.acknowledge(ballot, base, out);',
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    unexplored: 'only a leader that is already faulty sends a second value',
   },
   {
     name: 'P4: omits decided slots from a 1b',
@@ -164,6 +166,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'for (const [slot, value] of this.#learner.undispatched) {',
     replace: 'for (const [slot, value] of new Map<Slot, Value>()) {',
     killer: 'packages/core/test/paxos/phase1.test.ts',
+    unexplored: 'it needs a decided value behind a gap, on the one voter that two quorums share',
   },
   {
     name: 'P4: marks a partial 1b as complete',
@@ -185,6 +188,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: "if (candidate.state === 'decided') return true;",
     replace: "if (candidate.state === 'decided') return false;",
     killer: 'packages/core/src/paxos/election/phase1.test.ts',
+    unexplored: 'it needs a decided value behind a gap, and an older vote for another value',
   },
   {
     name: 'P4: proposes without a quorum of promises',
@@ -241,6 +245,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'votersOf(membership).map((member) => member.id)',
     replace: 'membership.members.map((member) => member.id)',
     killer: 'packages/core/src/paxos/quorum.test.ts',
+    unexplored: 'observers never vote, so the larger quorum only delays decisions',
   },
   {
     name: 'P5: counts the leader’s own vote before it is durable',
@@ -286,6 +291,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (this.#isOutdated(adoption)) this.stepDown();',
     replace: 'if (adoption.base < 0) this.stepDown();',
     killer: 'packages/core/test/paxos/campaign.test.ts',
+    unexplored: 'it needs a late learn-reply with a decision of a third ballot',
   },
   {
     name: 'P8: keeps leading after learning a different value for a proposed slot',
@@ -293,6 +299,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'return own !== undefined && !sameValue(own, value);',
     replace: 'return false;',
     killer: 'packages/core/src/paxos/proposer.test.ts',
+    unexplored: 'it needs a late learn-reply with a decision of a third ballot',
   },
   {
     name: 'P8: treats a vote from an older ballot as decided',
@@ -307,6 +314,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (vote === undefined || slot < base || slot > through) return undefined;',
     replace: 'if (vote === undefined || slot > through) return undefined;',
     killer: 'packages/core/src/paxos/learner.test.ts',
+    unexplored: 'a vote in the announced ballot has the decided value, even below the base',
   },
   {
     name: 'P8: trusts the decided slots in a 2a from a deposed leader',
@@ -315,5 +323,6 @@ export const paxosMutants: readonly Mutant[] = [
     if (!this.#isAtOrAbovePromise(message.ballot)) return;`,
     replace: 'on2a(from, message, this.#out);',
     killer: 'packages/core/test/paxos/deciding.test.ts',
+    unexplored: 'what a deposed leader has announced as decided is still decided',
   },
 ];

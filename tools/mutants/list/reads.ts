@@ -43,6 +43,7 @@ export const readMutants: readonly Mutant[] = [
     find: '(durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs',
     replace: 'durationMs - suspendMarginMs',
     killer: 'packages/core/test/properties/leases.test.ts',
+    unexplored: 'no time passes in the scenarios with leases',
   },
   {
     name: 'Q2: holds a lease with a single grant instead of a quorum',
@@ -50,6 +51,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'return this.#quorum.highestReached(grantStartOf) +',
     replace: 'return Math.max(...this.#grantStartMs.values(), -Infinity) +',
     killer: 'packages/core/src/paxos/reads/lease.test.ts',
+    unexplored: 'with three voters, one grant and the leader are a quorum',
   },
   {
     name: 'Q2: retains the lease after proposing a stop',
@@ -57,6 +59,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'this.#reads?.lease.relinquish();',
     replace: '',
     killer: 'packages/core/test/paxos/leases.test.ts',
+    unexplored: 'no scenario has both leases and a membership change',
   },
   {
     name: 'Q2: retains the lease during a leadership transfer',
@@ -86,6 +89,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'return this.proposer.reads?.lease.relinquish();',
     replace: 'return;',
     killer: 'packages/core/test/paxos/leases.test.ts',
+    unexplored: 'no time passes in the scenarios with leases',
   },
   {
     name: 'Q3: resolves an atLeast read before its slot executes',

@@ -15,6 +15,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'if (message.ballot.configuration !== this.membership.number) return;',
     replace: '',
     killer: 'packages/core/test/paxos/members.test.ts',
+    unexplored: 'such messages go to the config-change layer, and never get this far',
   },
   {
     name: 'R1: learns decided values from a wiped member',
@@ -38,6 +39,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: "if (role === 'observer' || this.isForced) return true;",
     replace: "if (role === 'observer' || role === 'voter') return true;",
     killer: 'packages/config-change/test/protocol/pending-changes.test.ts',
+    unexplored: 'the changes in the model are forced, and so do not wait',
   },
   {
     name: 'R4: does not persist the next configuration',
@@ -59,6 +61,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'hasReachedConfiguration && availableThrough >= firstSlot - 1;',
     replace: 'hasReachedConfiguration;',
     killer: 'packages/config-change/test/protocol/announcements.test.ts',
+    unexplored: 'removed members never shut down in the model',
   },
   {
     name: 'R6: ignores the configuration when comparing ballots',
@@ -66,6 +69,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'return a.configuration - b.configuration || a.round - b.round ||',
     replace: 'return a.round - b.round ||',
     killer: 'packages/core/src/paxos/ballot.test.ts',
+    unexplored: 'rounds carry over to the next configuration, so the order rarely changes',
   },
   {
     name: 'R7: proposes in slots that another acceptor has truncated',
@@ -73,6 +77,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'message.firstSlot - 1,',
     replace: '0,',
     killer: 'packages/core/src/paxos/election/phase1.test.ts',
+    unexplored: 'a truncated slot is also dispatched, which the same 1b reports',
   },
   {
     name: 'R7: proposes in slots that another acceptor has dispatched',
@@ -118,6 +123,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'while (this.#executor.stoppedAt === undefined && ',
     replace: 'while (',
     killer: 'packages/core/test/paxos/campaign.test.ts',
+    unexplored: 'it needs a decided value in the slot after a stop, in the old configuration',
   },
   {
     name: 'R9: keeps voting after dispatching the stop',
@@ -125,6 +131,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'return this.#isVoter && this.executor.stoppedAt === undefined;',
     replace: 'return this.#isVoter;',
     killer: 'packages/core/test/paxos/campaign.test.ts',
+    unexplored: 'the config-change layer replaces the stopped instance in the same step',
   },
   {
     name: 'R9: starts the next configuration one slot late',
@@ -139,5 +146,6 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: "reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);",
     replace: 'reachedStopPromptly) this.#isLeader = true;',
     killer: 'packages/config-change/test/protocol/transition.test.ts',
+    unexplored: 'the next leader only fails to campaign, which delays decisions',
   },
 ];

@@ -110,6 +110,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'addLostTail(lostVotes, info.lostTail, scan);',
     replace: 'addLostTail(new Map(), info.lostTail, scan);',
     killer: 'packages/core/test/engine/log-recovery.test.ts',
+    unexplored: 'the model damages single votes, and never loses the tail of a log',
   },
   {
     name: 'S3: takes a lost tail for the end of the log',
@@ -131,6 +132,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'return this.#mayVote() && !this.#isDiskFull ? this.proposer.freeSlots : 0;',
     replace: 'return this.#mayVote() ? this.proposer.freeSlots : 0;',
     killer: 'packages/core/test/paxos/leadership-transfer.test.ts',
+    unexplored: 'no disk in the model fills up',
   },
   {
     name: 'S6: ignores a missing segment in the middle of the log',
