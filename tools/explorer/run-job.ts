@@ -54,7 +54,8 @@ export function runThread<Message>(
   const worker = new Worker(file, {
     execArgv,
     workerData,
-    resourceLimits: { maxOldGenerationSizeMb },
+    // Most objects are replicas that live for one event. A large nursery makes those cheap.
+    resourceLimits: { maxOldGenerationSizeMb, maxYoungGenerationSizeMb: 192 },
   });
   const messages: Message[] = [];
   worker.on('message', (message: Message) => {

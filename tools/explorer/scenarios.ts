@@ -75,7 +75,7 @@ export const smallScenarios: readonly Scenario[] = [
     name: 'wiped-log',
     slotsMax: 1,
     setup: elected,
-    replicas: [{ propose: 1 }, { campaign: 1, propose: 1 }, { wipe: 1, campaign: 1 }],
+    replicas: [{ propose: 1 }, { campaign: 1, propose: 1 }, { wipe: 1 }],
     lost: [...feedback, ...notices],
   },
   {

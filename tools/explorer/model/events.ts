@@ -71,15 +71,23 @@ const usualValues: Readonly<Record<string, string>> = {
   state: 'voted',
 };
 
+/** By checksum. Decoding a value each time would slow the search down. */
+const valueTexts = new Map<number, string>();
+
+function describeValue(value: Value): string {
+  let text = valueTexts.get(value.checksum);
+  if (text !== undefined) return text;
+  text = textOf(value).replace('(stop)', `(stop ${value.checksum.toString(16)})`);
+  valueTexts.set(value.checksum, text);
+  return text;
+}
+
 /** Describes a message, or a part of one. Messages that differ get different texts. */
 export function describe(item: unknown): string {
   if (typeof item !== 'object' || item === null) return String(item);
   if (Array.isArray(item)) return `[${item.map(describe).join('; ')}]`;
   if ('proposer' in item) return formatBallot(item as Ballot);
-  if ('checksum' in item) {
-    const text = textOf(item as Value);
-    return text === '(stop)' ? `(stop ${(item as Value).checksum.toString(16)})` : text;
-  }
+  if ('checksum' in item) return describeValue(item as Value);
   if ('members' in item) {
     const membership = item as Membership;
     return `${membership.number}/${fingerprintOf(membership).toString(16)}`;
