@@ -4,8 +4,7 @@ import { runSeed } from '../run-seed.ts';
 
 const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
 
-// Without the measurement, `npm run simulate` runs the same seeds faster.
-test.runIf(process.env['RSL_WITHOUT_CONTRACTS']).each(seeds)('seed %i passes', async (seed) => {
+test.each(seeds)('seed %i passes', async (seed) => {
   const { failure } = await runSeed({ seed });
   expect(failure).toBeUndefined();
 });

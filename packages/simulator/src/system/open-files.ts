@@ -153,9 +153,9 @@ export class OpenFiles {
     try {
       this.#access('sync', syscall, path);
     } catch (error) {
-      // SIGKILL does not interrupt a sync. After a power loss, nothing is left to sync.
-      if (process.isKilled) makeDurable();
-      else if (inode instanceof RegularFile) this.#disk.tear(inode);
+      // SIGKILL can come before an fsync, but not within a write that syncs by itself.
+      if (process.isKilled && syscall === 'write') makeDurable();
+      else if (!process.isKilled && inode instanceof RegularFile) this.#disk.tear(inode);
       throw error;
     }
     makeDurable();
