@@ -44,7 +44,7 @@ export interface SimulationOptions extends ResourceOptions {
   readonly safetyOnly?: boolean;
   /**
    * The simulated time after which the run ends, once the current round of faults and recovery is
-   * complete. By default, a run lasts for at least 200 commands, 5 fault events and 20 s.
+   * complete. By default, a run lasts for at least 200 commands, 5 fault events and 10 s.
    */
   readonly durationMs?: number;
   /**

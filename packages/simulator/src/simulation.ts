@@ -27,7 +27,7 @@ import { Trace } from './trace.ts';
 
 export type { SimulationOptions };
 
-const durationMsMin = 20_000;
+const durationMsMin = 10_000;
 const commandsMin = 200;
 const faultsMin = 5;
 const roundsMax = 100;

@@ -50,7 +50,10 @@ export class WriterLoop {
     // depends on is then handled before the write.
     const writeCount = Atomics.load(this.#control, controlIndex.writes);
     if (hasTimedOut && this.#tasks.length > 0) this.#isIdle = true;
-    if (!this.#receiveRequests()) return void this.#close();
+    if (!this.#receiveRequests()) {
+      this.#close();
+      return undefined;
+    }
     const writtenBytes = this.#writeIfRequested(writeCount);
     const deleteWaitMs = this.#deleter.runDueStep();
     const [task] = this.#tasks;
