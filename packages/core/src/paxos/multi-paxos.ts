@@ -275,7 +275,7 @@ export class MultiPaxos implements Protocol {
   #onTick(nowMs: number): void {
     this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
-    if (this.#isDiskFull) this.#logCatchUp.onDiskFull(this.#out);
+    if (this.#isDiskFull) this.#logCatchUp.onDiskFull(nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
     this.#electionHold.onTick(this.#leader?.id, nowMs);

@@ -91,6 +91,20 @@ test('a follower whose backlog has filled its log asks for a snapshot', () => {
   });
 });
 
+test('a follower whose votes after a short gap have filled its log asks for a snapshot', () => {
+  // The log has no room for the missing slot, and cannot be truncated without that slot.
+  const { paxos, receive, step } = createReplica(3);
+  const requestsAt = (nowMs: number) =>
+    filterByKind(step({ kind: 'tick' }, nowMs), 'snapshot-needed');
+  receive(1, phase2a(firstBallot, 2, 'b', { decidedThrough: 1 }));
+  step({ kind: 'storage', isDiskFull: true });
+  expect(paxos.learner.backlog.isEmpty).toBe(true);
+  expect(requestsAt(0)).toEqual([]);
+  expect(requestsAt(5_000)).toEqual([{ kind: 'snapshot-needed', neededSlot: 1, peer: 3 }]);
+  receive(1, learnReply(1, ['a']), 5_000);
+  expect([...requestsAt(5_000), ...requestsAt(10_000)]).toEqual([]);
+});
+
 test('a replica that loads a snapshot votes, but neither executes nor campaigns (R8)', () => {
   const { paxos, receive, step } = createReplica(3);
   step({ kind: 'loading', isLoading: true });

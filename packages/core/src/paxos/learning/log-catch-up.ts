@@ -43,6 +43,8 @@ export class LogCatchUp {
   readonly #isVoter: boolean;
   /** The lowest slot of any 2a that has arrived since the last request. */
   #lowest2aSlot = Infinity;
+  /** The slot that was last found missing while the disk was full, and since when. */
+  #gap = { slot: 0, sinceMs: 0 };
 
   constructor(settings: PaxosSettings, context: LogCatchUpContext) {
     this.#settings = settings;
@@ -82,15 +84,23 @@ export class LogCatchUp {
   }
 
   /**
-   * Called while the disk is full. If the backlog is waiting for a missing slot, asks for a
-   * snapshot, which supplies that slot without using log space. The effect's `peer` is the replica
-   * that cannot supply the slot, which here is this replica.
+   * Called while the disk is full. Records of later slots may fill the log, and cannot be truncated
+   * before a missing slot arrives, for which there is no room. So ask for a snapshot, which
+   * supplies that slot without using log space. The effect's `peer` is the replica that cannot
+   * supply the slot, which here is this replica.
    */
-  onDiskFull(out: Outbox): void {
-    const { backlog, dispatchedThrough } = this.#context.learner;
-    const neededSlot = dispatchedThrough + 1;
-    if (!backlog.isEmpty && !backlog.has(neededSlot))
-      out.add({ kind: 'snapshot-needed', neededSlot, peer: this.#settings.self });
+  onDiskFull(nowMs: number, out: Outbox): void {
+    const { acceptor, executor, learner } = this.#context;
+    const neededSlot = learner.dispatchedThrough + 1;
+    if (learner.backlog.has(neededSlot)) return;
+    if (learner.backlog.isEmpty) {
+      const isMissing = learner.knownThrough >= neededSlot && !executor.isPaused;
+      if (!isMissing || acceptor.votes.size === 0 || executor.stoppedAt !== undefined) return;
+      // The gap is short, so first give the log a chance to accept the slot from a peer.
+      if (this.#gap.slot !== neededSlot) this.#gap = { slot: neededSlot, sinceMs: nowMs };
+      if (nowMs - this.#gap.sinceMs < 2 * this.#settings.timings.learnRetryMs) return;
+    }
+    out.add({ kind: 'snapshot-needed', neededSlot, peer: this.#settings.self });
   }
 
   /** Serves values from the cache if possible, else from the log. */
