@@ -84,6 +84,7 @@ export class SimGroup {
     const { plan, timeline } = this.environment;
     const { faults, operator } = this;
     timeline.outstandingTransferMs = () => faults.bandwidth.outstandingTransferMs();
+    timeline.describeNodes = () => this.processes.map((process) => process.describe());
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
     this.#repeatEvery(10, () => faults.leaderChurn.tick());
     this.#repeatEvery(500, () => this.#checkReplicas());

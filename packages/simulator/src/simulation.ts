@@ -190,6 +190,7 @@ export class Simulation {
       bandwidth: faults.bandwidth,
       wastedBytes: checkers.wastedBytes,
       clients,
+      externalClients: this.#externalClients,
       random: this.#random.fork('bursts'),
       runUntil: timeline.runUntil,
       lastExecutedSlot: () => checkers.agreement.lastSlot,

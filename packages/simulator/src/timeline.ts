@@ -11,6 +11,8 @@ export class Timeline {
   #failure: unknown;
   /** The time that the network needs for the data that replicas still have to send. */
   outstandingTransferMs: () => number = () => 0;
+  /** One line per node, for the message of a liveness failure. */
+  describeNodes: () => readonly string[] = () => [];
 
   constructor(world: SimWorld) {
     this.#world = world;
@@ -38,7 +40,10 @@ export class Timeline {
     while (!isDone()) {
       if (this.#world.nowMs < deadlineMs) await this.advance(100);
       else if (softTimeoutMs !== undefined) return;
-      else throw new CheckFailedError('liveness', `timed out waiting for ${goal}`);
+      else {
+        const lines = [`timed out waiting for ${goal}`, ...this.describeNodes()];
+        throw new CheckFailedError('liveness', lines.join('\n  '));
+      }
     }
   };
 }

@@ -121,6 +121,8 @@ export class SimProcess {
   /** Each listener is called once when the process exits, and is then removed. */
   readonly exitListeners = new Set<(wasClosed: boolean) => void>();
   #running: HostProcess | undefined;
+  /** Why the node last stopped or failed to start. */
+  #lastError: unknown;
 
   constructor(options: SimProcessOptions) {
     this.id = options.id;
@@ -159,6 +161,22 @@ export class SimProcess {
     return this.#running?.files.paths ?? [];
   }
 
+  /** Returns one line about the node's state, for a failure's message. */
+  describe(): string {
+    const prefix = `replica ${this.id}: `;
+    if (this.node === undefined) {
+      const error = this.#lastError === undefined ? '' : `, last error ${String(this.#lastError)}`;
+      return prefix + (this.isUp ? 'starting' : 'down') + error;
+    }
+    const { alarms, configuration, executedThrough, firstSlot, reason, state } = this.node.status();
+    const facts = [
+      state + (reason ? ` (${reason.code})` : '') + (this.isClosing ? ', closing' : ''),
+      `configuration ${configuration}, executedThrough ${executedThrough}, firstSlot ${firstSlot}`,
+      `alarms [${alarms.map(({ kind }) => kind).join(', ')}]`,
+    ];
+    return prefix + facts.join(', ');
+  }
+
   /** Starts or restarts the process on its current disk. */
   start(): void {
     const { on } = this.options;
@@ -187,6 +205,7 @@ export class SimProcess {
           if (running.isKilled) return;
           this.#checkNothingIsOpen(`a start that failed with ${String(error)}`);
           this.kill();
+          this.#lastError = error;
           on.stopped(error);
           on.exited();
         },
@@ -298,7 +317,8 @@ export class SimProcess {
     this.options.on.started?.();
     node.on('leading', () => !running.isKilled && (this.isLeader = true));
     node.on('following', () => !running.isKilled && (this.isLeader = false));
-    if (node.replica.ended.aborted) void this.close();
+    // The replica may have failed during the start, and not have emitted `stopped` yet.
+    if (node.status().state === 'stopped') void this.close();
   }
 
   #exit({ wasClosed }: { readonly wasClosed: boolean }): void {
@@ -324,6 +344,7 @@ export class SimProcess {
   #createLogger(running: HostProcess): Logger {
     const { on } = this.options;
     const onStopped = (error: unknown): void => {
+      this.#lastError = error;
       on.stopped(error);
       void this.close();
     };

@@ -22,8 +22,10 @@ function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
   const batchBytesMax = Math.min(limits.batchBytesMax, commandBytesMax);
   const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax);
   const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * commandBytesMax);
-  const queueLimits = { sendQueueBytesMax, forwardedBytesMax };
-  return { ...limits, ...queueLimits, batchBytesMax, commandBytesMax, frameBytesMax };
+  // As in production, the reserve holds several values. The size of a small log depends on it.
+  const logReserveBytes = Math.max(limits.logReserveBytes, 4 * commandBytesMax);
+  const derived = { sendQueueBytesMax, forwardedBytesMax, logReserveBytes };
+  return { ...limits, ...derived, batchBytesMax, commandBytesMax, frameBytesMax };
 }
 
 export class Upgrades {

@@ -19,6 +19,7 @@ export interface BurstPhaseOptions {
   readonly bandwidth: BandwidthFaults;
   readonly wastedBytes: WastedBytesChecker;
   readonly clients: LocalClients;
+  readonly externalClients: { isPaused: boolean };
   readonly random: SeededRandom;
   readonly runUntil: RunUntil;
   readonly lastExecutedSlot: () => number;
@@ -31,6 +32,8 @@ export interface BurstPhaseOptions {
  */
 const burstMs = 1_500;
 const slowCommandMs = 6_000;
+/** Leaves room for the members' status exchange and heartbeats, which can take half of this. */
+const slowLinkBytesPerSecondMin = 16 * 1024;
 /** With smaller commands, the links would be too slow even for heartbeats. */
 const slowCommandBytesMin = 64 * 1024;
 /** Effectively no timeout, so that a stuck command fails the liveness check. */
@@ -88,20 +91,20 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
  * cross it. Does nothing unless the limits allow a large command.
  */
 export async function crossSlowLinks(options: BurstPhaseOptions): Promise<void> {
-  const { faultContext, bandwidth, clients, random, runUntil } = options;
+  const { faultContext, bandwidth, clients, externalClients, random, runUntil } = options;
   const [leader] = faultContext.leaders();
   const bytes = Math.min(...faultContext.processes.map(({ limits }) => limits.commandBytesMax));
   if (leader === undefined || bytes < slowCommandBytesMin) return;
   let isDone = false;
-  clients.isPaused = true;
-  bandwidth.throttleLinks((1_000 * bytes) / slowCommandMs);
+  clients.isPaused = externalClients.isPaused = true;
+  bandwidth.throttleLinks(Math.max(slowLinkBytesPerSecondMin, (1_000 * bytes) / slowCommandMs));
   clients.takeExtraTurn(leader, random, async (turn) => {
     await turn.proposeOfSize(bytes, timeoutMs).finally(() => (isDone = true));
   });
   await runUntil('a command to cross slow links', () => isDone);
   await options.awaitCatchUp();
   bandwidth.heal();
-  clients.isPaused = false;
+  clients.isPaused = externalClients.isPaused = false;
 }
 
 /** True if replica `id` can be stopped without leaving the group short of a quorum. */
