@@ -75,6 +75,8 @@ export class SegmentPool {
   #isPreallocating = false;
   #isDeletingSpare = false;
   #allocatingBytes = 0;
+  /** The size of the files that are changing between spare and segment, and count as neither. */
+  #renamingBytes = 0;
   /** An `acquire` call that is waiting for the preallocation in progress. */
   #waitingAcquire: (() => void) | undefined;
   #hasWarned = false;
@@ -163,7 +165,7 @@ export class SegmentPool {
     if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjustSpares());
     if (!this.#needsSpare(this.spareBytes)) return;
     const bytes = this.#nextSpareBytes;
-    if (bytes === 0) return;
+    if (bytes === 0 || bytes > this.#remainingQuotaBytes - this.#renamingBytes) return;
     this.#isPreallocating = true;
     const { logger, directory } = this.#options;
     this.#allocate(bytes, (error, spare) => {
@@ -200,7 +202,11 @@ export class SegmentPool {
   /** Durably turns a spare into the segment `file`. */
   activate(spare: string, file: string, header: SegmentHeader, done: IoCallback): void {
     const block = encodeSegmentHeader(header);
-    this.#writer.run({ kind: 'activate', spare, file, header: block }, done);
+    this.#renamingBytes += header.size;
+    this.#writer.run({ kind: 'activate', spare, file, header: block }, (error) => {
+      this.#renamingBytes -= header.size;
+      done(error);
+    });
   }
 
   /** Durably removes a segment from the log, by recycling or deleting its file. */
@@ -212,7 +218,10 @@ export class SegmentPool {
       : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isValidSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
+    const recycledBytes = spare === undefined ? 0 : bytes;
+    this.#renamingBytes += recycledBytes;
     this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
+      this.#renamingBytes -= recycledBytes;
       if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
       else if (error === undefined && isUrgent) disk.deductFromFreeBytes(-bytes);
       // Space was freed, so the next preallocation may succeed.
@@ -301,7 +310,7 @@ export class SegmentPool {
   }
 
   #allocate(bytes: number, done: AcquireCallback): void {
-    if (bytes > this.#remainingQuotaBytes - this.#allocatingBytes) {
+    if (bytes > this.#remainingQuotaBytes - this.#allocatingBytes - this.#renamingBytes) {
       const message = `${bytes} more bytes exceed storeBytesMax (${this.#options.storeBytesMax})`;
       queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;
