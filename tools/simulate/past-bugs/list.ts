@@ -35,8 +35,8 @@ export const pastBugs: readonly PastBug[] = [
     edits: [
       {
         file: bootstrapper,
-        find: 'if (isOwnProposal) this.#onConfirmed(this.#deps.self, membership);',
-        replace: "if (isOwnProposal) this.#finish('bootstrapped');",
+        find: 'if (!this.#isEstablished(membership)) return;',
+        replace: '',
       },
     ],
   },
@@ -50,14 +50,14 @@ export const pastBugs: readonly PastBug[] = [
       {
         file: startNode,
         find: "import { configChange } from '@rsl/config-change';",
-        replace: `import { setTimeout as sleep } from 'node:timers/promises';
+        replace: `import timers from 'node:timers/promises';
           import { configChange } from '@rsl/config-change';`,
       },
       {
         file: startNode,
         find: 'logWhileWaiting(replica, logger);',
         replace: `logWhileWaiting(replica, logger);
-          const pause = (ms: number) => sleep(ms, undefined, { signal: replica.ended });
+          const pause = (ms: number) => timers.setTimeout(ms, 0, { signal: replica.ended });
           const needsGroup = () => replica.status().configuration === 0;
           const createGroup = async () => {
             for (let step = 0; step < 20 && needsGroup(); step += 1) await pause(50);
@@ -75,7 +75,7 @@ export const pastBugs: readonly PastBug[] = [
     name: 'creation-omits-peer',
     description: 'A node created a group without its configured peers, which already had one.',
     fixedBy: 'cbec4602',
-    edits: [{ file: bootstrapper, find: 'if (omitted.length > 0 &&', replace: 'if (false &&' }],
+    edits: [{ file: bootstrapper, find: '&& omitted.length > 0 &&', replace: '&& false &&' }],
   },
   {
     name: 'lost-truncation',

@@ -188,7 +188,17 @@ export class GroupCreation {
     faults.recordFault('repeatedCreation', caller.id);
     context.count(hasGroup(caller) ? 'creationsByMistake' : 'creationsOnEmptyNodes');
     const allowLosses = faults.lossBudget.forbidLosses();
-    await this.#call(caller, this.#random.pick([30, 300, 3_000]));
+    const timeoutMs = this.#random.pick([30, 300, 3_000]);
+    if (this.#random.chance(70)) await this.#call(caller, timeoutMs);
+    else {
+      // `rsl-server init` takes a list of its own, from which members may be missing.
+      const members = listed
+        .filter((process) => process === caller || this.#random.chance(30))
+        .map(({ address, id }) => ({ id, addresses: { tcp: address, client: address } }));
+      await context.call(caller, timeoutMs, (node) =>
+        node.replica.bootstrap(members, { timeoutMs }),
+      );
+    }
     allowLosses();
   }
 }
