@@ -1,7 +1,7 @@
 /** Tests how a replica recovers when its log is truncated and it has no usable snapshot (S6). */
 import { wireCodes } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
-import { Group, until } from './group.ts';
+import { clock, Group, until } from './group.ts';
 
 let group: Group;
 
@@ -149,4 +149,70 @@ test('the others recover a slot from their votes if its only snapshot is lost', 
   await until('replica 2 to execute the slot', () => {
     return group.replica(2).status().executedThrough >= executedThrough;
   });
+});
+
+const withOneSnapshot = { ...options, keep: 1, retainSlots: 0, retainBytes: 0 };
+
+async function stopAndCorruptSnapshots(id: number): Promise<void> {
+  await group.stop(id);
+  corruptAll(group.snapshotDisk(id).snapshots, id);
+}
+
+function advance(durationMs: number): Promise<void> {
+  const endMs = clock.nowMs() + durationMs;
+  return until('time to pass', () => clock.nowMs() >= endMs);
+}
+
+test('two waiting replicas abstain together, even if one has missed a ballot', async () => {
+  group = await new Group({ size: 5, snapshots: withOneSnapshot }).bootstrap();
+  await (await group.leader()).transferLeadership(1);
+  await group.proposeCommands(1);
+  await group.waitForConvergence();
+  // All replicas vote for one more command, but only 1 and 2 learn that it is decided.
+  const sent = new Set<number>();
+  group.shouldDeliver = (from, to, _, frame) => {
+    if (from !== 1) return to === 1;
+    return to === 2 || (frame[3] === wireCodes['2a'][1] && !sent.has(to) && sent.add(to).has(to));
+  };
+  await group.replica(1).propose(new Uint8Array(16));
+  const { executedThrough } = group.replica(1).status();
+  const hasExecuted = (id: number) => group.replica(id).status().executedThrough >= executedThrough;
+  await until('replica 2 to execute the slot', () => hasExecuted(2));
+  for (const id of [1, 2]) {
+    await group.layer(id).saveNow();
+    await until('truncation', () => group.replica(id).status().firstSlot > executedThrough);
+  }
+  for (const id of [1, 2]) await stopAndCorruptSnapshots(id);
+  for (const id of [1, 2]) await group.start(id);
+  // Replica 2 misses the first ballot.
+  let missedAtMs: number | undefined;
+  group.shouldDeliver = (_from, to, _lane, frame) => {
+    if (to !== 2 || frame[2] !== 0 || frame[3] !== wireCodes['1a'][1]) return true;
+    missedAtMs ??= clock.nowMs();
+    return clock.nowMs() > missedAtMs;
+  };
+  await until('replica 3 to execute the slot', () => hasExecuted(3));
+  expect(missedAtMs).toBeDefined();
+});
+
+test('two waiting replicas promise together, even if one has seen more ballots', async () => {
+  group = await new Group({ size: 5, snapshots: withOneSnapshot }).bootstrap();
+  await (await group.leader()).transferLeadership(5);
+  await group.proposeCommands(45);
+  await group.waitForConvergence();
+  await until('truncation', () =>
+    group.ids.every((id) => group.replica(id).status().firstSlot > 1),
+  );
+  await advance(500);
+  for (const id of [1, 2]) await stopAndCorruptSnapshots(id);
+  // No snapshot reaches replicas 1 and 2, so they keep waiting.
+  group.shouldDeliver = (_, to, lane, frame) => to > 2 || lane !== 'bulk' || (frame[2] ?? 0) < 2;
+  await group.start(1);
+  await advance(1_000);
+  await group.replica(5).transferLeadership(4);
+  await group.start(2);
+  await advance(1_000);
+  for (const id of [4, 5]) await group.stop(id);
+  await until('replica 3 to lead', () => group.replica(3).status().state === 'leader');
+  for (const id of [1, 2]) expect(group.replica(id).status().executedThrough).toBe(0);
 });

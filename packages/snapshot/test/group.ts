@@ -32,6 +32,8 @@ export const mode: { useWorker: boolean } = { useWorker: false };
 export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
 
 export interface GroupOptions {
+  /** The number of voters. The default is 3. */
+  readonly size?: number;
   readonly snapshots?: Partial<SaveOptions & SnapshotProtocolOptions>;
   readonly limits?: Partial<Limits>;
   readonly machine?: (id: number) => StateMachine;
@@ -50,21 +52,26 @@ export class Group {
     deliveryDelays: (from, to, lane, frame) =>
       this.shouldDeliver(from, to, lane, frame) ? [0] : [],
   });
-  readonly ids = [1, 2, 3];
+  readonly ids: number[];
   /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
   /** Applies to replicas that are started after it is set. */
   snapshotOverrides: GroupOptions['snapshots'];
   /** Replaces options of a replica, from its next start on. */
   readonly overrides = new Map<number, Overrides>();
-  readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
-  readonly snapshotDisks = new Map(this.ids.map((id) => [id, new MemorySnapshotDisk()]));
+  readonly disks = new Map<number, MemoryDisk>();
+  readonly snapshotDisks = new Map<number, MemorySnapshotDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, StateMachine>();
   readonly layers = new Map<number, Snapshots>();
 
   constructor(options: GroupOptions = {}) {
     this.#options = options;
+    this.ids = Array.from({ length: options.size ?? 3 }, (_, index) => index + 1);
+    for (const id of this.ids) {
+      this.disks.set(id, new MemoryDisk());
+      this.snapshotDisks.set(id, new MemorySnapshotDisk());
+    }
   }
 
   async start(id: number): Promise<Replica> {

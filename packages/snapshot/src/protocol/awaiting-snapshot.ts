@@ -20,7 +20,6 @@ import type {
   ReplicaView,
   RestoredState,
 } from '@rsl/core/protocol';
-import { compareBallots, zeroBallot } from '@rsl/core/protocol';
 import { affectsVotes, InputBuffer } from './input-buffer.ts';
 
 type InstalledInput = Extract<Input, { readonly kind: 'snapshot-installed' }>;
@@ -39,9 +38,6 @@ export class AwaitingSnapshotProtocol implements Protocol {
   readonly #bufferedInputs: InputBuffer;
   readonly #inner: Protocol;
   #stage: 'new' | 'waiting' | 'installed' = 'new';
-  /** The highest ballot of a 1a so far, and how often it has risen. */
-  #latestBallot = zeroBallot;
-  #ballotCount = 0;
 
   constructor(context: AwaitingSnapshotContext) {
     this.#context = context;
@@ -98,18 +94,16 @@ export class AwaitingSnapshotProtocol implements Protocol {
   }
 
   /**
-   * Ignores the 1a messages of every second ballot. This replica's 1b reports its truncated slots
-   * as decided, so the leader must fetch them, but the lost snapshot may have been their only
-   * decided copy. A quorum without this replica recovers those slots from its votes instead. The
-   * remaining ballots are answered, because there may be no such quorum.
+   * Ignores the 1a messages of even rounds. This replica's 1b reports its truncated slots as
+   * decided, so the leader must fetch them, but the lost snapshot may have been their only decided
+   * copy. A quorum without this replica recovers those slots from its votes instead. Odd rounds are
+   * answered, because there may be no such quorum.
+   *
+   * The choice depends only on the ballot, so all waiting replicas make the same one. Each campaign
+   * raises the round by one, so both kinds of round occur.
    */
   #abstainsFrom(message: Message): boolean {
-    if (message.kind !== '1a') return false;
-    if (compareBallots(message.ballot, this.#latestBallot) > 0) {
-      this.#latestBallot = message.ballot;
-      this.#ballotCount += 1;
-    }
-    return this.#ballotCount % 2 === 0;
+    return message.kind === '1a' && message.ballot.round % 2 === 0;
   }
 
   /** Requests a snapshot that includes all slots before the log's first slot, and at least one. */
