@@ -134,7 +134,7 @@ export const smallScenarios: readonly Scenario[] = [
   {
     name: 'deposed-read',
     slotsMax: 1,
-    setup: elected,
+    setup: [...elected, [1, 'receive heartbeat-reply from 3']],
     replicas: [{ read: 1 }, { campaign: 1, propose: 1 }, {}],
     lost: ['nack', 'decided'],
   },

@@ -13,8 +13,14 @@ import { batch, storeOf } from '../../../packages/config-change/test/protocol/fi
 import { channels } from '../../../packages/core/src/codec/frame.ts';
 import { messageKinds } from '../../../packages/core/src/codec/message-codec.ts';
 import { Disk } from './disk.ts';
-import { type Action, type Arrival, describe, type Event, type Output } from './events.ts';
-import type { Payload } from './events.ts';
+import {
+  type Action,
+  type Arrival,
+  describe,
+  type Event,
+  type Output,
+  type Payload,
+} from './events.ts';
 import { isBelow, isSameBallot, Violation } from './invariants.ts';
 import { createProtocol, type Group } from './protocol.ts';
 import { type Budget, type ReplicaBounds, replicaIdsOf } from './scenario.ts';
