@@ -1,6 +1,7 @@
-/** An I/O error at any step of a start has a code of RSL, and leaves the directory unlocked. */
+/** I/O errors have a code of RSL, and neither a failed start nor `close` leaves anything open. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ThreadWriter } from '../src/write/writer.ts';
@@ -60,6 +61,23 @@ test('a new log syncs the directories above it, even if they already exist', asy
   await (await openFileLog(directory, { sync: 'inline' })).close();
   const opened = open.mock.calls.map(([file]) => file);
   expect(opened).toEqual(expect.arrayContaining([parent, path.join(parent, 'data')]));
+});
+
+test('close waits for a read that has a segment open', async () => {
+  const { log } = await openAndRecover(createTempDirectory());
+  await append(log, [decidedRecord(1, 10)]);
+  const { open } = fs.promises;
+  const events: string[] = [];
+  vi.spyOn(fs.promises, 'open').mockImplementation(async (...args) => {
+    // Far more passes of the event loop than closing an idle log needs.
+    for (let pass = 0; pass < 5_000; pass += 1) await setImmediate();
+    return open(...args);
+  });
+  await Promise.all([
+    log.read(1, 1, 100).then(() => events.push('read')),
+    log.close().then(() => events.push('closed')),
+  ]);
+  expect(events).toEqual(['read', 'closed']);
 });
 
 test('a read fails while the records are replayed, or later', async () => {

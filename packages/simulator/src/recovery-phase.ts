@@ -38,6 +38,7 @@ export async function runRecoveryPhase(
     processes.every((process) => SnapshotChecker.isWithinBound(process)),
   );
   for (const process of processes) {
+    process.data.forgetRemovedDamage();
     process.expectedErrorCodes.clear();
     process.expectedStartErrorCodes.clear();
   }

@@ -11,6 +11,7 @@ const warningIntervalMs = 10_000;
 
 export class DescriptorWaiter {
   readonly #directory: string;
+  readonly #running = new Set<Promise<unknown>>();
   readonly #clock: Clock;
   readonly #logger: Logger;
   #retries: (() => void)[] = [];
@@ -43,7 +44,7 @@ export class DescriptorWaiter {
 
   /** Runs `work`, and retries it for as long as it rejects for lack of a descriptor. */
   run<T>(work: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
+    const running = new Promise<T>((resolve, reject) => {
       const attempt = (): void => {
         work().then(resolve, (error: Error) => {
           if (!this.retryLater(error, attempt)) reject(error);
@@ -51,6 +52,13 @@ export class DescriptorWaiter {
       };
       attempt();
     });
+    this.#running.add(running);
+    return running.finally(() => this.#running.delete(running));
+  }
+
+  /** Resolves once all work that was passed to `run` has ended. Call `stop` first. */
+  async drain(): Promise<void> {
+    await Promise.allSettled(this.#running);
   }
 
   /** Wraps `writer` so that the tasks passed to its `run` method are retried. */

@@ -148,6 +148,8 @@ export async function closeLogComponents<S extends SegmentCatalog>(
   const { directory, diskMonitor, options, appender, writer } = components;
   const hasFailed = appender.failure !== undefined;
   diskMonitor.close();
+  // A read in progress has a segment open.
+  await components.descriptorWaiter.drain();
   await components.endMarker.close({ shouldFlush: !hasFailed });
   await writer.close();
   appender.close();

@@ -128,8 +128,9 @@ export class SnapshotChecker {
     const intact = data.intactSnapshotSlots;
     const remaining = data.durableSnapshotSlots.filter((other) => other !== slot);
     const hasGap = !coversTruncatedSlots(remaining, log.firstSlot) && !data.isSnapshotLossExpected;
-    // A gap is acceptable only if the removed snapshot was corrupt, or too old to close it.
-    check(!hasGap || !intact.includes(slot) || slot < log.firstSlot - 1, () => {
+    // A gap is acceptable if the removed snapshot did not close it either.
+    const wasUsable = intact.includes(slot) && data.durableSnapshotSlots.includes(slot);
+    check(!hasGap || !wasUsable || slot < log.firstSlot - 1, () => {
       const { firstSlot } = log;
       return `replica ${id} removed its snapshot at ${slot}, but its log starts at ${firstSlot}`;
     });

@@ -82,7 +82,7 @@ export class DataLossFaults {
     const { data, host, log } = victim;
     if (writes.length === 0) return;
     this.#recordLoss('logCorruption', victim);
-    log.recordDamage();
+    data.recordLogDamage();
     const target = random.pick(['values', 'values', 'write', 'write', 'other file']);
     log.mayBeBeyondRepair ||= target !== 'values';
     if (target === 'values') {

@@ -158,7 +158,8 @@ export class DiskFaults {
       kind === 'descriptorShortage' ? victim.expectedStartErrorCodes : victim.expectedErrorCodes;
     expected.add('RSL_STORAGE_FAILED').add('RSL_STORAGE_UNUSABLE');
     // Unreadable data looks corrupt. That includes slots that exist only in a snapshot.
-    if (kind !== 'writeError') expected.add('RSL_LOG_CORRUPT').add('RSL_LOAD_FAILED');
+    if (kind === 'readError') expected.add('RSL_LOG_CORRUPT');
+    if (kind !== 'writeError') expected.add('RSL_LOAD_FAILED');
   }
 
   /**

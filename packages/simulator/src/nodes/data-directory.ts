@@ -43,6 +43,8 @@ export class DataDirectory {
   #markerCount = 0;
   /** The flipped bit of each damaged snapshot, by its name and inode number. */
   #flippedSnapshotBits = new Map<string, number>();
+  /** The name of the newest segment that may be damaged, or '' if there is none. */
+  #lastDamagedSegment = '';
   /** True if a fault or a divergence may leave no snapshot for the truncated slots. */
   isSnapshotLossExpected = false;
   onSnapshotUnlinking: (path: string, to: string | undefined) => void = () => {};
@@ -92,6 +94,24 @@ export class DataDirectory {
     return this.snapshotSlots.filter((slot) => !this.#flippedSnapshotBits.has(this.#keyOf(slot)));
   }
 
+  get wasLogDamaged(): boolean {
+    return this.#lastDamagedSegment !== '';
+  }
+
+  recordLogDamage(): void {
+    this.log.recordDamage();
+    this.#lastDamagedSegment = this.#segmentNames.at(-1) ?? '';
+  }
+
+  /** Stops excusing errors with damage to files that no longer exist. */
+  forgetRemovedDamage(): void {
+    if (this.#segmentNames.every((name) => name > this.#lastDamagedSegment))
+      this.#lastDamagedSegment = '';
+    const existing = this.snapshotSlots.map((slot) => this.#keyOf(slot));
+    for (const key of this.#flippedSnapshotBits.keys())
+      if (!existing.includes(key)) this.#flippedSnapshotBits.delete(key);
+  }
+
   get wasSnapshotDamaged(): boolean {
     return this.#flippedSnapshotBits.size > 0;
   }
@@ -121,21 +141,19 @@ export class DataDirectory {
     if (write === undefined) return false;
     const offset = contentsOf(write).lastIndexOf(bytes) + (bytes.length >> 1);
     write.file.flipBit(8 * (write.position + offset));
-    this.log.recordDamage();
+    this.recordLogDamage();
     return true;
   }
 
   /** Zeroes the newest `count` writes, as a disk does that only claimed to have synced them. */
   loseWrites(count: number): void {
-    const lastSegment = [...this.#disk.walk(logDirectory)]
-      .filter(([name]) => name.endsWith('.log'))
-      .reduce((a, b) => (b[0] > a[0] ? b : a));
+    const lastSegment = this.#disk.find(`${logDirectory}/${this.#segmentNames.at(-1)}`);
     for (const { file, length, position } of this.#writes.splice(-count)) {
       file.corrupt(new Uint8Array(length), position);
       // That leaves a segment without its header, or a hole before the next segment.
-      this.log.mayBeBeyondRepair ||= position === 0 || file !== lastSegment[1];
+      this.log.mayBeBeyondRepair ||= position === 0 || file !== lastSegment;
     }
-    this.log.recordDamage();
+    this.recordLogDamage();
   }
 
   /** The node must be down. */
@@ -158,8 +176,14 @@ export class DataDirectory {
   #reset(log: ObservedLog, flippedSnapshotBits: Map<string, number>): void {
     this.log = log;
     this.#writes = [];
+    this.#lastDamagedSegment = log.wasDamaged ? (this.#segmentNames.at(-1) ?? '') : '';
     this.#flippedSnapshotBits = flippedSnapshotBits;
     this.isSnapshotLossExpected = false;
+  }
+
+  get #segmentNames(): string[] {
+    const names = [...this.#disk.walk(logDirectory)].map(([name]) => name);
+    return names.filter((name) => name.endsWith('.log')).sort();
   }
 
   get #snapshotDirectory(): Directory | undefined {

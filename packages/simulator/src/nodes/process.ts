@@ -317,7 +317,7 @@ export class SimProcess {
     if (this.node === undefined && this.expectedStartErrorCodes.has(code)) return true;
     const isSnapshotError = code === 'RSL_SNAPSHOT_CORRUPT' || code === 'RSL_LOAD_FAILED';
     if (isSnapshotError && this.data.wasSnapshotDamaged) return true;
-    const isLogCorrupt = this.isUp ? this.log.wasDamaged : this.log.mayBeBeyondRepair;
+    const isLogCorrupt = this.isUp ? this.data.wasLogDamaged : this.log.mayBeBeyondRepair;
     return (code === 'RSL_LOG_CORRUPT' && isLogCorrupt) || this.expectedErrorCodes.has(code);
   }
 
