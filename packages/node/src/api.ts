@@ -199,7 +199,9 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * Waits until all of the members are up, for 60 s by default, and resolves with `bootstrapped`.
    * If the node finds that the group exists, it joins the group and resolves with
    * `already-bootstrapped`. Either way, a majority has stored the group by then, so the group
-   * survives the loss of any minority. Rejects with:
+   * survives the loss of any minority. The exception is a node that a member refuses to admit, as
+   * after the loss of its data: it resolves with `already-bootstrapped` on that one member's word,
+   * without having joined. Rejects with:
    *
    * - RSL_BOOTSTRAP_INCOMPLETE on timeout. The call may be repeated.
    * - RSL_ALREADY_BOOTSTRAPPED if this node was already in the group when it started, or if a

@@ -1,12 +1,14 @@
 /** Tests when a node's entry in `members`, or its `listen` option, replaces its stored address. */
 import { EventEmitter } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import timers, { setImmediate } from 'node:timers/promises';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Replica, silentLogger } from '@rsl/core';
 import { chooseOwnAddresses, OwnAddressUpdater } from './own-address.ts';
+
+afterEach(() => void vi.restoreAllMocks());
 
 const at = (tcp: string, listen = tcp) => ({ listed: { tcp }, listen });
 const unlisted = (listen: string) => ({ listed: {}, listen });
@@ -38,14 +40,17 @@ interface Start {
   /** The stored address after catching up, if it differs. */
   readonly latest?: string;
   readonly hasQuorum?: boolean;
+  /** Runs just before the start. */
+  readonly prepare?: (dataDir: string) => void;
 }
 
 /** Starts a node once for each entry. Returns the addresses that the last start requests. */
 async function requestsAfter(...starts: Start[]): Promise<unknown[]> {
   const dataDir = mkdtempSync(join(tmpdir(), 'rsl-own-address-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
   const requests: unknown[] = [];
-  for (const { listed, stored, joinsAs, latest = stored, hasQuorum = true } of starts) {
+  for (const { listed, stored, joinsAs, latest = stored, hasQuorum = true, prepare } of starts) {
+    prepare?.(dataDir);
     const store = joinsAs === 'wiped member' ? 'old' : 'own';
     const member = { id: 1, store, addresses: { tcp: stored } };
     const members = joinsAs === undefined ? [member] : [];
@@ -97,4 +102,41 @@ test.each(['a:1', 'c:1'])('a move to %s overrides an interrupted earlier move', 
     { listed, stored: 'a:1', latest: 'b:1' },
   );
   expect(requests).toEqual(moveTo(listed));
+});
+
+test('without a data directory, an outdated entry does not undo a move', async () => {
+  const prepare = (dataDir: string) => rmSync(dataDir, { recursive: true });
+  expect(await requestsAfter({ listed: 'a:1', stored: 'proxy:1', prepare })).toEqual([]);
+});
+
+const failOnce = (call: 'readFileSync' | 'writeFileSync', code: string) => (): void => {
+  vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined);
+  vi.spyOn(fs, call).mockImplementationOnce(() => {
+    throw Object.assign(new Error(code), { code });
+  });
+};
+
+test.each([
+  ['a:1', []],
+  ['b:1', moveTo('b:1')],
+])('a failed read of address.json is repeated, with %s listed', async (listed, expected) => {
+  const requests = await requestsAfter(
+    { listed: 'a:1', stored: 'a:1' },
+    { listed, stored: 'proxy:1', prepare: failOnce('readFileSync', 'EIO') },
+  );
+  expect(requests).toEqual(expected);
+});
+
+test('a move is recorded as pending even if the first write fails', async () => {
+  const requests = await requestsAfter(
+    { listed: 'a:1', stored: 'a:1' },
+    {
+      listed: 'b:1',
+      stored: 'a:1',
+      hasQuorum: false,
+      prepare: failOnce('writeFileSync', 'ENOSPC'),
+    },
+    { listed: 'a:1', stored: 'a:1', latest: 'b:1' },
+  );
+  expect(requests).toEqual(moveTo('a:1'));
 });

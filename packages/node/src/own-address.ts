@@ -111,7 +111,8 @@ export class OwnAddressUpdater {
   readonly #configChange: Pick<ConfigChange, 'change'>;
   readonly #options: OwnAddressOptions;
   readonly #own: AddressSettings;
-  readonly #file: string | undefined;
+  /** Undefined if there is no `dataDir`. The node then never changes its stored address. */
+  #file: string | undefined;
   #history: AddressHistory | undefined;
   #fileContent: string | undefined;
 
@@ -130,9 +131,6 @@ export class OwnAddressUpdater {
 
   /** Checks this node's stored address in the background, and updates it if needed. */
   start(): void {
-    this.#history = readHistory(this.#file);
-    this.#fileContent = JSON.stringify(this.#history);
-    if (this.#history === undefined) this.#writePendingHistory();
     this.#run().catch((err: unknown) => {
       if (this.#replica.ended.aborted) return;
       this.#options.logger.warn({ event: 'address', err }, 'failed to store the new address');
@@ -140,15 +138,7 @@ export class OwnAddressUpdater {
   }
 
   async #run(): Promise<void> {
-    const replica = this.#replica;
-    let member = this.#member;
-    const wasMember = member !== undefined;
-    for (; member === undefined; member = this.#member)
-      await once(replica, 'configuration', { signal: replica.ended });
-    // A new member keeps the address that `members.add` gave it. However, if the configuration has
-    // a different `store` ID, this is an existing member that has lost its data, and it may now be
-    // on another host.
-    const isNewMember = !wasMember && member.store === replica.status().store;
+    const [isNewMember] = await Promise.all([this.#waitForMembership(), this.#loadHistory()]);
     const history = isNewMember
       ? { ...(this.#history ?? { ...this.#own, former: [] }), isPending: false }
       : this.#history;
@@ -160,7 +150,7 @@ export class OwnAddressUpdater {
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
     const former = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
-    this.#writeHistory({ ...this.#own, former: [...former].slice(-formerAddressesMax) });
+    await this.#writeHistory({ ...this.#own, former: [...former].slice(-formerAddressesMax) });
     // Before warning of a mismatch, catch up on changes that were made while this node was down.
     if (this.#listedDiffersFromStored) await waitForLatestConfiguration(this.#replica);
     const current = this.#member?.addresses;
@@ -173,6 +163,19 @@ export class OwnAddressUpdater {
         `members (${peerAddressOf(given)}) differs; correct the list, or use ` +
         'node.members.move() or `rsl-server members address`',
     );
+  }
+
+  /** Waits until this node is a member. Returns true if it has just joined for the first time. */
+  async #waitForMembership(): Promise<boolean> {
+    const replica = this.#replica;
+    let member = this.#member;
+    if (member !== undefined) return false;
+    for (; member === undefined; member = this.#member)
+      await once(replica, 'configuration', { signal: replica.ended });
+    // A new member keeps the address that `members.add` gave it. However, if the configuration has
+    // a different `store` ID, this is an existing member that has lost its data, and it may now be
+    // on another host.
+    return member.store === replica.status().store;
   }
 
   /** Waits until this node knows the latest configuration. Rejects if the replica stops. */
@@ -211,7 +214,7 @@ export class OwnAddressUpdater {
     const { id } = this.#replica;
     const { logger } = this.#options;
     const fields = { event: 'address', from: stored, to: addresses };
-    this.#writePendingHistory();
+    await this.#writePendingHistory();
     for (let attempt = 1; ; attempt += 1) {
       try {
         await this.#replica.barrier('linearizable');
@@ -237,31 +240,57 @@ export class OwnAddressUpdater {
     return timers.setTimeout(delayMs, undefined, { signal: this.#replica.ended });
   }
 
-  #writePendingHistory(): void {
-    this.#writeHistory({ ...(this.#history ?? { ...this.#own, former: [] }), isPending: true });
+  async #loadHistory(): Promise<void> {
+    await this.#accessFile((file) => {
+      this.#history = readHistory(file);
+      this.#fileContent = JSON.stringify(this.#history);
+    });
+    if (this.#history === undefined) await this.#writePendingHistory();
+  }
+
+  #writePendingHistory(): Promise<void> {
+    const history = this.#history ?? { ...this.#own, former: [] };
+    return this.#writeHistory({ ...history, isPending: true });
+  }
+
+  /** Writes `address.json` if its content has changed. */
+  async #writeHistory(history: AddressHistory): Promise<void> {
+    const text = JSON.stringify(history);
+    if (text === this.#fileContent) return;
+    await this.#accessFile((file) => {
+      try {
+        fs.writeFileSync(`${file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
+        fs.renameSync(`${file}.new`, file);
+        syncDirectory(dirname(file));
+        this.#fileContent = text;
+      } catch (err) {
+        if (!isMissing(err)) throw err;
+        // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
+        this.#file = undefined;
+      }
+    });
   }
 
   /**
-   * Writes `address.json` if its content has changed. The write is synchronous, so that it cannot
-   * continue after the node has closed.
+   * Repeats `access` until it succeeds, because a guess at the history could undo a move or miss
+   * one. The access is synchronous, so that it cannot continue after the node has closed. Rejects
+   * if the replica stops.
    */
-  #writeHistory(history: AddressHistory): void {
-    const text = JSON.stringify(history);
-    if (this.#file === undefined || text === this.#fileContent || this.#replica.ended.aborted)
-      return;
-    this.#fileContent = text;
-    try {
-      fs.writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
-      fs.renameSync(`${this.#file}.new`, this.#file);
-      syncDirectory(dirname(this.#file));
-    } catch (err) {
-      // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
-      if ((err as NodeJS.ErrnoException).code === 'ENOENT') return;
-      const message = 'failed to write address.json; a later address change may go unnoticed';
-      this.#options.logger.warn({ event: 'address', err }, message);
+  async #accessFile(access: (file: string) => void): Promise<void> {
+    for (let attempt = 1; this.#file !== undefined; attempt += 1) {
+      this.#replica.ended.throwIfAborted();
+      try {
+        return access(this.#file);
+      } catch (err) {
+        const message = `cannot access ${this.#file}; still trying, and an address change must wait`;
+        if (attempt === 1) this.#options.logger.warn({ event: 'address', err }, message);
+      }
+      await this.#sleep(Math.min(attempt * retryDelayMsMin, retryDelayMsMax));
     }
   }
 }
+
+const isMissing = (err: unknown): boolean => (err as NodeJS.ErrnoException).code === 'ENOENT';
 
 function syncDirectory(path: string): void {
   if (process.platform === 'win32') return; // Windows cannot sync a directory.
@@ -273,17 +302,20 @@ function syncDirectory(path: string): void {
   }
 }
 
-/** Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. */
-function readHistory(file: string | undefined): AddressHistory | undefined {
-  if (file === undefined) return undefined;
+/**
+ * Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. Throws
+ * after any other error.
+ */
+function readHistory(file: string): AddressHistory | undefined {
   try {
     const text = fs.readFileSync(file, 'utf8');
-    const { former, isPending, listed, listen } = JSON.parse(text) as AddressHistory;
+    const { former, isPending, listed, listen } = (JSON.parse(text) ?? {}) as AddressHistory;
     const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
     return isValid
       ? { listed, listen, former, ...(isPending === true && { isPending }) }
       : undefined;
-  } catch {
-    return undefined;
+  } catch (err) {
+    if (isMissing(err) || err instanceof SyntaxError) return undefined;
+    throw err;
   }
 }

@@ -34,7 +34,10 @@ interface TrackedSocket {
   isLoggingIn?: true;
 }
 
-/** How long to cache `limit` and `isExhausted`. An operator can change the limit at run time. */
+/**
+ * How long to cache `limit` and `isExhausted`. An operator can change the limit at run time. An age
+ * can be negative, because simulations replace the clock and share the process's budget.
+ */
 const cacheAgeMsMax = 1_000;
 
 /** Shares the process's limit on open files among its listeners. Use {@link descriptorBudget}. */
@@ -54,7 +57,7 @@ export class DescriptorBudget {
   /** The process's limit on open files, or Infinity if it has none. */
   get limit(): number {
     const nowMs = performance.now();
-    if (nowMs - this.#limitReadAtMs >= cacheAgeMsMax) {
+    if (Math.abs(nowMs - this.#limitReadAtMs) >= cacheAgeMsMax) {
       this.#limitReadAtMs = nowMs;
       this.#limit = this.#readLimit(this.#limit);
     }
@@ -77,7 +80,7 @@ export class DescriptorBudget {
    */
   get isExhausted(): boolean {
     const nowMs = performance.now();
-    if (nowMs - this.#probedAtMs >= cacheAgeMsMax) {
+    if (Math.abs(nowMs - this.#probedAtMs) >= cacheAgeMsMax) {
       this.#probedAtMs = nowMs;
       this.#isExhausted = !hasFreeDescriptor();
     }

@@ -67,3 +67,13 @@ test('a listener refuses a client that would take a reserved descriptor', async 
   isInReserve.mockRestore();
   await connectPair(connector, listener);
 });
+
+test('the limit is read again if the clock has jumped back, as after a simulation', () => {
+  let limit = 256;
+  const budget = new DescriptorBudget(() => limit);
+  const now = vi.spyOn(performance, 'now').mockReturnValue(1e9);
+  expect(budget.limit).toBe(256);
+  limit = 512;
+  now.mockReturnValue(0);
+  expect(budget.limit).toBe(512);
+});

@@ -587,7 +587,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
    * replica was already in the group when it started, or if the group still has its first
    * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`,
-   * which also waits until a quorum has stored the group.
+   * which also waits until a quorum has stored the group. The exception is a replica that a member
+   * refuses to admit, as after the loss of its data: it resolves on that one member's word.
    */
   bootstrap(
     members: readonly PeerAddress[],

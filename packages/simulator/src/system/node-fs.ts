@@ -97,6 +97,12 @@ export const fileCalls = {
   link: ({ files }: HostProcess, from: string, to: string) =>
     void files.create(to, 'link', files.lookUp(from, 'link')),
 
+  /** The simulated disk has no symbolic links. */
+  realpath({ files }: HostProcess, path: string) {
+    files.lookUp(path, 'realpath');
+    return path;
+  },
+
   stat({ files, host }: HostProcess, path: string, options: Options = {}) {
     if (options.throwIfNoEntry === false && host.disk.find(path) === undefined) return undefined;
     return statsOf(files.lookUp(path, 'stat'), options);

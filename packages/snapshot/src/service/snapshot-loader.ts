@@ -98,8 +98,11 @@ export class SnapshotLoader {
   async #refuseQuarantinedBackup(): Promise<void> {
     const location = await this.#context.catalog.store.findQuarantined?.();
     if (location === undefined) return;
-    const advice = 'empty the data directory, and restore the backup again';
-    throw new SnapshotCorruptError(location, 0, `the restored backup is corrupt; ${advice}`);
+    const problem =
+      'the log has no group, but a snapshot is quarantined. Either a restored backup is corrupt, ' +
+      'or only the log directory was emptied. Empty the log and snapshot directories, and ' +
+      'restore the backup again if there was one';
+    throw new SnapshotCorruptError(location, 0, problem);
   }
 
   async #saveEmptyState(): Promise<void> {

@@ -321,6 +321,19 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
+    name: 'findQuarantined, if present, reports a quarantined snapshot, also after reopening',
+    async run(open) {
+      const store = await open();
+      if (store.findQuarantined === undefined) return;
+      const meta = await commitSnapshot(store, 1, 10);
+      assert.equal(await store.findQuarantined(), undefined);
+      await store.quarantine(meta);
+      assert.equal(typeof (await store.findQuarantined()), 'string');
+      await store.close();
+      assert.equal(typeof (await (await open()).findQuarantined?.()), 'string');
+    },
+  },
+  {
     name: 'close aborts writers, closes readers and is idempotent',
     async run(open) {
       const store = await open();
