@@ -282,7 +282,7 @@ export class OwnAddressUpdater {
       try {
         return access(this.#file);
       } catch (err) {
-        const message = `cannot access ${this.#file}; still trying, and an address change must wait`;
+        const message = `cannot access ${this.#file}; address changes wait while it is retried`;
         if (attempt === 1) this.#options.logger.warn({ event: 'address', err }, message);
       }
       await this.#sleep(Math.min(attempt * retryDelayMsMin, retryDelayMsMax));
