@@ -95,7 +95,7 @@ test('a follower whose votes after a short gap have filled its log asks for a sn
   // The log has no room for the missing slot, and cannot be truncated without that slot.
   const { paxos, receive, step } = createReplica(3);
   const requestsAt = (nowMs: number) =>
-    filterByKind(step({ kind: 'tick' }, nowMs), 'snapshot-needed');
+    step({ kind: 'tick' }, nowMs).filter(({ kind }) => kind === 'snapshot-needed');
   receive(1, phase2a(firstBallot, 2, 'b', { decidedThrough: 1 }));
   step({ kind: 'storage', isDiskFull: true });
   expect(paxos.learner.backlog.isEmpty).toBe(true);
