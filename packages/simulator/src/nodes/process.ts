@@ -165,7 +165,8 @@ export class SimProcess {
   describe(): string {
     const prefix = `replica ${this.id}: `;
     if (this.node === undefined) {
-      const error = this.#lastError === undefined ? '' : `, last error ${String(this.#lastError)}`;
+      const error =
+        this.#lastError instanceof Error ? `, last error: ${this.#lastError.message}` : '';
       return prefix + (this.isUp ? 'starting' : 'down') + error;
     }
     const { alarms, configuration, executedThrough, firstSlot, reason, state } = this.node.status();
