@@ -46,6 +46,23 @@ test('a leader on a slow link sends each value once, stays leader, and logs why'
   expect(warnings.length).toBeLessThanOrEqual(3);
 });
 
+test('a leader is not stalled while its value is arriving, but does not wait forever', async () => {
+  const { leader } = await setUp();
+  const { ballot } = leader.status();
+  const partialFrameBytes = (from: number): number => (from === leader.id ? clock.nowMs() : 0);
+  for (const endpoint of cluster.network.endpoints())
+    Object.assign(endpoint, { partialFrameBytes });
+  // The value keeps arriving, and never completes.
+  cluster.shouldDeliver = (from, _, lane) => from !== leader.id || lane === 'votes';
+  void write(leader, 1, 64 * KiB).catch(() => {});
+  const startMs = clock.nowMs();
+  // Without signs of progress, the limit for this value is 5 s.
+  await until('the usual limit', () => clock.nowMs() > startMs + 8_000);
+  expect(leader.status()).toMatchObject({ state: 'leader', ballot });
+  await until('the extended limit', () => clock.nowMs() > startMs + 13_000);
+  expect(leader.status()).not.toMatchObject({ state: 'leader', ballot });
+});
+
 test('a fast link carries no probes', async () => {
   const { leader, links, first } = await setUp();
   await Promise.all([write(leader, 20, KiB), write(cluster.replica(first), 20, KiB)]);

@@ -3,8 +3,9 @@
  * because heartbeats arrive while 2a or 2b messages are lost. The leader then steps down, in case
  * another replica has working connections. The stall timeout runs only while a quorum is able to
  * vote, because a new leader would not help with full disks, slow disks, or followers that are
- * still catching up.
+ * still catching up. Nor would it help with a slow link: the value would have to cross it again.
  */
+import type { ReplicaId } from '../membership.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
@@ -12,6 +13,8 @@ import type { Slot } from '../slot.ts';
 
 /** The slowest link that the timeout allows for, about 0.5 Mbit/s. A 1 MiB value adds 16 s. */
 const linkBytesPerMs = 64;
+/** While a large message is visibly crossing a link, the leader waits for a link this slow. */
+const congestedLinkBytesPerMs = 8;
 /** The timeout doubles with each stall, up to this factor, in case the group is merely slow. */
 const backoffFactorMax = 64;
 /** The backoff factor returns to 1 after this many timeout periods without a stall. */
@@ -25,6 +28,8 @@ export class StallDetector {
   readonly #quorum: Quorum;
   /** The oldest undecided slot, and when its timeout started. */
   #waiting: { readonly round: number; readonly slot: Slot; readonly sinceMs: number } | undefined;
+  /** When the link to a voter was last found congested while a slot was undecided. */
+  #congestedAtMs = -Infinity;
   #backoffFactor = 1;
   #resetAtMs = Infinity;
 
@@ -46,13 +51,18 @@ export class StallDetector {
       return false;
     }
     const [slot, value] = oldestUndecided;
-    if (!this.#canQuorumVote(slot, canWrite, nowMs)) {
+    const ableVoters = this.#ableVoters(slot, nowMs);
+    if (ableVoters.length + (canWrite ? 1 : 0) < this.#quorum.size) {
       this.#waiting = undefined;
       return false;
     }
     if (this.#waiting?.slot !== slot || this.#waiting.round !== ballot.round)
       this.#waiting = { round: ballot.round, slot, sinceMs: nowMs };
-    const sendMs = (this.#backoffFactor * value.bytes.length) / linkBytesPerMs;
+    if (ableVoters.some((id) => this.#settings.links?.isCongested(id))) this.#congestedAtMs = nowMs;
+    // After the congestion ends, allow a full timeout for the votes to arrive.
+    const isLinkSlow = nowMs - this.#congestedAtMs <= this.#timeoutMs;
+    const bytesPerMs = isLinkSlow ? congestedLinkBytesPerMs : linkBytesPerMs;
+    const sendMs = (this.#backoffFactor * value.bytes.length) / bytesPerMs;
     return nowMs - this.#waiting.sinceMs > this.#timeoutMs + sendMs;
   }
 
@@ -73,11 +83,12 @@ export class StallDetector {
     return this.#backoffFactor * initialTimeoutMs;
   }
 
-  #canQuorumVote(slot: Slot, canWrite: boolean, nowMs: number): boolean {
-    const ableVoters = this.#proposer
+  /** Returns the other voters that are able to vote in `slot`. */
+  #ableVoters(slot: Slot, nowMs: number): ReplicaId[] {
+    return this.#proposer
       .responsiveVoters(nowMs)
       .filter(({ isDiskFull, eligibility }) => !isDiskFull && !eligibility.isLogStalled)
-      .filter(({ executedThrough }) => executedThrough >= slot - 1);
-    return ableVoters.length + (canWrite ? 1 : 0) >= this.#quorum.size;
+      .filter(({ executedThrough }) => executedThrough >= slot - 1)
+      .map(({ id }) => id);
   }
 }
