@@ -254,10 +254,7 @@ export class SnapshotLayer implements Protocol {
       this.#pressure.onStoreFull();
       return this.#server.releaseOlderSnapshots(this.#out);
     }
-    if (response.kind === 'verified') {
-      this.#pressure.verifiedDigest = response.digest;
-      return this.#truncateLog(nowMs);
-    }
+    if (response.kind === 'verified') return this.#onVerified(response.digest, nowMs);
     if (response.kind === 'hashing') return this.#divergence.onHashingStarted(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
@@ -275,6 +272,13 @@ export class SnapshotLayer implements Protocol {
       this.#truncateLog(nowMs);
     }
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
+  }
+
+  #onVerified(digest: string, nowMs: number): void {
+    this.#pressure.verifiedDigest = digest;
+    // The application reports a new snapshot only after it has deleted the old ones. Until then,
+    // `#truncateLog` would answer each verification of the new snapshot by requesting another.
+    if (digest === this.#server.snapshots[0]?.digest) this.#truncateLog(nowMs);
   }
 
   #onFetchRequested(nowMs: number): void {

@@ -134,3 +134,16 @@ test('gives up a pin only when room is critical and the newest snapshot is verif
   expect(fixture.last('release')).toEqual({ kind: 'release', digest });
   expect(truncatedBefore()).toBe(91);
 });
+
+test('does not repeat its request at once if an unreported snapshot was verified', () => {
+  const fixture = new Fixture();
+  fixture.inner.firstSlot = 1;
+  fixture.receive({ kind: 'get', digest: metaOf(80).digest, offset: 0, bytesMax: 100 });
+  fixture.tick(MiB);
+  const request = fixture.last('verify-newest');
+  expect(request).toBeDefined();
+  fixture.respond({ kind: 'verified', digest: metaOf(95).digest });
+  expect(fixture.last('verify-newest')).toBe(request);
+  fixture.respond({ kind: 'snapshots', snapshots: [metaOf(95), metaOf(90)] });
+  expect(fixture.inner.inputs.findLast((i) => i.kind === 'truncate')?.before).toBeGreaterThan(90);
+});
