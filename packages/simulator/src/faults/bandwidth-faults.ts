@@ -53,6 +53,7 @@ export class BandwidthFaults {
 
   heal(): void {
     this.#setBandwidth(this.#normalBytesPerSecond);
+    this.#setSinglePackets(false);
   }
 
   /** Lowers the bandwidth of all replicas until `heal`, but not below what the workload needs. */
@@ -62,9 +63,14 @@ export class BandwidthFaults {
     this.#setBandwidth(Math.min(this.#normalBytesPerSecond, lowered));
   }
 
-  /** Gives each link its own limit until `heal`, however low. */
+  /**
+   * Gives each link its own limit until `heal`, however low. The links send single packets, because
+   * a turn of several packets could outlast an election timeout, and a link on which nothing
+   * arrives for that long cannot be told from a broken one.
+   */
   throttleLinks(bytesPerSecond: number): void {
     this.#setBandwidth(bytesPerSecond, /* isShared */ false);
+    this.#setSinglePackets(true);
   }
 
   /**
@@ -93,6 +99,13 @@ export class BandwidthFaults {
   #setBandwidth(bytesPerSecond: number, isShared = this.#isShared): void {
     this.#bytesPerSecond = bytesPerSecond;
     for (const sender of this.#context.allProcesses) this.#restoreBandwidth(sender, isShared);
+  }
+
+  #setSinglePackets(isEnabled: boolean): void {
+    const { allProcesses, network } = this.#context;
+    for (const from of allProcesses)
+      for (const to of allProcesses)
+        network.link(from.host, to.host).sendsSinglePackets = isEnabled;
   }
 
   #restoreBandwidth({ host }: SimProcess, isShared = this.#isShared): void {

@@ -30,6 +30,11 @@ export class Link {
   /** Packets take `extraLatencyMs` longer. */
   slowUntilMs = 0;
   extraLatencyMs = 0;
+  /**
+   * If true, connections take turns packet by packet, and small writes share a packet, as in real
+   * TCP. If false, a turn carries several packets of a single write, which needs fewer events.
+   */
+  sendsSinglePackets = false;
   readonly bandwidth = new Bandwidth();
   /** The limit that all links from the same host share. */
   readonly senderBandwidth: Bandwidth;

@@ -7,8 +7,10 @@ import type { ProcessClock, SimWorld } from './world.ts';
 
 /** The payload of the largest packet that passes a link which drops large ones. */
 const smallPacketBytesMax = 1_200;
+/** The payload of a full-size packet. */
+const packetBytes = 1_460;
 /** The unit in which connections take turns on a link with a limited bandwidth. */
-const burstBytes = 4 * 1_460;
+const burstBytes = 4 * packetBytes;
 const retransmitMsMin = 200;
 const retransmitMsMax = 120_000;
 /** Linux's default for `tcp_retries2`, which amounts to 15 minutes. */
@@ -96,21 +98,15 @@ export class TcpEnd {
 
   /** Returns up to `bytesMax` of the bytes that have arrived, or null at the end of the stream. */
   read(bytesMax: number): Uint8Array | null {
-    const parts: Uint8Array[] = [];
-    let length = 0;
-    for (let next = this.#unread[0]; next && length < bytesMax; next = this.#unread[0]) {
-      const part = takeBytes(this.#unread, bytesMax - length);
-      parts.push(part);
-      length += part.length;
-    }
-    if (length === 0) return this.#unread.shift() ?? null;
+    const bytes = takeJoinedBytes(this.#unread, bytesMax);
+    if (bytes.length === 0) return this.#unread.shift() ?? null;
     const { other } = this;
     // As on Linux, a writer is not woken for a few bytes, but once half of its buffer is free.
     const halfBytes = this.#network.socketBufferBytes / 2;
     const wasCrowded = other.freeBytes < halfBytes;
-    other.bufferedBytes -= length;
+    other.bufferedBytes -= bytes.length;
     if (wasCrowded && other.freeBytes >= halfBytes) other.events?.onWritable();
-    return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts, length);
+    return bytes;
   }
 
   /** Like `close`: sends what is queued, unless input is unread, which resets the connection. */
@@ -153,9 +149,7 @@ export class TcpEnd {
       if (!this.#canReachOther || (isLarge && link.dropsLargePacketsUntilMs > world.nowMs))
         return this.#retransmitLater();
       this.#retransmits = 0;
-      const bytes = this.#unsent[0]
-        ? takeBytes(this.#unsent, isLimited ? burstBytes : Infinity)
-        : (this.#unsent.shift() as null);
+      const bytes = this.#takeUnsent(link, isLimited);
       const length = bytes?.length ?? 0;
       // A process that is blocked has not really reached this call yet.
       const startMs = world.nowMs + (this.events === undefined ? 0 : this.process.blockedMs);
@@ -169,6 +163,13 @@ export class TcpEnd {
       return world.schedule(sentMs - world.nowMs, this.#send);
     }
   };
+
+  /** Removes the bytes that arrive together next. Returns null for the end of the stream. */
+  #takeUnsent(link: Link, isLimited: boolean): Uint8Array | null {
+    if (!this.#unsent[0]) return this.#unsent.shift() as null;
+    if (link.sendsSinglePackets) return takeJoinedBytes(this.#unsent, packetBytes);
+    return takeBytes(this.#unsent, isLimited ? burstBytes : Infinity);
+  }
 
   #retransmitLater(): void {
     if (this.#retransmits === retransmitsMax) return this.abort('ETIMEDOUT');
@@ -220,6 +221,18 @@ export class TcpConnection {
   get ends(): readonly [TcpEnd, TcpEnd] {
     return [this.dialer, this.listener];
   }
+}
+
+/** Removes up to `bytesMax` bytes from the elements of `queue` that precede any null. */
+function takeJoinedBytes(queue: (Uint8Array | null)[], bytesMax: number): Uint8Array {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  while (queue[0] && length < bytesMax) {
+    const part = takeBytes(queue, bytesMax - length);
+    parts.push(part);
+    length += part.length;
+  }
+  return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts, length);
 }
 
 /** Removes up to `bytesMax` bytes from the first element of `queue`, which must not be null. */

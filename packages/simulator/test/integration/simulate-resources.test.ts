@@ -21,6 +21,19 @@ test('bursts cross slow links without needless resends', async () => {
   }
 });
 
+test('a large command crosses slow links despite a short election timeout', async () => {
+  // The command needs 6 s per link, so four packets take longer than this election timeout.
+  const timings = { ...shortRun.timings, electionTimeoutMsMin: 200 };
+  const limits = { commandBytesMax: 128 * 1024 };
+  for (const seed of [1, 4]) {
+    const options = { ...shortRun, seed, replicas: 2, faults: 'none', faultPhaseMs: 100 } as const;
+    const { simulatedMs } = await new Simulation({ ...options, timings, limits }).run();
+    // After a change of leader, the command would have to cross a second time.
+    expect(simulatedMs).toBeGreaterThan(6_000);
+    expect(simulatedMs).toBeLessThan(13_000);
+  }
+});
+
 test('replicas with boundary limits stay within the bounds of their logs', async () => {
   const faults = { ...noFaults, stuckSlot: 3, crash: 3, bandwidthDrop: 3 } as const;
   for (const seed of [1, 2]) {
