@@ -47,7 +47,13 @@ export interface DialerOwner {
   findLinkTo(processId: string, connection: Connection): Link | undefined;
 }
 
-/** Dials only while a subscriber is waiting for a link, with backoff between attempts. */
+/** How long joins must keep failing on a link before its address is dialed again. */
+const redialAfterMs = 5_000;
+
+/**
+ * Dials only while a subscriber is waiting for a link or cannot use the link, with backoff between
+ * attempts.
+ */
 export class Dialer implements ConnectionOwner {
   readonly address: HostPort;
   readonly #owner: DialerOwner;
@@ -59,6 +65,8 @@ export class Dialer implements ConnectionOwner {
   #link: Link | undefined;
   #nextDialMs: number;
   #lastError: string | undefined;
+  /** The times of the first and the last failure in the latest series of failed joins. */
+  readonly #failedJoins = { firstAtMs: -Infinity, lastAtMs: -Infinity };
 
   constructor(address: HostPort, owner: DialerOwner) {
     this.address = address;
@@ -93,6 +101,20 @@ export class Dialer implements ConnectionOwner {
     this.#waiters.add(subscriber);
     if (this.#link?.isUp === true) this.#notifyWaiters();
     else this.#dialIfDue();
+  }
+
+  /**
+   * Called when a subscriber could not open a channel on the link. If that keeps happening, dials
+   * the address again, because an outdated DNS record may have led to the wrong process. That link
+   * would never close by itself while another peer uses it. It is kept until the dial succeeds.
+   */
+  onJoinFailed(): void {
+    const [failed, nowMs] = [this.#failedJoins, this.#nowMs];
+    if (nowMs - failed.lastAtMs > redialAfterMs) failed.firstAtMs = nowMs;
+    failed.lastAtMs = nowMs;
+    if (nowMs - failed.firstAtMs < redialAfterMs) return;
+    failed.firstAtMs = nowMs;
+    if (this.#link?.isUp === true && this.#attempt === undefined) this.#dial();
   }
 
   tick(): void {
@@ -157,9 +179,12 @@ export class Dialer implements ConnectionOwner {
   }
 
   #dialIfDue(): void {
-    const { context } = this.#owner.linkDeps;
     if (this.#waiters.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
-    if (this.#nowMs < this.#nextDialMs) return;
+    if (this.#nowMs >= this.#nextDialMs) this.#dial();
+  }
+
+  #dial(): void {
+    const { context } = this.#owner.linkDeps;
     const linkNumber = context.nextLinkNumber();
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
     const connection = dialLane(this.address, 'votes', linkNumber, this.#owner.linkDeps, this);

@@ -27,7 +27,8 @@ export interface RemoteProcessOwner {
  * The link carries frames in both directions for all groups that the two processes share. Its two
  * connections are called *lanes*: `votes` for small messages and `bulk` for large ones.
  *
- * 1. If a group needs an address that has no known link, the process dials it, with backoff.
+ * 1. If a group needs an address that has no known link, the process dials it, with backoff. It
+ *    also dials if joins keep failing on the known link, in case the address now leads elsewhere.
  * 2. The dialer sends a *hello* on the votes lane, and opens the bulk lane if the reply is a
  *    *welcome* rather than a refusal. Rules 3 and 4 apply only to hellos on the votes lane.
  * 3. A hello is welcomed if there is no link to its sender. A dialer learns the remote process ID

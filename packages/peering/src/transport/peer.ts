@@ -370,6 +370,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const { context, local } = this.#owner;
     this.#lastError = reason;
     this.#countFailure();
+    this.#dialer?.onJoinFailed();
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
     context.log.debug(
       { group: local.group, peer: this.id, reason },

@@ -308,6 +308,20 @@ test('dials a changed address immediately, without waiting for the backoff', asy
   await waitUntilConnected(peer1, peer2);
 });
 
+test('resolves a name again if it led to another peer, whose link stays open', async () => {
+  const [peer2, peer3] = [await openTestPeer(2), await openTestPeer(3)];
+  let recordOf2 = peer3.address;
+  const resolve = (address: string): string => (address === 'two:1' ? recordOf2 : address);
+  const peer1 = await openTestPeer(1, { resolve, ...withoutTimeouts });
+  peer1.setPeers(peer3);
+  await waitUntilConnected(peer1, peer3);
+  peer1.setPeers({ id: 2, address: 'two:1' }, peer3);
+  await until(() => peer1.endpoint.lastError?.(2) !== undefined, 'peer 3 has refused the join');
+  recordOf2 = peer2.address;
+  await until(() => peer1.up.has(2), 'peer 2 is up', 60_000);
+  expect(peer1.peerEvents).toEqual(['up 3', 'up 2']);
+});
+
 test('disconnects a removed peer after sending its queued frames', async () => {
   const peer1 = await openTestPeer(1, { handshakeTimeoutMs: 300 });
   const peer2 = await openTestPeer(2);
