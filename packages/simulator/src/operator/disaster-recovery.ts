@@ -181,6 +181,9 @@ export class DisasterRecovery {
     for (const process of returning) {
       if (this.#random.chance(50))
         process.peers = successor.operator.context.currentPeersOf(process);
+      // The node's new address may be one that it lists for a peer, which `startNode` would refuse.
+      const peers = Object.entries(process.peers);
+      process.peers = Object.fromEntries(peers.filter(([, at]) => at !== process.address));
       process.isDisabled = false;
       process.start();
     }
