@@ -146,6 +146,8 @@ test('a wiped majority creates no second group', async () => {
   await group.node(3).replica.setCanLead(false);
   await expect.poll(() => group.node(3).status().leader).toBeOneOf([1, 2]);
   await Promise.all([group.wipe(1), group.wipe(2)]);
+  // So it would be if node 3 still named node 2 as the leader, and the write were forwarded there.
+  await expect.poll(() => group.node(3).status().leader).toBeUndefined();
   for (const id of [1, 2]) await group.start(id, three);
   await expect.poll(stores).toEqual(original);
   const write = group.node(1).commands.open('bob', { timeoutMs: 200 });
