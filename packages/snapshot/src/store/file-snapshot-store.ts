@@ -74,6 +74,8 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #writtenSlots = { save: 0, copy: 0 };
   readonly #readers = new Set<SnapshotReader>();
   readonly #deleter: ThrottledDeleter;
+  /** Work that has a file open without being in `#readers`. `close` waits for it. */
+  readonly #inProgress = new Set<Promise<unknown>>();
   #pendingOpens = 0; // The number of readers that are being opened, and so are not in `#readers`.
   #saveWriter: SnapshotWriter | 'opening' | undefined;
   #copyWriter: SnapshotWriter | 'opening' | undefined;
@@ -128,7 +130,7 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   footprint(): Promise<SnapshotFootprint> {
-    return withStorageErrors(this.#directory, async () => {
+    const measuring = withStorageErrors(this.#directory, async () => {
       const volume = await this.#files.volumeOf(this.#directory);
       const [newest] = await this.list();
       if (newest === undefined) return { volume, newestBytes: 0 };
@@ -141,6 +143,14 @@ export class FileSnapshotStore implements SnapshotStore {
         await file.close();
       }
     });
+    return this.#track(measuring);
+  }
+
+  #track<T>(work: Promise<T>): Promise<T> {
+    const forget = (): void => void this.#inProgress.delete(work);
+    this.#inProgress.add(work);
+    work.then(forget, forget);
+    return work;
   }
 
   async reclaim({ partialCopy }: { readonly partialCopy: boolean }): Promise<void> {
@@ -207,7 +217,7 @@ export class FileSnapshotStore implements SnapshotStore {
     if (this.#committed.get(slot)?.digest !== digest) throw snapshotGoneError({ slot });
     const filePath = committedPath(this.#directory, slot);
     this.#pendingOpens += 1;
-    return withStorageErrors(filePath, async () => {
+    const opening = withStorageErrors(filePath, async () => {
       const file = await this.#files.open(filePath, 'read');
       try {
         return this.#createReader(filePath, file, await this.#readInfo(filePath, file), meta);
@@ -215,7 +225,8 @@ export class FileSnapshotStore implements SnapshotStore {
         await file.close();
         throw error;
       }
-    }).finally(() => (this.#pendingOpens -= 1));
+    });
+    return this.#track(opening).finally(() => (this.#pendingOpens -= 1));
   }
 
   /** Creates a reader. Checks the digest again, in case the file changed after the store opened. */
@@ -232,7 +243,10 @@ export class FileSnapshotStore implements SnapshotStore {
         'the file is not the snapshot that was committed',
       );
     }
-    const onClosed = (): void => void this.#readers.delete(reader);
+    const onClosed = (closing: Promise<void>): void => {
+      this.#readers.delete(reader);
+      void this.#track(closing);
+    };
     const reader = new FileSnapshotReader(filePath, info.meta, file, info.offsets, onClosed);
     this.#readers.add(reader);
     return reader;
@@ -288,7 +302,9 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#isClosed = true;
     try {
       await this.#deleter.flush();
+      await Promise.allSettled(this.#inProgress); // This may add readers.
       for (const reader of this.#readers) await reader.close();
+      await Promise.allSettled(this.#inProgress);
       for (const writer of [this.#saveWriter, this.#copyWriter]) {
         if (typeof writer === 'object') await writer.suspend();
       }

@@ -17,7 +17,7 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly meta: SnapshotMeta;
   readonly #path: string;
   readonly #offsets: ChunkOffsets;
-  readonly #onClosed: () => void;
+  readonly #onClosed: (closing: Promise<void>) => void;
   #file: OpenFile | undefined;
   #lastChunkNumber = -1;
   /** The content of the last chunk read, unless `read` has handed that buffer to its caller. */
@@ -33,7 +33,7 @@ export class FileSnapshotReader implements SnapshotReader {
     meta: SnapshotMeta,
     file: OpenFile,
     offsets: ChunkOffsets,
-    onClosed: () => void,
+    onClosed: (closing: Promise<void>) => void,
   ) {
     this.#path = path;
     this.meta = meta;
@@ -87,8 +87,9 @@ export class FileSnapshotReader implements SnapshotReader {
     this.#file = undefined;
     if (file === undefined) return;
     await this.#dropReadAhead();
-    this.#onClosed();
-    await withStorageErrors(this.#path, () => file.close());
+    const closing = withStorageErrors(this.#path, () => file.close());
+    this.#onClosed(closing);
+    await closing;
   }
 
   /** Returns a chunk, and starts read-ahead if access is sequential. */

@@ -88,3 +88,9 @@ test('a small deflated chunk is returned in a buffer that holds nothing else', a
   expect(new Uint8Array((await reader.read(0, 1_000)).buffer)).toEqual(new Uint8Array(1_000));
   await store.close();
 });
+
+test('closing the store also closes a reader that is still being opened', async () => {
+  const { meta, store } = await saveSnapshot();
+  const [reader] = await Promise.all([store.open(meta), store.close()]);
+  await expect(reader.read(0, chunkBytes)).rejects.toThrow(/closed/);
+});
