@@ -318,8 +318,10 @@ test('rejects a list that contradicts the first configuration', async () => {
 });
 
 test('rejects every call on a replica that has restarted with its group (S10)', async () => {
-  const { bootstrapper } = createFixture(initial, initial);
-  await expect(bootstrapper.bootstrap(addresses, 10_000)).rejects.toThrow('only once');
+  const { bootstrapper, tick } = createFixture(initial, initial);
+  const result = bootstrapper.bootstrap(addresses, 10_000);
+  tick(10_000);
+  await expect(result).rejects.toThrow('only once');
 });
 
 test('a replica that is not listed proposes nothing, and says so on timeout (S10)', async () => {
