@@ -6,15 +6,16 @@
  * records its address options in `dataDir`, and acts only if they have changed since the previous
  * start.
  */
-import { type EventEmitter, once } from 'node:events';
+import type { EventEmitter } from 'node:events';
 import fs from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, isRecord, peerAddressOf } from './addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
+import { replaceFile } from './replace-file.ts';
 
 const retryDelayMsMin = 200;
 const retryDelayMsMax = 2_000;
@@ -170,8 +171,10 @@ export class OwnAddressUpdater {
     const replica = this.#replica;
     let member = this.#member;
     if (member !== undefined) return false;
+    // Avoid `once` from node:events. It also listens for `error`, so a failure of the replica would
+    // count as handled, and would not end the process.
     for (; member === undefined; member = this.#member)
-      await once(replica, 'configuration', { signal: replica.ended });
+      await new Promise((wake) => replica.once('configuration', wake));
     // A new member keeps the address that `members.add` gave it. However, if the configuration has
     // a different `store` ID, this is an existing member that has lost its data, and it may now be
     // on another host.
@@ -259,9 +262,7 @@ export class OwnAddressUpdater {
     if (text === this.#fileContent) return;
     await this.#accessFile((file) => {
       try {
-        fs.writeFileSync(`${file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
-        fs.renameSync(`${file}.new`, file);
-        syncDirectory(dirname(file));
+        replaceFile(file, `${text}\n`);
         this.#fileContent = text;
       } catch (err) {
         if (!isMissing(err)) throw err;
@@ -291,16 +292,6 @@ export class OwnAddressUpdater {
 }
 
 const isMissing = (err: unknown): boolean => (err as NodeJS.ErrnoException).code === 'ENOENT';
-
-function syncDirectory(path: string): void {
-  if (process.platform === 'win32') return; // Windows cannot sync a directory.
-  const fd = fs.openSync(path, 'r');
-  try {
-    fs.fsyncSync(fd);
-  } finally {
-    fs.closeSync(fd);
-  }
-}
 
 /**
  * Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. Throws

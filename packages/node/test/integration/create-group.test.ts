@@ -83,3 +83,10 @@ test.each([
   for (const id of [...added, ...original]) await group.start(id, [...original, ...added]);
   for (const id of original) expect(await group.balanceOn(id)).toBe(5n);
 });
+
+test('a node without a group does not listen for errors, which would hide a failure', async () => {
+  const group = await TestGroup.create();
+  const node = await group.start(1, [1, 2, 3]);
+  node.removeAllListeners('error');
+  expect(node.replica.listenerCount('error')).toBe(0);
+});

@@ -236,7 +236,7 @@ export class ProcessClock implements Clock {
     });
   }
 
-  /** Runs synchronous code as part of this process, whoever calls it. */
+  /** Runs synchronous code as part of this process, even if other code calls it. */
   enter<T>(run: () => T): T {
     const outer = activeClock;
     activate(this);
