@@ -181,6 +181,7 @@ export class SimGroup {
       admit: (from, frame) =>
         !this.faults.election.shouldDropFrame(from, self().id, frame) &&
         admitFrame(this.faults.context, from, self(), frame),
+      starting: () => this.faults.network.beforeStart(self()),
       started: () => checkers.wastedBytes.onRestart(),
       beforeEffect: (effect) => this.faults.process.beforeEffect(self(), effect),
       stopped: (error) => this.#onStopped(self(), error),

@@ -359,7 +359,16 @@ test('reports low disk space to a protocol that starts afterwards (S5)', async (
   expect(protocol.diskFullReports).toEqual([true]);
 });
 
-test('does not start the protocol if the start is recorded after a rollback (S2a)', async () => {
+test('starts the protocol while a full log holds up the start record (S5)', async () => {
+  // Only the protocol can save a snapshot and truncate the log.
+  const { engine, log, protocol, world } = await setUp({}, existingLog());
+  log.isHolding = true;
+  engine.frame({ id: 2, store: member(2).store }, versionReply(false));
+  await world.run(world.nowMs + 50);
+  expect(engine.protocol).toBe(protocol);
+});
+
+test('does not restart the protocol if the start is recorded after a rollback (S2a)', async () => {
   // The start record may already be in flight when the rollback is reported.
   const { engine, log, protocol, world } = await setUp({}, existingLog());
   log.isHolding = true;

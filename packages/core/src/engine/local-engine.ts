@@ -563,17 +563,21 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.emit('configuration', { membership });
   }
 
-  /** Once the log is confirmed, records this start in the log, and then lets the replica vote. */
+  /**
+   * Once the log is confirmed, records this start in the log, and lets the replica vote. Appends
+   * are ordered, so the record precedes every promise and vote. The protocol must not wait for the
+   * record: if the log is full, only a running protocol can free space.
+   */
   #onRollbackCheck(outcome: CheckOutcome, positionSeenByPeer?: number): void {
     if (outcome === undefined) return;
     if (outcome === 'rolled-back') return this.#onRollbackDetected(positionSeenByPeer);
+    if (this.#lifecycle.isRolledBack) return;
     const { runId: nonce, recovered } = this.#options;
-    this.#components.persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
-      this.#components.rollbackDetector.onStartCountDurable();
-      if (this.protocol !== undefined)
-        this.#components.quiescence.wake({ kind: 'rollback-check-passed' });
-      else if (!this.#lifecycle.isRolledBack) this.#startProtocol();
-    });
+    const { persist, quiescence, rollbackDetector } = this.#components;
+    const count = recovered.startCount + 1;
+    persist({ kind: 'start', count, nonce }, () => rollbackDetector.onStartCountDurable());
+    if (this.protocol === undefined) this.#startProtocol();
+    else quiescence.wake({ kind: 'rollback-check-passed' });
   }
 
   #startProtocol(): void {

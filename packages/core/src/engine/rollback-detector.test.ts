@@ -287,6 +287,17 @@ test('peers do not track a start until it is durable', () => {
   expect(cluster.rollbacks).toEqual([]);
 });
 
+test('checks a promoted store even if its start is not durable yet', () => {
+  const cluster = startCluster();
+  cluster.isSlow = true;
+  cluster.start(4);
+  const detector = cluster.detectors.get(4) as RollbackDetector;
+  cluster.isLost = () => true;
+  expect(detector.onConfigured(group(4), /* isNewStore */ false)).toBeUndefined();
+  detector.onStartCountDurable();
+  expect(detector.isCheckComplete).toBe(false);
+});
+
 test('persists nothing on low disk space, and everything on a clean shutdown (S5)', () => {
   const cluster = startCluster();
   cluster.tick(20_000);

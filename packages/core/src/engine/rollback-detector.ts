@@ -100,14 +100,14 @@ export class RollbackDetector {
     this.#membership = membership;
     this.#confirmingVoters.clear();
     const becomesVoter = !wasVoter && isVoter(membership, { self, store });
-    if (becomesVoter && !isNewStore && this.isCheckComplete) this.#state = 'checking';
+    if (becomesVoter && !isNewStore && this.#state !== 'rolled-back') this.#state = 'checking';
     for (const peer of this.#deps.peers.authorized.values()) this.#report(peer.id);
     return this.#passIfConfirmed();
   }
 
   /**
    * Completes the check once the new start count is on disk. Reports the new store version at once,
-   * so that peers receive it before any Paxos message.
+   * so that peers receive it before any promise or vote.
    */
   onStartCountDurable(): void {
     if (this.#state !== 'recording-start') return;

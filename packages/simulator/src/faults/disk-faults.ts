@@ -88,10 +88,9 @@ export class DiskFaults {
     if (stalledMs > 0) return stalledMs;
     // Every other start finds the page cache cold, so that timers fire while it reads its files.
     const isCold = process.node === undefined && process.startCount % 2 === 0;
-    if (isCold || world.nowMs < (this.#slowUntilMs.get(process) ?? 0))
-      return 2 + random.nextInt(30);
-    if (!random.chance(slowAccessPercent[faultProfile.slowDisk]))
-      return 0.1 + random.nextInt(20) / 10;
+    const isSlow = isCold || world.nowMs < (this.#slowUntilMs.get(process) ?? 0);
+    if (!random.chance(slowAccessPercent[faultProfile.slowDisk] * (isSlow ? 3 : 1)))
+      return isSlow ? 2 + random.nextInt(30) : 0.1 + random.nextInt(20) / 10;
     this.#context.recordFault('slowDisk', process.id);
     return random.nextInt(random.pick([50, 800]));
   }

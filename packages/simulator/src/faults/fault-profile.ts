@@ -68,6 +68,7 @@ export const faultKinds = {
   backup: 'a running node is backed up',
   restore: 'the group is stopped, and a backup is restored into a new group',
   majorityLoss: 'a majority is lost for good, and a new group is recovered from a survivor',
+  lateNetwork: 'a node starts before its network is up',
 } as const;
 
 /** The name of a kind of fault. */
@@ -131,6 +132,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     'forgery',
     'bandwidthDrop',
     'groupGrowth',
+    'lateNetwork',
     ...builtInMachineKinds,
   );
   const hasFrequentEvents = kinds.some(

@@ -7,6 +7,9 @@ import type { FaultKind } from './fault-profile.ts';
 
 type Direction = 'in' | 'out' | 'both';
 
+/** The share of starts that the `lateNetwork` fault affects, for each intensity. */
+const lateNetworkPercent = [0, 40, 70, 100] as const;
+
 export class NetworkFaults {
   readonly #context: FaultContext;
   /** What each host is told instead of the correct answer, and until when. */
@@ -27,6 +30,14 @@ export class NetworkFaults {
   isolate(victim: SimProcess, forMs: number, direction: Direction): void {
     for (const link of this.#linksOf(victim, direction, 100))
       link.cutUntilMs = this.#context.world.nowMs + forMs;
+  }
+
+  beforeStart(process: SimProcess): void {
+    const { faultProfile, isFaultPhase, random, world } = this.#context;
+    const percent = lateNetworkPercent[faultProfile.lateNetwork];
+    if (!isFaultPhase || percent === 0 || !random.chance(percent)) return;
+    this.#context.recordFault('lateNetwork', process.id);
+    this.isolate(process, this.#pickUntilMs() - world.nowMs, 'both');
   }
 
   tick(): void {

@@ -17,6 +17,8 @@ export class ObservedTransport {
   #events: TransportEvents | undefined;
   /** The peers that the node admits and dials. */
   peers: readonly PeerAddress[] = [];
+  /** Called when the link to a peer is given up. */
+  onDisconnected: ((peer: ReplicaId) => void) | undefined;
 
   /** The number of bytes queued for the peer with the largest backlog. */
   get longestQueueBytes(): number {
@@ -61,6 +63,7 @@ export class ObservedTransport {
       peer: (peer, isUp) => {
         if (isUp) this.#connected.set(peer.id, peer);
         else this.#connected.delete(peer.id);
+        if (!isUp) this.onDisconnected?.(peer.id);
         events.peer(peer, isUp);
       },
       drain: (to) => events.drain(to),

@@ -40,6 +40,7 @@ export interface SimProcessEvents {
   readonly sent: (to: ReplicaId, lane: Lane, frame: Uint8Array) => void;
   /** A frame has arrived. Returns false to withhold it; see `SimProcess.deliver`. */
   readonly admit: (from: ReplicaId, frame: Uint8Array) => boolean;
+  readonly starting?: () => void;
   /** The node has started and accepts calls. */
   readonly started?: () => void;
   /** The process is about to append, send or execute. The callback may kill or pause it. */
@@ -182,6 +183,7 @@ export class SimProcess {
   start(): void {
     const { on } = this.options;
     if (this.isDisabled) return;
+    on.starting?.();
     const running = this.host.spawn();
     this.startedPeers = this.peers;
     this.isClosing = false;

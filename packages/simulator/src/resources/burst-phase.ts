@@ -6,6 +6,7 @@
  */
 import { RslError } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
+import { CheckFailedError } from '../checkers/check.ts';
 import type { WastedBytesChecker } from '../checkers/wasted-bytes.ts';
 import type { Workload } from '../client-turn.ts';
 import type { BandwidthFaults } from '../faults/bandwidth-faults.ts';
@@ -101,8 +102,16 @@ export async function crossSlowLinks(options: BurstPhaseOptions): Promise<void> 
   clients.takeExtraTurn(leader, random, async (turn) => {
     await turn.proposeOfSize(bytes, timeoutMs).finally(() => (isDone = true));
   });
+  const lostLinks: string[] = [];
+  const followers = faultContext.processes.filter(isFollower).map(({ id }) => id);
+  leader.transport.onDisconnected = (peer) => {
+    if (followers.includes(peer)) lostLinks.push(`${leader.id} to ${peer}`);
+  };
   await runUntil('a command to cross slow links', () => isDone);
   await options.awaitCatchUp();
+  leader.transport.onDisconnected = undefined;
+  if (lostLinks.length > 0)
+    throw new CheckFailedError('liveness', `slow links were given up: ${lostLinks.join(', ')}`);
   bandwidth.heal();
   clients.isPaused = externalClients.isPaused = false;
 }
