@@ -109,6 +109,14 @@ describe('a full disk (S5)', () => {
     await log.close();
   });
 
+  test('deletes the last spare to make room for an append that is larger than it', async () => {
+    const limits = { ...options, segmentBytes: 64 * KiB, storeBytesMax: 256 * KiB };
+    const { log } = await openAndRecover(createTempDirectory(), limits);
+    await append(log, [vote(1, 1, 150 * KiB)]);
+    expect(await log.read(1, 1, 1e9)).toHaveLength(1);
+    await log.close();
+  });
+
   test('stores the appends that precede the rejected one', async () => {
     const disk = new FillableDisk();
     const { log } = await openAndRecover(createTempDirectory(), options, disk.files);

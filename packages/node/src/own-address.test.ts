@@ -33,13 +33,15 @@ test.each([
 });
 
 interface Start {
-  readonly listed: string;
+  readonly listed?: string;
+  readonly listen?: string;
   readonly stored: string;
   /** How the node learns of its membership. By default, it has it in its log. */
   readonly joinsAs?: 'new member' | 'wiped member';
   /** The stored address after catching up, if it differs. */
   readonly latest?: string;
   readonly hasQuorum?: boolean;
+  readonly stopsDuringMove?: boolean;
   /** Runs just before the start. */
   readonly prepare?: (dataDir: string) => void;
 }
@@ -49,7 +51,8 @@ async function requestsAfter(...starts: Start[]): Promise<unknown[]> {
   const dataDir = mkdtempSync(join(tmpdir(), 'rsl-own-address-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
   const requests: unknown[] = [];
-  for (const { listed, stored, joinsAs, latest = stored, hasQuorum = true, prepare } of starts) {
+  for (const start of starts) {
+    const { listed, listen, stored, joinsAs, latest = stored, hasQuorum = true, prepare } = start;
     prepare?.(dataDir);
     const store = joinsAs === 'wiped member' ? 'old' : 'own';
     const member = { id: 1, store, addresses: { tcp: stored } };
@@ -64,9 +67,12 @@ async function requestsAfter(...starts: Start[]): Promise<unknown[]> {
         member.addresses = { tcp: latest };
       },
     });
-    const change = async (edit: unknown): Promise<never> => requests.push(edit) as never;
-    const listedMembers = [{ id: 1, addresses: { tcp: listed } }];
-    const options = { members: listedMembers, listen: undefined, dataDir, logger: silentLogger };
+    const change = async (edit: unknown): Promise<never> => {
+      requests.push(edit);
+      return (start.stopsDuringMove === true ? new Promise(() => {}) : undefined) as never;
+    };
+    const listedMembers = listed === undefined ? [] : [{ id: 1, addresses: { tcp: listed } }];
+    const options = { members: listedMembers, listen, dataDir, logger: silentLogger };
     requests.length = 0;
     new OwnAddressUpdater(replica as unknown as Replica, { change }, options).start();
     members[0] = member;
@@ -103,6 +109,36 @@ test.each(['a:1', 'c:1'])('a move to %s overrides an interrupted earlier move', 
   );
   expect(requests).toEqual(moveTo(listed));
 });
+
+test.each([
+  ['c:1', 'b:1', moveTo('c:1')],
+  ['a:1', 'b:1', moveTo('a:1')],
+  ['c:1', 'a:1', moveTo('c:1')],
+  ['c:1', 'proxy:1', []],
+])(
+  'with no entry, after an interrupted move: listen %s, stored %s',
+  async (listen, latest, expected) => {
+    const requests = await requestsAfter(
+      { listen: 'a:1', stored: 'a:1' },
+      { listen: 'b:1', stored: 'a:1', stopsDuringMove: true },
+      { listen, stored: 'a:1', latest },
+    );
+    expect(requests).toEqual(expected);
+  },
+);
+
+test.each(['b:1', 'c:1'])(
+  'with no entry, replaces %s after two interrupted moves',
+  async (stored) => {
+    const requests = await requestsAfter(
+      { listen: 'a:1', stored: 'a:1' },
+      { listen: 'b:1', stored: 'a:1', stopsDuringMove: true },
+      { listen: 'c:1', stored: 'b:1', stopsDuringMove: true },
+      { listen: 'd:1', stored },
+    );
+    expect(requests).toEqual(moveTo('d:1'));
+  },
+);
 
 test('without a data directory, an outdated entry does not undo a move', async () => {
   const prepare = (dataDir: string) => rmSync(dataDir, { recursive: true });

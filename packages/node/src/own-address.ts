@@ -40,6 +40,8 @@ export interface AddressHistory extends AddressSettings {
    * not count as unchanged at the next start.
    */
   readonly isPending?: boolean;
+  /** The `listen` options of the interrupted starts. The group may have stored any of them. */
+  readonly attempted?: readonly string[];
 }
 
 /** True if the listed address is a deliberate change that should replace the stored address. */
@@ -62,15 +64,16 @@ function isDeliberateChange(
 
 /**
  * Returns the addresses for a node that has no entry in `members`. Each stored address that equals
- * the previous `listen` option is replaced with the current one. Any other stored address, such as
- * a host name or a proxy, was chosen deliberately and is kept.
+ * the previous `listen` option, or an attempted one, is replaced with the current one. Any other
+ * stored address, such as a host name or a proxy, was chosen deliberately and is kept.
  */
 function replaceListenAddress(
   stored: Addresses,
   listen: string,
-  previous: string | undefined,
+  history: AddressHistory | undefined,
 ): Addresses {
-  const entries = Object.entries(stored).filter(([, address]) => address === previous);
+  const previous = [history?.listen, ...(history?.attempted ?? [])];
+  const entries = Object.entries(stored).filter(([, address]) => previous.includes(address));
   return { ...stored, ...Object.fromEntries(entries.map(([name]) => [name, listen])) };
 }
 
@@ -88,7 +91,7 @@ export function chooseOwnAddresses(
   if (isListed && !isDeliberateChange(own, stored, history)) return undefined;
   const chosen = isListed
     ? { ...stored, ...own.listed }
-    : replaceListenAddress(stored, own.listen, history?.listen);
+    : replaceListenAddress(stored, own.listen, history);
   if (haveSameAddresses(chosen, stored)) return undefined;
   // Do not store an address that the other members could not connect to.
   const { host = '', port } = parseAddress(peerAddressOf(chosen)) ?? {};
@@ -253,7 +256,9 @@ export class OwnAddressUpdater {
 
   #writePendingHistory(): Promise<void> {
     const history = this.#history ?? { ...this.#own, former: [] };
-    return this.#writeHistory({ ...history, isPending: true });
+    const others = this.#history?.attempted?.filter((listen) => listen !== this.#own.listen) ?? [];
+    const attempted = [...others, this.#own.listen].slice(-formerAddressesMax);
+    return this.#writeHistory({ ...history, isPending: true, attempted });
   }
 
   /** Writes `address.json` if its content has changed. */
@@ -300,11 +305,11 @@ const isMissing = (err: unknown): boolean => (err as NodeJS.ErrnoException).code
 function readHistory(file: string): AddressHistory | undefined {
   try {
     const text = fs.readFileSync(file, 'utf8');
-    const { former, isPending, listed, listen } = (JSON.parse(text) ?? {}) as AddressHistory;
+    const history = (JSON.parse(text) ?? {}) as AddressHistory;
+    const { attempted, former, isPending, listed, listen } = history;
     const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
-    return isValid
-      ? { listed, listen, former, ...(isPending === true && { isPending }) }
-      : undefined;
+    const pending = { isPending: true, attempted: Array.isArray(attempted) ? attempted : [] };
+    return isValid ? { listed, listen, former, ...(isPending === true && pending) } : undefined;
   } catch (err) {
     if (isMissing(err) || err instanceof SyntaxError) return undefined;
     throw err;

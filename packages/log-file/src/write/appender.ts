@@ -127,6 +127,11 @@ export class Appender {
     return this.#space.remainingBytes(this.#filling, queuedBytes);
   }
 
+  /** Like `segmentFreeBytes`, but ignores the queued appends. */
+  get segmentUnwrittenBytes(): number {
+    return this.#space.remainingBytes(this.#filling, /* queuedBytes */ 0);
+  }
+
   append(group: WriteGroup, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) queueMicrotask(() => done(failure));

@@ -266,6 +266,7 @@ function createComponents<S extends SegmentCatalog>(
     storeBytesMax: options.storeBytesMax,
     bytesInSegments: () => state.bytesUsed,
     segmentFreeBytes: () => appender.segmentFreeBytes,
+    segmentUnwrittenBytes: () => appender.segmentUnwrittenBytes,
     reserveBytes: context.limits.logReserveBytes,
     disk: diskMonitor,
   };

@@ -58,8 +58,10 @@ export interface SegmentPoolOptions {
   >;
   /** Returns the total size of the segments in use. */
   bytesInSegments(this: void): number;
-  /** Returns the space left in the active segment. */
+  /** Returns the space left in the active segment after all pending appends. May be negative. */
   segmentFreeBytes(this: void): number;
+  /** Like `segmentFreeBytes`, but ignores the queued appends. */
+  segmentUnwrittenBytes(this: void): number;
 }
 
 /** Receives either an error or a spare. */
@@ -77,7 +79,7 @@ export class SegmentPool {
   #allocatingBytes = 0;
   /** The size of the files that are changing between spare and segment, and count as neither. */
   #renamingBytes = 0;
-  /** An `acquire` call that is waiting for the preallocation in progress. */
+  /** An `acquire` call that is waiting for the preallocation or recycling in progress. */
   #waitingAcquire: (() => void) | undefined;
   #hasWarned = false;
   /** True if the last preallocation failed. The file system may still report free space. */
@@ -165,7 +167,7 @@ export class SegmentPool {
     if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjustSpares());
     if (!this.#needsSpare(this.spareBytes)) return;
     const bytes = this.#nextSpareBytes;
-    if (bytes === 0 || bytes > this.#remainingQuotaBytes - this.#renamingBytes) return;
+    if (bytes === 0 || bytes > this.#unclaimedQuotaBytes) return;
     this.#isPreallocating = true;
     const { logger, directory } = this.#options;
     this.#allocate(bytes, (error, spare) => {
@@ -174,9 +176,7 @@ export class SegmentPool {
       else if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to preallocate a segment');
       this.#hasWarned = this.#hasAllocationFailed = spare === undefined;
-      const waiter = this.#waitingAcquire;
-      this.#waitingAcquire = undefined;
-      if (waiter !== undefined) waiter();
+      if (this.#waitingAcquire !== undefined) this.#resumeAcquire();
       else if (spare !== undefined) this.adjustSpares();
     });
   }
@@ -187,26 +187,33 @@ export class SegmentPool {
     const index = this.#spares.findLastIndex(({ bytes }) => bytes >= bytesMin);
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
     const retry = (): void => this.acquire(bytesMin, done);
-    if (this.#isPreallocating) return void (this.#waitingAcquire = retry);
+    const neededBytes = Math.max(bytesMin, this.#segmentBytesMin);
+    const needsRecycledFile = this.#renamingBytes > 0 && neededBytes > this.#unclaimedQuotaBytes;
+    if (this.#isPreallocating || needsRecycledFile) return void (this.#waitingAcquire = retry);
     // Use the headroom if necessary, because the append may be part of an election.
-    const regularBytes = Math.min(this.preferredSegmentBytes, this.#allocatableBytes(noHeadroom));
-    this.#allocate(Math.max(bytesMin, regularBytes, this.#segmentBytesMin), (error, spare) => {
+    const allocatableBytes = () => this.#allocatableBytes(noHeadroom, this.#unclaimedQuotaBytes);
+    const regularBytes = Math.min(this.preferredSegmentBytes, allocatableBytes());
+    this.#allocate(Math.max(neededBytes, regularBytes), (error, spare) => {
       if (spare !== undefined) this.#hasAllocationFailed = false;
       // Every spare is too small for this append, but deleting spares may free enough space.
-      const couldFit = bytesMin <= this.#allocatableBytes(noHeadroom) + this.spareBytes;
-      if (isDiskFullCode(error?.code) && couldFit && this.#canDeleteSpare) this.#deleteSpare(retry);
+      const couldFit = bytesMin <= allocatableBytes() + this.spareBytes;
+      // The queued appends will go to the new segment or be rejected, so they use no space here.
+      const canDelete = this.#canDeleteSpare(this.#options.segmentUnwrittenBytes());
+      if (isDiskFullCode(error?.code) && couldFit && canDelete) this.#deleteSpare(retry);
       else done(error, spare);
     });
   }
 
-  /** Durably turns a spare into the segment `file`. */
+  /** Durably turns a spare into the segment `file`. Call `endActivation` after a success. */
   activate(spare: string, file: string, header: SegmentHeader, done: IoCallback): void {
     const block = encodeSegmentHeader(header);
     this.#renamingBytes += header.size;
-    this.#writer.run({ kind: 'activate', spare, file, header: block }, (error) => {
-      this.#renamingBytes -= header.size;
-      done(error);
-    });
+    this.#writer.run({ kind: 'activate', spare, file, header: block }, done);
+  }
+
+  /** Stops counting an activated file. Call this just before `bytesInSegments` includes it. */
+  endActivation(header: SegmentHeader): void {
+    this.#renamingBytes -= header.size;
   }
 
   /** Durably removes a segment from the log, by recycling or deleting its file. */
@@ -226,8 +233,15 @@ export class SegmentPool {
       else if (error === undefined && isUrgent) disk.deductFromFreeBytes(-bytes);
       // Space was freed, so the next preallocation may succeed.
       this.#hasAllocationFailed = false;
+      this.#resumeAcquire();
       done(error);
     });
+  }
+
+  #resumeAcquire(): void {
+    const retry = this.#waitingAcquire;
+    this.#waitingAcquire = undefined;
+    retry?.();
   }
 
   /**
@@ -255,15 +269,16 @@ export class SegmentPool {
     return bytes > oldest.bytes ? bytes : 0;
   }
 
-  get #canDeleteSpare(): boolean {
+  #canDeleteSpare(segmentFreeBytes: number): boolean {
     if (this.#spares.length !== 1) return this.hasSpare;
-    return this.#options.segmentFreeBytes() >= truncationBytes;
+    return segmentFreeBytes >= truncationBytes;
   }
 
   #shouldDeleteSpare(): boolean {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
-    if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeLowOnSpace) return false;
+    if (spare === undefined || !this.isVolumeLowOnSpace) return false;
+    if (!this.#canDeleteSpare(segmentFreeBytes())) return false;
     const otherSpareBytes = this.spareBytes - spare.bytes;
     if (!this.#needsSpare(otherSpareBytes)) return true;
     const bytesFreeForSnapshots = disk.freeInodes === 0 ? 0 : disk.freeBytes;
@@ -294,6 +309,11 @@ export class SegmentPool {
     return Math.max(0, storeBytesMax - bytesInSegments() - this.spareBytes);
   }
 
+  /** The remaining quota, less the files that are being allocated or renamed. */
+  get #unclaimedQuotaBytes(): number {
+    return Math.max(0, this.#remainingQuotaBytes - this.#allocatingBytes - this.#renamingBytes);
+  }
+
   /**
    * Returns the volume's free space beyond `headroomBytes`, or 0 if no inode is available. If there
    * is headroom, the last inode is left for a snapshot.
@@ -304,13 +324,13 @@ export class SegmentPool {
     return freeInodes <= snapshotInodes ? 0 : Math.max(0, freeBytes - headroomBytes);
   }
 
-  #allocatableBytes(headroomBytes: number): number {
-    const bytes = Math.min(this.#volumeFreeBytes(headroomBytes), this.#remainingQuotaBytes);
+  #allocatableBytes(headroomBytes: number, quotaBytes = this.#remainingQuotaBytes): number {
+    const bytes = Math.min(this.#volumeFreeBytes(headroomBytes), quotaBytes);
     return bytes - (bytes % this.#segmentBytesMin);
   }
 
   #allocate(bytes: number, done: AcquireCallback): void {
-    if (bytes > this.#remainingQuotaBytes - this.#allocatingBytes - this.#renamingBytes) {
+    if (bytes > this.#unclaimedQuotaBytes) {
       const message = `${bytes} more bytes exceed storeBytesMax (${this.#options.storeBytesMax})`;
       queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;

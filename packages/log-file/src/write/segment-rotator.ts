@@ -112,6 +112,7 @@ export class SegmentRotator {
         if (descriptorWaiter.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));
       }
+      pool.endActivation(header);
       callbacks.onRotated(new Segment(file, header), carryOver);
     };
     pool.activate(spareFile, file, header, (error) =>
