@@ -303,10 +303,15 @@ export class SimProcess {
     this.options.on.exited();
   }
 
-  /** An application may go on running after its node has closed, and start another. */
+  /**
+   * An application may go on running after its node has closed, and start another. Files and unix
+   * sockets outside the data directory belong to the application, such as the lock of a backup.
+   */
   #checkNothingIsOpen(after: string): void {
     const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
-    const sockets = [...kernelObjects].map(() => 'a socket');
+    const sockets = [...kernelObjects]
+      .filter(({ path }) => path === undefined || path.startsWith(dataDir))
+      .map(() => 'a socket');
     const files = this.openPaths.filter((path) => path.startsWith(dataDir));
     const open = [...files, ...sockets, ...[...threadWakers].map(() => 'a thread')];
     if (open.length > 0) this.options.on.unexpectedError(`${after} left open: ${open.join(', ')}`);

@@ -7,6 +7,8 @@ import { currentClock, HostClock, ProcessClock, type SimWorld } from './world.ts
 
 /** Anything that the kernel releases when its process ends, such as a socket. */
 export interface KernelObject {
+  /** The file name of a unix socket. */
+  readonly path: string | undefined;
   /** `isPowerLoss` means that the kernel has no chance to tell other hosts. */
   release(isPowerLoss: boolean): void;
 }

@@ -22,6 +22,7 @@ const readBytesMax = 64 * 1024;
 const synRetriesMax = 6;
 
 export class SimSocket extends Duplex implements KernelObject, TcpEvents {
+  path: string | undefined;
   readonly #process: HostProcess;
   readonly #onread: OnReadOpts | undefined;
   #end: TcpEnd | undefined;
@@ -68,6 +69,7 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     const process = this.#process;
     const { disk, network } = process.host;
     if (typeof options === 'string') {
+      this.path = options;
       const file = disk.find(options);
       const refusal = file === undefined ? 'ENOENT' : 'ECONNREFUSED';
       process.defer(() => this.#establish(network.servers.get(file), 0, refusal, options));
@@ -215,6 +217,7 @@ type ListenAddress = string | { readonly host: string; readonly port: number };
 
 export class SimServer extends EventEmitter implements KernelObject, TcpListener {
   readonly process: HostProcess;
+  path: string | undefined;
   readonly #sockets = new Set<SimSocket>();
   /** This server's key in `SimNetwork.servers`, while it listens. */
   #key: unknown;
@@ -248,6 +251,7 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
     const { files, host, kernelObjects } = this.process;
     if (typeof address === 'string') {
       this.#key = files.create(address, 'listen', SocketFile);
+      this.path = address;
     } else {
       const port = address.port || host.network.nextEphemeralPort();
       const key = `${host.ip}:${port}`;
@@ -272,6 +276,7 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
   /** The kernel accepts a connection even while the process is paused. */
   accept(end: TcpEnd): void {
     const socket = new SimSocket(this.process);
+    socket.path = this.path;
     socket.attach(end);
     this.#sockets.add(socket);
     socket.once('close', () => {

@@ -1,0 +1,41 @@
+/** Tests the check that a closed node has left nothing open. */
+import fs from 'node:fs';
+import net from 'node:net';
+import { expect, test } from 'vitest';
+import { dataDir } from '../src/nodes/data-directory.ts';
+import { backupDirectory } from '../src/operator/backups.ts';
+import { withSimulatedSystem } from '../src/system/system-calls.ts';
+import { ScriptFixture } from './scripts/fixture.ts';
+
+/** Closes a node after its process has called `open`. */
+const closeAfter = (open: () => Promise<unknown>): Promise<void> =>
+  withSimulatedSystem(async () => {
+    const fixture = new ScriptFixture(1, { limits: {}, timings: {} });
+    await fixture.bootstrap();
+    await fixture.finish('the sockets are open', fixture.process(1).call(open));
+    await fixture.finish('the node has closed', fixture.process(1).close());
+  });
+
+/** Opens a server and both ends of a connection, like two contenders for a directory's lock. */
+const connectIn = (directory: string) => () =>
+  new Promise((resolve) => {
+    const path = `${directory}/test-socket`;
+    fs.mkdirSync(directory, { recursive: true });
+    net.createServer(resolve).listen(path, () => net.connect(path));
+  });
+
+test('a backup may still hold the lock on its directory', async () => {
+  await expect(closeAfter(connectIn(backupDirectory))).resolves.toBeUndefined();
+});
+
+test('reports sockets in the data directory', async () => {
+  await expect(closeAfter(connectIn(dataDir))).rejects.toThrow(/close left open: a socket/);
+});
+
+test('reports TCP sockets', async () => {
+  const listen = () =>
+    new Promise<void>((resolve) =>
+      net.createServer(() => {}).listen({ host: '0.0.0.0', port: 0 }, resolve),
+    );
+  await expect(closeAfter(listen)).rejects.toThrow(/close left open: a socket/);
+});
