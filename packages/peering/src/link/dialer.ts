@@ -110,7 +110,10 @@ export class Dialer implements ConnectionOwner {
    */
   onJoinFailed(): void {
     const [failed, nowMs] = [this.#failedJoins, this.#nowMs];
-    if (nowMs - failed.lastAtMs > redialAfterMs) failed.firstAtMs = nowMs;
+    const { handshakeTimeoutMs, reconnectDelayMsMax } = this.#owner.linkDeps.context.settings;
+    // Unanswered joins fail this far apart, and must still count as one series.
+    const retryMsMax = reconnectDelayMsMax + handshakeTimeoutMs;
+    if (nowMs - failed.lastAtMs > retryMsMax + redialAfterMs) failed.firstAtMs = nowMs;
     failed.lastAtMs = nowMs;
     if (nowMs - failed.firstAtMs < redialAfterMs) return;
     failed.firstAtMs = nowMs;
