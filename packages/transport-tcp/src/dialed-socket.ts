@@ -71,6 +71,10 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     if (this.dialPhase === 'connected') this.#socket?.write(bytes, callback);
   }
 
+  setMaxSendFragment(bytes: number): void {
+    (this.#socket as SocketLike | undefined)?.setMaxSendFragment?.(bytes);
+  }
+
   cork(): void {
     this.#socket?.cork();
   }

@@ -32,6 +32,12 @@ import type { SocketLike, SocketSecurity } from './socket-like.ts';
 
 /** Once this many bytes are queued, they are written immediately instead of at the next flush. */
 const flushBytes = 64 * 1024;
+/**
+ * The most data in a TLS record on a bulk lane. The receiver sees no progress until a whole record
+ * has arrived, so the default of 16 KiB makes a slow link look silent. The limit is the same for
+ * fast links, because OpenSSL keeps sending small records after the limit is raised again.
+ */
+const bulkRecordBytesMax = 4 * 1024;
 /** How long a graceful close may take to send the remaining data. */
 export const lingerMs = 250;
 
@@ -137,6 +143,7 @@ export class Connection<Hello = Handshake> {
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13: framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
+    if (this.#pacer !== undefined) this.#limitTlsRecords();
     const { counters } = this.#context;
     this.#splitter = new FrameSplitter(this.#limits.frameBytesMax, {
       frame: (frame, channel) => {
@@ -381,6 +388,14 @@ export class Connection<Hello = Handshake> {
       'closed a connection after a protocol violation',
     );
     this.#abort(error.message, error);
+  }
+
+  #limitTlsRecords(): void {
+    try {
+      this.#socket.setMaxSendFragment?.(bulkRecordBytesMax);
+    } catch {
+      // This runtime does not implement the limit. Large records hurt only very slow links.
+    }
   }
 
   #receiveHandshake(bytes: Uint8Array): void {

@@ -36,6 +36,8 @@ export interface SocketLike {
   readonly writableLength: number;
   /** The caller must not modify `bytes` until `callback` is called. */
   write(bytes: Uint8Array, callback?: () => void): unknown;
+  /** Limits the data in each TLS record. Some runtimes lack this method, or throw from it. */
+  setMaxSendFragment?(bytes: number): unknown;
   /** Batches writes until `uncork`. */
   cork(): void;
   uncork(): void;
