@@ -49,6 +49,8 @@ export class ChangeCoordinator {
   #lastSeenDecided: Slot = 0;
   /** When this leader began to hand over because a change removes or demotes it. */
   #transferStartedAtMs: number | undefined;
+  /** True if there is a change, and the leader had no free slot when it last evaluated it. */
+  #wasPipelineFull = false;
 
   constructor(context: ChangeCoordinatorContext) {
     this.#context = context;
@@ -56,6 +58,11 @@ export class ChangeCoordinator {
 
   get isIdle(): boolean {
     return this.#change === undefined;
+  }
+
+  /** True if the change can be neither proposed nor refused until the leader has a free slot. */
+  get isAwaitingFreeSlot(): boolean {
+    return this.#wasPipelineFull;
   }
 
   get activeChange(): ActiveChange | undefined {
@@ -71,6 +78,7 @@ export class ChangeCoordinator {
 
   onConfigurationStarted(): void {
     this.#change = undefined;
+    this.#wasPipelineFull = false;
     this.#leaderSinceMs = Infinity;
     this.#transferStartedAtMs = undefined;
   }
@@ -116,8 +124,15 @@ export class ChangeCoordinator {
     this.#advance(this.#change, context, isQuorumCaughtUp);
   }
 
+  /** Evaluates the change between ticks. `view` must have a free slot. */
+  onFreeSlot(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
+    if (this.#change === undefined || this.#change.isExpired(nowMs)) return;
+    this.#advance(this.#change, this.#changeContext(view, nowMs), isQuorumCaughtUp);
+  }
+
   #advance(change: MembershipChange, context: ChangeContext, isQuorumCaughtUp: boolean): void {
     const { current, nowMs } = context;
+    this.#wasPipelineFull = context.freeSlots === 0;
     if (this.refuseIfIncompatible(current, context.freeSlots, nowMs)) return;
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
@@ -200,6 +215,7 @@ export class ChangeCoordinator {
 
   #abandon(): void {
     this.#change = undefined;
+    this.#wasPipelineFull = false;
     this.#lagging = [];
   }
 

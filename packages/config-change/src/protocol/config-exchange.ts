@@ -351,6 +351,17 @@ export class ConfigExchange {
     for (const to of this.#extraPeers.leavingIds) this.#context.outbox.send(to, message);
   }
 
+  /**
+   * Offers a slot that has just become free to the pending change. Under heavy load, commands take
+   * each free slot before the next tick, so a change that was evaluated only on ticks would starve.
+   */
+  afterInput(nowMs: number): void {
+    if (!this.#coordinator.isAwaitingFreeSlot) return;
+    const view = this.#context.view();
+    if (view.freeSlots === 0) return;
+    this.#coordinator.onFreeSlot(view, this.#announcer.isQuorumCaughtUp, nowMs);
+  }
+
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
   onTurnEnd(nowMs: number): void {
     const { dispatchedThrough, freeSlots, role } = this.#context.view();

@@ -100,6 +100,7 @@ export class ConfigurationChain implements Protocol {
 
   step(input: Input, nowMs: number): readonly Effect[] {
     this.#route(input, nowMs);
+    if (!this.#isLoading) this.#exchange.afterInput(nowMs);
     return this.#outbox.drain();
   }
 
