@@ -70,6 +70,35 @@ test('repairs a corrupt snapshot once the log depends on it', () => {
   expect(data.intactSnapshotSlots).toEqual([10, 20]);
 });
 
+for (const method of ['revert', 'copy'] as const) {
+  test(`knows which snapshots of a restored directory are corrupt: ${method}`, () => {
+    const { commitSnapshot, data, remove, truncate } = createFixture();
+    commitSnapshot(10);
+    commitSnapshot(20);
+    truncate(11);
+    data.damageSnapshot(20, new SeededRandom(1));
+    data.restore(data.copy(), method);
+    expect(data.intactSnapshotSlots).toEqual([10]);
+    remove(20, 'quarantined');
+    expect(() => remove(10, 'quarantined')).toThrow(/its snapshot at 10, but its log starts at 11/);
+  });
+
+  test(`keeps the intended loss of all snapshots in a restored directory: ${method}`, () => {
+    const { commitSnapshot, data, remove, truncate } = createFixture();
+    commitSnapshot(10);
+    commitSnapshot(20);
+    truncate(11);
+    data.isSnapshotLossExpected = true;
+    for (const slot of [10, 20]) data.damageSnapshot(slot, new SeededRandom(1));
+    const copy = data.copy();
+    data.wipe();
+    data.restore(copy, method);
+    remove(10, 'quarantined');
+    expect(data.intactSnapshotSlots).toEqual([]);
+    expect(() => remove(20, 'quarantined')).not.toThrow();
+  });
+}
+
 test('detects too many snapshots', () => {
   const { commitSnapshot, process } = createFixture();
   for (const slot of [1, 2, 3]) commitSnapshot(slot);

@@ -20,7 +20,9 @@ export interface SegmentWrite {
 export interface DataCopy {
   readonly image: DiskImage;
   readonly log: ObservedLog;
-  readonly flippedSnapshotBits: ReadonlyMap<string, number>;
+  /** The flipped bit of each damaged snapshot, by slot: a restore may change inode numbers. */
+  readonly flippedSnapshotBits: ReadonlyMap<Slot, number>;
+  readonly isSnapshotLossExpected: boolean;
 }
 
 /** Faults choose among this many of the latest writes to the log. */
@@ -42,7 +44,7 @@ export class DataDirectory {
   #writes: (SegmentWrite & { readonly markerCount: number })[] = [];
   #markerCount = 0;
   /** The flipped bit of each damaged snapshot, by its name and inode number. */
-  #flippedSnapshotBits = new Map<string, number>();
+  readonly #flippedSnapshotBits = new Map<string, number>();
   /** The name of the newest segment that may be damaged, or '' if there is none. */
   #lastDamagedSegment = '';
   /** True if a fault or a divergence may leave no snapshot for the truncated slots. */
@@ -159,25 +161,37 @@ export class DataDirectory {
   /** The node must be down. */
   wipe(): void {
     this.#disk.erase(dataDir);
-    this.#reset(new ObservedLog(), new Map());
+    this.#reset(new ObservedLog());
   }
 
   copy(): DataCopy {
-    const flippedSnapshotBits = new Map(this.#flippedSnapshotBits);
-    return { image: this.#disk.takeImage(dataDir), log: this.log.copy(), flippedSnapshotBits };
+    const flippedSnapshotBits = new Map<Slot, number>();
+    for (const slot of this.snapshotSlots) {
+      const bit = this.#flippedSnapshotBits.get(this.#keyOf(slot));
+      if (bit !== undefined) flippedSnapshotBits.set(slot, bit);
+    }
+    return {
+      image: this.#disk.takeImage(dataDir),
+      log: this.log.copy(),
+      flippedSnapshotBits,
+      isSnapshotLossExpected: this.isSnapshotLossExpected,
+    };
   }
 
   /** The node must be down. See `Disk.restoreImage` for `method`. */
-  restore({ flippedSnapshotBits, image, log }: DataCopy, method: 'revert' | 'copy'): void {
-    this.#disk.restoreImage(dataDir, image, method);
-    this.#reset(log.copy(), new Map(flippedSnapshotBits));
+  restore(copy: DataCopy, method: 'revert' | 'copy'): void {
+    this.#disk.restoreImage(dataDir, copy.image, method);
+    this.#reset(copy.log.copy());
+    for (const [slot, bit] of copy.flippedSnapshotBits)
+      this.#flippedSnapshotBits.set(this.#keyOf(slot), bit);
+    this.isSnapshotLossExpected = copy.isSnapshotLossExpected;
   }
 
-  #reset(log: ObservedLog, flippedSnapshotBits: Map<string, number>): void {
+  #reset(log: ObservedLog): void {
     this.log = log;
     this.#writes = [];
     this.#lastDamagedSegment = log.wasDamaged ? (this.#segmentNames.at(-1) ?? '') : '';
-    this.#flippedSnapshotBits = flippedSnapshotBits;
+    this.#flippedSnapshotBits.clear();
     this.isSnapshotLossExpected = false;
   }
 
