@@ -50,7 +50,7 @@ export class DiskFaults {
     this.#context = context;
     for (const process of context.allProcesses) {
       const { hooks } = process.host.disk;
-      hooks.latencyMs = () => this.#latencyMs(process);
+      hooks.latencyMs = (access) => this.#latencyMs(process, access === 'thread-pool');
       hooks.beforeAccess = (...call) => this.#beforeAccess(process, ...call);
     }
   }
@@ -81,16 +81,17 @@ export class DiskFaults {
     for (const { host } of this.#context.allProcesses) host.disk.resetCapacity();
   }
 
-  #latencyMs(process: SimProcess): number {
+  #latencyMs(process: SimProcess, mayRead: boolean): number {
     const { random, faultProfile, world, isFaultPhase } = this.#context;
     if (!isFaultPhase) return 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
     // Every other start finds the page cache cold, so that timers fire while it reads its files.
-    const isCold = process.node === undefined && process.startCount % 2 === 0;
-    const isSlow = isCold || world.nowMs < (this.#slowUntilMs.get(process) ?? 0);
-    if (!random.chance(slowAccessPercent[faultProfile.slowDisk] * (isSlow ? 3 : 1)))
-      return isSlow ? 2 + random.nextInt(30) : 0.1 + random.nextInt(20) / 10;
+    if (mayRead && process.node === undefined && process.startCount % 2 === 0)
+      return 2 + random.nextInt(random.pick([10, 30, 200]));
+    if (world.nowMs < (this.#slowUntilMs.get(process) ?? 0)) return 2 + random.nextInt(30);
+    if (!random.chance(slowAccessPercent[faultProfile.slowDisk]))
+      return 0.1 + random.nextInt(20) / 10;
     this.#context.recordFault('slowDisk', process.id);
     return random.nextInt(random.pick([50, 800]));
   }

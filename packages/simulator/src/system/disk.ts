@@ -11,8 +11,11 @@ export type DiskAccess = 'open' | 'read' | 'write' | 'sync' | 'entry';
 
 /** The points at which faults and checkers attach to a disk. */
 export interface DiskHooks {
-  /** The duration of an access that starts now, in milliseconds. */
-  latencyMs(): number;
+  /**
+   * The duration of an access that starts now, in milliseconds. A `durable-write` is a step of the
+   * log's writer thread, or a sync on the main thread.
+   */
+  latencyMs(access: 'thread-pool' | 'durable-write'): number;
   /** Returns an error code to fail the access with. May also end the calling process. */
   beforeAccess(access: DiskAccess, path: string, syscall: string): string | undefined;
   /** Called after a write has succeeded. */

@@ -169,7 +169,7 @@ export const fileCalls = {
 /** Makes a call on the thread pool. It takes effect when the disk's latency has passed. */
 export function onThreadPool<T>(process: HostProcess, call: () => T): Promise<T> {
   return new Promise((resolve, reject) => {
-    process.schedule(process.host.disk.hooks.latencyMs(), () => {
+    process.schedule(process.host.disk.hooks.latencyMs('thread-pool'), () => {
       process.isOnOtherThread = true;
       try {
         resolve(call());

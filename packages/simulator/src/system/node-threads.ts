@@ -72,7 +72,8 @@ export class SimWriterThread extends EventEmitter {
   #scheduleStep(hasTimedOut: boolean): void {
     const process = this.#process;
     this.#sleep = undefined;
-    process.schedule(process.host.disk.hooks.latencyMs(), () => this.#step(hasTimedOut));
+    const latencyMs = process.host.disk.hooks.latencyMs('durable-write');
+    process.schedule(latencyMs, () => this.#step(hasTimedOut));
   }
 
   #step(hasTimedOut: boolean): void {
