@@ -1,6 +1,6 @@
 /** Reads a committed snapshot file, verifying each chunk and reading ahead. */
 import { createHash } from 'node:crypto';
-import { SnapshotCorruptError } from '@rsl/core';
+import { RslError, SnapshotCorruptError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import { readChunk } from './chunks.ts';
 import { withStorageErrors } from '../errors.ts';
@@ -132,7 +132,10 @@ export class FileSnapshotReader implements SnapshotReader {
 
   async #fetchChunk(chunkNumber: number): Promise<Uint8Array> {
     const file = this.#file;
-    if (file === undefined) throw new Error('the snapshot reader is closed');
+    if (file === undefined) {
+      const problem = `cannot read snapshot ${this.meta.slot}: the reader or its replica is closed`;
+      throw new RslError('RSL_CLOSED', `${problem}; open the snapshot again`);
+    }
     const { bytes } = this.meta;
     const spareBuffer = this.#spareBuffer;
     this.#spareBuffer = undefined;
