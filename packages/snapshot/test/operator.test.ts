@@ -54,10 +54,8 @@ describe('the administrative API', () => {
     standalone.execute('a');
     const { meta } = await layer.saveNow();
     expect(layer.list).toEqual([meta]);
-    const reader = await layer.open(meta);
     await service.close();
     await expect(layer.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    await expect(reader.read(0, 1)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
 
   test('an open snapshot stays readable after it is discarded', async () => {

@@ -80,6 +80,13 @@ test('overlapping calls and later calls each get the right chunk', async () => {
   await store.close();
 });
 
+test('a read fails with RSL_CLOSED once the store has closed', async () => {
+  const { meta, store } = await saveSnapshot();
+  const reader = await store.open(meta);
+  await store.close();
+  await expect(reader.read(0, 1)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+});
+
 test('a small deflated chunk is returned in a buffer that holds nothing else', async () => {
   const store = await openStore(new FakeFileSystem(), '/data', { compression: 'deflate' });
   const writer = await store.create(descriptorOf(7));
