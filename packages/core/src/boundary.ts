@@ -5,6 +5,7 @@
  * *layer* is an extension (e.g. snapshots) with a part on each side and a `channel` number.
  */
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
+import type { GroupHealth } from './api/health.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
@@ -141,6 +142,7 @@ export interface EngineCalls {
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   /** Sets the report that future status requests carry. If `isUrgent`, sends requests now. */
   setHeapReport(report: HeapReport, isUrgent: boolean): Promise<void>;
+  checkHealth(): Promise<GroupHealth>;
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**

@@ -182,13 +182,18 @@ export const defaultPrimaryTimings = {
   /** How often a busy replica checks its timers. An idle replica sleeps until its next deadline. */
   tickMs: 10,
   heartbeatMs: 50,
-  /** A follower campaigns after a random wait of 1 to 2 times this long without leader contact. */
+  /**
+   * A follower campaigns after a random wait of 1 to 2 election timeouts without leader contact.
+   * The election timeout is this long, or four times the measured round trip if that is longer.
+   */
   electionTimeoutMsMin: 300,
   /**
    * A leader transfers leadership after this long without progress in writing its log or in
-   * fetching decided slots.
+   * fetching decided slots. It waits longer if the other members are as slow.
    */
   leaderStallMs: 1_000,
+  /** A replica stops with RSL_STORAGE_STALLED if a write to its log is pending for this long. */
+  diskStallMsMax: 30_000,
   /** A member's wall clock is skewed if it differs from a quorum's clocks by more than this. */
   clockSkewMsMax: 500,
   /**
@@ -211,6 +216,8 @@ export interface Timings extends PrimaryTimings {
   readonly learnRetryMs: number;
   /** How often members compare their checksums, clocks, versions and log positions. */
   readonly statusIntervalMs: number;
+  /** How often a replica probes its idle log, and sends each peer a full-size packet. */
+  readonly probeIntervalMs: number;
   /** How often a replica without a configuration asks its peers for one. */
   readonly discoveryIntervalMs: number;
 }
@@ -225,6 +232,7 @@ export const deriveTimings = (primary: PrimaryTimings): Timings => ({
   // instead of campaigning again. It has a minimum, because catching up also depends on the disk.
   learnStallMs: Math.max(2_000, 40 * primary.heartbeatMs, 2 * primary.leaderStallMs),
   statusIntervalMs: 500,
+  probeIntervalMs: 2_000,
   discoveryIntervalMs: 500,
 });
 

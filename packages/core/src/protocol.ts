@@ -26,7 +26,8 @@ export {
 } from './paxos/ballot.ts';
 export type { Effect } from './paxos/effect.ts';
 export type { ReadId, Input } from './paxos/input.ts';
-export type { LinkView } from './paxos/links/link-view.ts';
+export type { Delays, LinkView } from './paxos/links/link-view.ts';
+export { electionTimeoutOf, type TimeoutSources, voteTimeoutOf } from './paxos/links/timeouts.ts';
 export type { LogRecord, LogMigration, StoreVersion } from './paxos/log-record.ts';
 export {
   type InitialState,

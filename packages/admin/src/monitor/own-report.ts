@@ -40,9 +40,9 @@ export function ownReportOf(
 /** Returns each member's number of decided but unexecuted slots. Empty except on the leader. */
 export function lagSlotsOf({ dispatchedThrough, members }: ReplicaStatus): Record<number, number> {
   const lagSlots: Record<number, number> = {};
-  for (const { health, id } of members) {
-    if (health?.executedThrough === undefined) continue;
-    lagSlots[id] = Math.max(0, dispatchedThrough - health.executedThrough);
+  for (const { id, progress } of members) {
+    if (progress?.executedThrough === undefined) continue;
+    lagSlots[id] = Math.max(0, dispatchedThrough - progress.executedThrough);
   }
   return lagSlots;
 }

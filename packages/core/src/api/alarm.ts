@@ -17,6 +17,8 @@ export interface Alarm {
    * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
    *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
+   * - `disk-stalled`: a write to this replica's log is overdue; see `diskStallMsMax`.
+   * - `timeouts-grown`: slow links or disks have made the timeouts at least twice as long.
    * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
@@ -32,6 +34,8 @@ export interface Alarm {
     | 'not-admitted'
     | 'unknown-members'
     | 'log-full'
+    | 'disk-stalled'
+    | 'timeouts-grown'
     | 'heap-full'
     | 'snapshot-large'
     | 'snapshot-space'

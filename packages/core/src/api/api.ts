@@ -20,6 +20,7 @@ import type { Random } from '../ports/random.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
+import type { GroupHealth, StopVerdict, TimeoutStatus } from './health.ts';
 
 /** Options for `startReplica`. Only the first five are required. */
 export interface ReplicaOptions<C, R> extends ElectionOptions {
@@ -177,14 +178,14 @@ export interface MemberStatus extends PeerStatus {
   /** The member's election settings, up to 500 ms old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
   /** Present only in the status of the leader. */
-  readonly health?: MemberHealth;
+  readonly progress?: MemberProgress;
 }
 
 /**
  * How well a member keeps up, as the leader sees it. In the leader's own entry, only
  * `executedThrough` and `votePayload` are meaningful, and the counts are 0.
  */
-export interface MemberHealth {
+export interface MemberProgress {
   /**
    * The number of lost connections and failed connection attempts since the member was last
    * connected. Not every transport counts them.
@@ -238,6 +239,12 @@ export interface ReplicaStatus {
   readonly reason: { readonly code: string; readonly message: string } | undefined;
   /** The active alarms. Normally empty. */
   readonly alarms: readonly Alarm[];
+  /**
+   * The group's health, from the evidence of the last few seconds. A quiescent group gathers no
+   * evidence, so it soon counts as `unavailable` here; use `checkHealth` for it.
+   */
+  readonly health: GroupHealth;
+  readonly timeouts: TimeoutStatus;
   /** The group's protocol version, application version and payload limit at `executedThrough`. */
   readonly settings: GroupSettings;
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
@@ -625,7 +632,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   setLeaderCookie(cookie: string | undefined): void;
   /**
    * Sets an application-defined number, such as this member's load, which the leader shows in this
-   * member's `health`. A voter sends it with every vote and heartbeat reply, and an observer sends
+   * member's `progress`. A voter sends it with every vote and heartbeat reply, and an observer sends
    * it every 500 ms. It is 0 after each start. Throws RSL_INVALID_OPTION unless
    * `payload` is an integer from 0 to 2^64 − 1.
    */
@@ -642,6 +649,17 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * has stopped.
    */
   peerReports(): Promise<readonly PeerReport[]>;
+  /**
+   * Has every member probe its disk and its links, and resolves with the health that this new
+   * evidence shows. Takes a few round trips if all connected members are in order. Otherwise takes
+   * 1 s, or two vote timeouts up to 20 s. Rejects with RSL_CLOSED if this replica has stopped.
+   */
+  checkHealth(): Promise<GroupHealth>;
+  /**
+   * Says whether the group stays writable if member `id`, by default this replica, is stopped now.
+   * Uses `checkHealth`. The answer reserves nothing, so stop one member at a time, and ask again.
+   */
+  canStop(id?: ReplicaId): Promise<StopVerdict>;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
@@ -656,9 +674,10 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   readonly ended: AbortSignal;
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
-   * takes a few round trips. It waits up to two election timeouts, and never more than one
-   * second. The replica then fails pending calls, flushes the log, and closes the log and
-   * transport. Idempotent, but a second call with `transfer: false` stops waiting for the transfer.
+   * takes a few round trips. It waits up to two election timeouts or one second, whichever is less,
+   * and up to 10 s if slow links or disks have made the timeouts grow. The replica then fails
+   * pending calls, flushes the log, and closes the log and transport. Idempotent, but a second call
+   * with `transfer: false` stops waiting for the transfer.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */

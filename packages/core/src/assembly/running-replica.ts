@@ -1,4 +1,5 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
+import { type GroupHealth, type StopVerdict, stopVerdictOf } from '../api/health.ts';
 import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type {
   CallOptions,
@@ -285,6 +286,16 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async peerReports(): Promise<readonly PeerReport[]> {
     this.#context.application.throwIfClosed();
     return this.#context.engine.call('peerReports');
+  }
+
+  async checkHealth(): Promise<GroupHealth> {
+    this.#context.application.throwIfClosed();
+    return this.#context.engine.call('checkHealth');
+  }
+
+  async canStop(id: ReplicaId = this.id): Promise<StopVerdict> {
+    checkInteger('id', id, 1, 65_535);
+    return stopVerdictOf(await this.checkHealth(), id);
   }
 
   setPriority(priority: number): Promise<void> {

@@ -160,7 +160,9 @@ export interface StoreVersionReply {
 }
 
 /** The wire code of a route is its index. */
-const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
+const probeRoutes = ['votes', 'outbound', 'inbound', 'delivery'] as const;
+/** More than an Ethernet packet holds, so that a path that drops full-size packets is noticed. */
+const deliveryPadding = new Uint8Array(2_048);
 /**
  * Selects what a probe measures. Two replicas are connected by two ordered streams (*lanes*): the
  * bulk lane for large messages, and the votes lane.
@@ -169,6 +171,7 @@ const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
  * - `outbound`: out on the bulk lane, and back on the votes lane.
  * - `inbound`: out on the votes lane, and back on both lanes, so that their delays can be compared.
  *   The echo on the votes lane has the route `votes`.
+ * - `delivery`: like `outbound`, but the probe is padded to more than one packet.
  */
 export type ProbeRoute = (typeof probeRoutes)[number];
 
@@ -234,6 +237,9 @@ const groupIdBytes = 8;
 const reasonLengthMax = 500;
 const kindOfCode = indexByWireCode(engineMessageKinds);
 
+const isPadded = ({ kind, route }: LinkProbe): boolean =>
+  kind === 'link-probe' && route === 'delivery';
+
 export function writeEngineMessage(message: EngineMessage, out: FrameWriter): void {
   const { fields } = out;
   switch (message.kind) {
@@ -262,7 +268,9 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'link-probe':
     case 'link-echo':
       fields.u8(probeRoutes.indexOf(message.route));
-      return fields.u64(message.sentAtMs);
+      fields.u64(message.sentAtMs);
+      if (isPadded(message)) fields.raw(deliveryPadding);
+      return;
     case 'link-progress':
     case 'discover':
       return;
@@ -327,8 +335,11 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     case 'status-reply':
       return readStatusReply(fields);
     case 'link-probe':
-    case 'link-echo':
-      return { kind, route: readRoute(fields), sentAtMs: fields.u64() };
+    case 'link-echo': {
+      const probe = { kind, route: readRoute(fields), sentAtMs: fields.u64() };
+      if (isPadded(probe)) fields.skip(deliveryPadding.length);
+      return probe;
+    }
     case 'link-progress':
     case 'discover':
       return { kind };

@@ -5,6 +5,7 @@
  */
 import { frameError } from '../errors/errors.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
@@ -41,6 +42,28 @@ export interface StatusRequest {
    * a replica can announce a change at once.
    */
   readonly heap?: HeapReport | undefined;
+  /** Asks the recipient to probe its disk and its links now. A later reply has the results. */
+  readonly wantsNewEvidence?: boolean;
+}
+
+/** The wire code of an obstacle is its index plus one. */
+const obstacles = ['waiting', 'non-voter', 'log-full', 'disk-stalled'] as const;
+/** Why a replica cannot vote. */
+export type Obstacle = (typeof obstacles)[number];
+
+/** A replica's evidence that it can vote. Ages are in milliseconds, as of the reply. */
+export interface Evidence {
+  /** The number of the replica's configuration. */
+  readonly configuration: number;
+  readonly obstacle: Obstacle | undefined;
+  /** The usual time to a durable write, or the age of a pending write if that is more. */
+  readonly writeMs: number;
+  /** The age of the last durable write. */
+  readonly writeAgeMs: number;
+  /** For each peer, the age of its last confirmation of a full-size packet. */
+  readonly deliveryAges: readonly (readonly [peer: ReplicaId, ageMs: number])[];
+  /** The voters that do not keep up with this replica's proposals. Undefined unless it leads. */
+  readonly lateVoters: readonly ReplicaId[] | undefined;
 }
 
 /** What a replica supports. It is fixed until the replica restarts. */
@@ -74,16 +97,19 @@ export interface StatusReply extends Capabilities {
   readonly checksums: ChecksumHistory | undefined;
   /** The text passed to `setMetadata`, as UTF-8. Omitted unless the requester is a member. */
   readonly metadata?: Uint8Array | undefined;
+  readonly evidence?: Evidence | undefined;
 }
 
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
   writeRequestId(request.id, out);
   out.u64(request.checksumsThrough);
   out.u8(request.heap === undefined ? 0 : 1);
-  if (request.heap === undefined) return;
-  out.u64(request.heap.slot);
-  out.u64(request.heap.roomBytes);
-  out.u8(request.heap.isFull ? 1 : 0);
+  if (request.heap !== undefined) {
+    out.u64(request.heap.slot);
+    out.u64(request.heap.roomBytes);
+    out.u8(request.heap.isFull ? 1 : 0);
+  }
+  if (request.wantsNewEvidence === true) out.u8(1);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
@@ -92,8 +118,10 @@ export function readStatusRequest(reader: ByteReader): StatusRequest {
     reader.u8() === 1
       ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
       : undefined;
+  const wantsNewEvidence = reader.remaining > 0 && reader.u8() === 1;
   reader.skip(reader.remaining);
-  return { kind: 'status-request', id, checksumsThrough, heap };
+  const request = { kind: 'status-request', id, checksumsThrough, heap } as const;
+  return wantsNewEvidence ? { ...request, wantsNewEvidence } : request;
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
@@ -119,6 +147,39 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.isLogFull ? 1 : 0);
   out.u16(reply.metadata?.length ?? 0);
   if (reply.metadata !== undefined) out.raw(reply.metadata);
+  out.u8(reply.evidence === undefined ? 0 : 1);
+  if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
+}
+
+function writeEvidence(evidence: Evidence, out: ByteWriter): void {
+  const { deliveryAges, lateVoters, obstacle } = evidence;
+  const writeDuration = (ms: number): void => out.u32(Math.min(2 ** 32 - 1, Math.ceil(ms)));
+  out.u32(evidence.configuration);
+  out.u8(obstacle === undefined ? 0 : obstacles.indexOf(obstacle) + 1);
+  writeDuration(evidence.writeMs);
+  writeDuration(evidence.writeAgeMs);
+  out.u16(deliveryAges.length);
+  for (const [peer, ageMs] of deliveryAges) {
+    out.u16(peer);
+    writeDuration(ageMs);
+  }
+  out.u8(lateVoters === undefined ? 0 : 1);
+  if (lateVoters === undefined) return;
+  out.u16(lateVoters.length);
+  for (const id of lateVoters) out.u16(id);
+}
+
+function readEvidence(reader: ByteReader): Evidence {
+  const [configuration, obstacleCode] = [reader.u32(), reader.u8()];
+  return {
+    configuration,
+    // A later version may know more obstacles. They all mean that the replica cannot vote.
+    obstacle: obstacleCode === 0 ? undefined : (obstacles[obstacleCode - 1] ?? 'non-voter'),
+    writeMs: reader.u32(),
+    writeAgeMs: reader.u32(),
+    deliveryAges: reader.list(reader.u16(), () => [reader.u16(), reader.u32()] as const),
+    lateVoters: reader.u8() === 1 ? reader.list(reader.u16(), () => reader.u16()) : undefined,
+  };
 }
 
 function readMetadata(reader: ByteReader): Uint8Array | undefined {
@@ -164,6 +225,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,
     metadata: readMetadata(reader),
+    evidence: reader.remaining > 0 && reader.u8() === 1 ? readEvidence(reader) : undefined,
   };
   reader.skip(reader.remaining);
   return reply;

@@ -12,6 +12,9 @@ import { Bootstrapper } from './bootstrapper.ts';
 import { CatchUpServer } from './catch-up-server.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { GroupCommit } from './group-commit.ts';
+import { DelayMonitor } from './health/delay-monitor.ts';
+import { HealthMonitor } from './health/health-monitor.ts';
+import { WriteMonitor } from './health/write-monitor.ts';
 import { Inbox } from './inbox.ts';
 import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
@@ -38,8 +41,9 @@ export function createComponents(options: LocalEngineOptions) {
   const io = createIo(options);
   const membership = createMembership(options, io);
   const monitors = createMonitors(options, io, membership.rollbackDetector);
+  const reporters = createReporters(options, io, monitors.memberMonitor);
   const leadership = createLeadership(options, io, monitors.memberMonitor);
-  return { ...io, ...membership, ...monitors, ...leadership };
+  return { ...io, ...membership, ...monitors, ...reporters, ...leadership };
 }
 
 /** Creates the components that schedule turns, send messages and write the log. */
@@ -52,10 +56,12 @@ function createIo(options: LocalEngineOptions) {
   const peers = new PeerTable(self, tracker);
   const outbound = new Outbound({ self, lifecycle, inbox, peers });
   const send = outbound.sendEngineMessage;
+  const links = new LinkMonitor({ clock, logger, timings, send });
   const quiescence = new Quiescence({
     self,
     clock,
     timings,
+    links,
     counters,
     lifecycle,
     inbox,
@@ -78,7 +84,8 @@ function createIo(options: LocalEngineOptions) {
     persist: createPersist(appends, lifecycle),
     disk: new DiskSpaceMonitor(limits.logReserveBytes),
     groupCommit: new GroupCommit(appends, limits, outbound.deliver, lifecycle.fail, metrics),
-    links: new LinkMonitor({ clock, logger, timings, send }),
+    links,
+    writes: new WriteMonitor({ log, timings, appends, lifecycle }),
     catchUpServer: new CatchUpServer({ clock, logger, log, counters, metrics, outbound }),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
   };
@@ -121,7 +128,7 @@ function createMembership(options: LocalEngineOptions, io: Io) {
 /** Creates the components that watch the members' states, clocks and disks. */
 function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: RollbackDetector) {
   const { application, clock, limits, log, logger, recovered, self, support, userData } = options;
-  const { appends, disk, inbox, lifecycle, outbound, peers, quiescence, send } = io;
+  const { appends, disk, inbox, links, peers, quiescence, send } = io;
   const divergenceRecord = new DivergenceRecord(io.persist, recovered.recordedDivergence);
   const memberMonitor = new MemberMonitor({
     self,
@@ -131,6 +138,7 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     election: options.election,
     limits,
     timings: options.timings,
+    links,
     clock,
     logger,
     log,
@@ -149,6 +157,25 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
     recovered.info,
   );
+  const readGate = new ReadGate(application, memberMonitor);
+  return { divergenceRecord, memberMonitor, logSpace, readGate };
+}
+
+/** Creates the components that derive the timeouts, the group's health and the status. */
+function createReporters(options: LocalEngineOptions, io: Io, memberMonitor: MemberMonitor) {
+  const { application, clock, limits, log, recovered, self, timings, userData } = options;
+  const { disk, lifecycle, links, outbound, peers, quiescence, tracker, writes } = io;
+  const sources = { self, timings, links, writes, memberMonitor };
+  const delays = new DelayMonitor(sources);
+  const health = new HealthMonitor({
+    ...sources,
+    clock,
+    lifecycle,
+    tracker,
+    peers,
+    disk,
+    quiescence,
+  });
   const statusReporter = new StatusReporter({
     self,
     clock,
@@ -159,27 +186,28 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     counters: options.counters,
     progress: application.progress,
     lifecycle,
-    tracker: io.tracker,
+    tracker,
     peers,
     outbound,
     quiescence,
     groupCommit: io.groupCommit,
     memberMonitor,
+    delays,
+    health,
   });
-  const readGate = new ReadGate(application, memberMonitor);
-  return { divergenceRecord, memberMonitor, logSpace, statusReporter, readGate };
+  return { delays, health, statusReporter };
 }
 
 /** Creates the components that propose commands, pace the ticks and move leadership. */
 function createLeadership(options: LocalEngineOptions, io: Io, group: MemberMonitor) {
   const { clock, counters, limits, logger, self, timings } = options;
   const { commands: proposals, progress: execution } = options.application;
-  const { groupCommit, identity, inbox, lifecycle, links, peers, quiescence, send, timer } = io;
+  const { identity, inbox, lifecycle, links, peers, quiescence, send, timer, writes } = io;
   const batcher = new Batcher({ group, limits, clock, execution, proposals, send, links });
   const { statusIntervalMs } = timings;
   const ticker = new Ticker({ clock, statusIntervalMs, lifecycle, timer, quiescence, batcher });
-  const electionDeps = { self, clock, logger, counters, inbox, groupCommit };
+  const electionDeps = { self, clock, logger, counters, inbox, links, writes };
   const election = new ElectionControl(electionDeps, options.election);
-  const transferDeps = { self: identity, clock, timings, lifecycle, inbox, peers, election };
+  const transferDeps = { self: identity, clock, timings, links, lifecycle, inbox, peers, election };
   return { batcher, ticker, election, transferCalls: new TransferCalls(transferDeps) };
 }

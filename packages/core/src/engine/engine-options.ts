@@ -12,7 +12,10 @@ import type { ElectionState } from './leadership/election-control.ts';
 import type { RecoveredState } from './recovery.ts';
 
 /** What the protocol and its layers read from the engine's components. */
-export type ProtocolServices = Pick<LayerContext, 'capabilitiesOf' | 'links' | 'logUsage'>;
+export type ProtocolServices = Pick<
+  LayerContext,
+  'capabilitiesOf' | 'links' | 'logUsage' | 'unfitnessOf'
+>;
 
 export interface LocalEngineOptions
   extends Instrumentation,

@@ -81,11 +81,6 @@ export class GroupCommit {
     return this.#waiting.length === 0 && this.#callbacks.length === 0 && this.pendingBytes === 0;
   }
 
-  /** The sequence number of the oldest append that is not durable yet, if any. */
-  get oldestPendingAppend(): number | undefined {
-    return this.#appendsInFlight === 0 ? undefined : this.appends - this.#appendsInFlight + 1;
-  }
-
   /** Queues records that are written atomically, and messages to send once they are durable. */
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     let bytes = 0;

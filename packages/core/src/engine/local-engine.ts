@@ -67,13 +67,14 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#restored = options.recovered.restored;
     this.#components = createComponents(options);
     const { bootstrapper, election, inbox, lifecycle, links, logSpace } = this.#components;
-    const { memberMonitor, transferCalls } = this.#components;
+    const { health, memberMonitor, transferCalls } = this.#components;
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
     this.#slowExecution = new SlowExecution(clock);
     this.#makeProtocol = options.createProtocolFactory({
       capabilitiesOf: (id) =>
         id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
+      unfitnessOf: (id) => health.unfitnessOf(id),
       links: () => links,
       logUsage: () => logSpace.usage,
     });
@@ -87,6 +88,7 @@ export class LocalEngine implements Engine, TransportEvents {
       setUserData: async (values) => void Object.assign(userData, values),
       setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
       setHeapReport: async (report, isUrgent) => memberMonitor.setHeapReport(report, isUrgent),
+      checkHealth: () => health.check(),
       peerReports: async () => memberMonitor.peerReports(),
     };
     inbox.onTurn = () => this.#turn();
@@ -197,7 +199,7 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Throws RSL_FRAME_INVALID, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
-    const { lifecycle, readGate, rollbackDetector } = this.#components;
+    const { health, lifecycle, readGate, rollbackDetector } = this.#components;
     admission.onMessage(from, message);
     this.#reportPeerChanges();
     switch (message.kind) {
@@ -218,7 +220,10 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#components.links.onMessage(from.id, message);
         return this.#inbox.scheduleTurn();
       case 'status-request':
-        return lifecycle.runOrFail(() => memberMonitor.onRequest(from.id, message));
+        return lifecycle.runOrFail(() => {
+          if (message.wantsNewEvidence === true) health.renewOwnEvidence();
+          memberMonitor.onRequest(from.id, message, health.ownEvidence());
+        });
       case 'status-reply':
         lifecycle.runOrFail(() => {
           memberMonitor.onReply(from.id, message);
@@ -339,24 +344,28 @@ export class LocalEngine implements Engine, TransportEvents {
   /** True if no API call, input, write or forwarded command is pending. */
   #isIdle(): boolean {
     const { admission, batcher, bootstrapper, groupCommit, logSpace } = this.#components;
-    const { memberMonitor, rollbackDetector, transferCalls } = this.#components;
+    const { health, memberMonitor, rollbackDetector, transferCalls } = this.#components;
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
-    if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete) return false;
+    if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
   #tick(): void {
     const { admission, appends, bootstrapper, election, links, logSpace } = this.#components;
     const { memberMonitor, peers, quiescence, readGate, rollbackDetector } = this.#components;
+    const { delays, health, writes } = this.#components;
     this.#inbox.isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
       this.#inbox.push({ kind: 'cancel-read', read });
+    health.onTick(nowMs);
+    writes.onTick(nowMs);
     links.onTick(nowMs, peers.endpoint);
+    delays.onTick(nowMs);
     const alarms = admission.onTick(nowMs, this.protocol);
-    if (alarms !== undefined) memberMonitor.setAdmissionAlarms(alarms);
+    if (alarms !== undefined) memberMonitor.setAlarms('admission', alarms);
     this.#flushAdmission();
     this.#performBootstrap(bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs));
     this.#onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
@@ -633,6 +642,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#inbox.inputs = [];
     this.#components.election.resolvePolicyChanges();
     admission.close();
+    this.#components.health.close();
     this.#application.leadership.end();
     this.#application.close(cause);
     const closed = (when: string) =>

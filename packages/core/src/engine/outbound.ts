@@ -133,7 +133,8 @@ export class Outbound {
  * - `inbound`: the probe is sent on `votes`, and the echo returns on `bulk`.
  */
 function laneOf(message: EngineMessage): Lane {
-  if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';
+  if (message.kind === 'link-probe')
+    return message.route === 'outbound' || message.route === 'delivery' ? 'bulk' : 'votes';
   if (message.kind === 'link-echo') return message.route === 'inbound' ? 'bulk' : 'votes';
   return message.kind === 'forward' ? 'bulk' : 'votes';
 }

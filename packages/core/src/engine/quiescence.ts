@@ -22,6 +22,7 @@ import type { Timings } from '../limits.ts';
 import type { Counters } from '../metrics/counters.ts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
 import type { Input } from '../paxos/input.ts';
+import { electionTimeoutOf, type TimeoutSources } from '../paxos/links/timeouts.ts';
 import { type Membership, memberOf, type ReplicaId } from '../paxos/membership.ts';
 import type { MessageKind } from '../paxos/messages.ts';
 import type { Protocol } from '../paxos/protocol.ts';
@@ -34,7 +35,7 @@ import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import type { TickTimer } from './tick-timer.ts';
 
-interface QuiescenceDeps {
+interface QuiescenceDeps extends TimeoutSources {
   readonly self: ReplicaId;
   readonly clock: Clock;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
@@ -189,14 +190,14 @@ export class Quiescence {
   /** Asks the connected members to quiesce. A member that connects later wakes the leader. */
   #tryStartAttempt(protocol: Protocol, isEngineIdle: boolean): Attempt | undefined {
     if (!this.#canQuiesce(protocol, isEngineIdle)) return undefined;
-    const { clock, timings } = this.#deps;
+    const { clock } = this.#deps;
     const { ballot, membership, dispatchedThrough } = protocol.view;
     const unacked = this.#connectedMembers(membership);
     unacked.delete(this.#deps.self);
     this.#attemptCount += 1;
     const round = this.#attemptCount;
     // Time out well before a follower that missed the request would start an election.
-    const untilMs = clock.nowMs() + timings.electionTimeoutMsMin / 3;
+    const untilMs = clock.nowMs() + electionTimeoutOf(this.#deps) / 3;
     // An idle leader has dispatched every decided slot to the state machine.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
     for (const to of unacked) this.#deps.send(to, { kind: 'quiesce', ...request });
@@ -211,11 +212,11 @@ export class Quiescence {
 
   #onRequest(from: PeerIdentity, request: QuiesceRequest): void {
     const nowMs = this.#deps.clock.nowMs();
-    const { electionTimeoutMsMin, quiesceAfterMs } = this.#deps.timings;
+    const { quiesceAfterMs } = this.#deps.timings;
     if (request.ballot.proposer !== from.id) return;
     const wasRecentlyActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
     if (!this.#isEnabled() || wasRecentlyActive) return this.#decline(request);
-    this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
+    this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutOf(this.#deps) / 3 };
   }
 
   /**

@@ -11,9 +11,11 @@ import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { PeerTable } from './admission/peer-table.ts';
 import type { GroupCommit } from './group-commit.ts';
+import type { DelayMonitor } from './health/delay-monitor.ts';
+import type { HealthMonitor } from './health/health-monitor.ts';
 import { explainMissingLeader } from './leadership/election-report.ts';
 import type { Lifecycle } from './lifecycle.ts';
-import { memberHealthOf } from './members/member-health.ts';
+import { memberProgressOf } from './members/member-progress.ts';
 import type { MemberMonitor } from './members/member-monitor.ts';
 import type { MembershipTracker } from './membership-tracker.ts';
 import type { Outbound } from './outbound.ts';
@@ -35,6 +37,8 @@ interface StatusReporterDeps {
   readonly quiescence: Pick<Quiescence, 'isQuiescent'>;
   readonly groupCommit: Pick<GroupCommit, 'appends'>;
   readonly memberMonitor: MemberMonitor;
+  readonly delays: Pick<DelayMonitor, 'status'>;
+  readonly health: Pick<HealthMonitor, 'health'>;
 }
 
 export class StatusReporter {
@@ -58,6 +62,8 @@ export class StatusReporter {
       state: lifecycle.isStopped ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
       alarms: memberMonitor.alarms,
+      health: this.#deps.health.health,
+      timeouts: this.#deps.delays.status,
       isQuiescent: quiescence.isQuiescent,
       leader: view?.leader?.id,
       leaderCookie: isLeader ? this.#deps.userData.leaderCookie : view?.leader?.cookie,
@@ -94,12 +100,12 @@ export class StatusReporter {
     // In Node 20, `{ ...a, b }` is 30 times slower, and callers may poll the status.
     const details = { store, role, applicationVersion, election };
     const status = Object.assign(peers.statusOf(member), details);
-    // Only a leader reports the health of members.
+    // Only a leader reports the progress of members.
     if (view?.role !== 'phase2' || lifecycle.isStopped) return status;
     const own = { executedThrough: progress.executedThrough, votePayload: userData.votePayload };
     const reported = id === self ? own : memberMonitor.lastReplyOf(id);
     const sources = { view, endpoint: peers.endpoint, reported, nowMs: clock.nowMs() };
-    return Object.assign(status, { health: memberHealthOf(member, sources) });
+    return Object.assign(status, { progress: memberProgressOf(member, sources) });
   }
 }
 

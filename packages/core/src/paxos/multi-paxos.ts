@@ -25,6 +25,7 @@ import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { DecisionSubscription } from './learning/decision-notices.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { ElectionHold } from './links/election-hold.ts';
+import { electionTimeoutOf } from './links/timeouts.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
@@ -207,8 +208,11 @@ export class MultiPaxos implements Protocol {
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
-    if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
-    else this.proposer.progressOf(input.peer)?.onReconnected();
+    if (input.up) this.proposer.progressOf(input.peer)?.onReconnected();
+    else {
+      this.#succession.priorities.onDisconnected(input.peer);
+      this.election.onDisconnected(input.peer, nowMs);
+    }
     this.#transfer.onConnection(input.peer, input.up, nowMs);
   }
 
@@ -301,13 +305,12 @@ export class MultiPaxos implements Protocol {
   }
 
   #extendCampaign(nowMs: number): void {
-    this.election.extendCampaignDeadline(nowMs);
+    this.election.onCampaignProgress(this.#settings.self, nowMs);
     this.#electionHold.onPhase1Message(this.#settings.self, nowMs);
   }
 
   #onLeaderTick(nowMs: number): void {
-    const { electionTimeoutMsMin } = this.#settings.timings;
-    const contactTimeoutMs = 1.5 * electionTimeoutMsMin;
+    const contactTimeoutMs = 1.5 * electionTimeoutOf(this.#settings);
     const hasContact =
       this.proposer.hasQuorum(contactTimeoutMs, nowMs) || this.#executionGrace.isActive(nowMs);
     if (!hasContact && !this.#electionHold.hasQuorumCountingCongested(nowMs)) {
@@ -330,7 +333,7 @@ export class MultiPaxos implements Protocol {
     this.willingness.setPolicy(policy);
     if (policy.electionTimeoutMsMin !== this.#adjustableTimings.electionTimeoutMsMin) {
       this.#adjustableTimings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
-      this.election.extendCampaignDeadline(nowMs);
+      this.election.onTimeoutChanged(nowMs);
     }
     const isCampaigning = this.proposer.isCandidate || this.#preVote.isActive;
     if (isCampaigning && !this.willingness.canLead) this.#stepDown(nowMs);
@@ -364,8 +367,9 @@ export class MultiPaxos implements Protocol {
     }
     this.leaseGrantor.release(releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
+    const isHandover = this.proposer.isLeading || !sameBallot(releasedLeaseBallot, zeroBallot);
     this.#follow(undefined);
-    this.election.onCampaignStarted(nowMs);
+    this.election.onCampaignStarted(this.#settings.self, nowMs, isHandover);
     this.#maxRound = Math.max(this.#maxRound, this.acceptor.promised.round) + 1;
     this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLeaseBallot);
   }
@@ -458,7 +462,7 @@ export class MultiPaxos implements Protocol {
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     if (this.#electionHold.hasQuorumCountingCongested(nowMs)) return;
-    const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
+    const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs, from);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
 
@@ -499,19 +503,24 @@ export class MultiPaxos implements Protocol {
     if (!this.#mayVoteFor(from) || from === this.#settings.self) return;
     this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
+    const isNewBallot = compareBallots(message.ballot, this.acceptor.promised) > 0;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
+    const isHandover =
+      from === this.#leader?.id || !sameBallot(message.releasedLeaseBallot, zeroBallot);
     const isFromKnownLeader =
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
     this.#follow(isFromKnownLeader ? this.#leader : undefined);
     this.#electionHold.onPhase1Message(from, nowMs);
-    this.election.onLeaderContact(nowMs);
+    if (isFromKnownLeader) this.election.onLeaderContact(nowMs);
+    else if (isNewBallot) this.election.onCampaignStarted(from, nowMs, isHandover);
+    else this.election.onCampaignProgress(from, nowMs);
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {
     if (!this.#mayVote()) return;
     if (this.proposer.isCandidate) this.#extendCampaign(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
-    this.election.onElected();
+    this.election.onElected(nowMs);
     this.#succession.onElected();
     const { ballot } = this.proposer;
     this.#leader = { id: this.#settings.self, ballot };
@@ -535,11 +544,13 @@ export class MultiPaxos implements Protocol {
     this.#maxRound = Math.max(this.#maxRound, promised.round);
     if (!sameBallot(ballot, this.proposer.ballot)) return;
     if (this.proposer.isLeading) {
-      const { electionTimeoutMsMin } = this.#settings.timings;
-      const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
-      // During a transfer, the nack may come from the successor, whose 1a is still on its way. Step
-      // down to give the successor time to be elected. Otherwise, a leader that is still in
-      // contact with a quorum tries a higher ballot.
+      // The successor sends its 1a only once its promise is durable. Until then, this leader's
+      // heartbeats keep the other followers from competing with it.
+      if (this.#transfer.isHandingOver) return;
+      const hasQuorum = this.proposer.hasQuorum(electionTimeoutOf(this.#settings), nowMs);
+      // Just after a transfer has timed out, the nack may still come from the successor. Step down
+      // to give it time to be elected. Otherwise, a leader that is still in contact with a quorum
+      // tries a higher ballot.
       if (this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);
       else if (hasQuorum) this.#campaign(nowMs);
       else this.#follow(undefined);

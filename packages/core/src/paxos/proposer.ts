@@ -15,6 +15,7 @@ import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
+import { electionTimeoutOf, stallTimeoutOf } from './links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type {
   Heartbeat,
@@ -381,12 +382,12 @@ export class Proposer implements LeaderState {
   /** The other voters that have replied within the last election timeout. */
   responsiveVoters(nowMs: number): FollowerProgress[] {
     const { quorum, settings } = this.#options;
-    const { electionTimeoutMsMin } = settings.timings;
+    const timeoutMs = electionTimeoutOf(settings);
     return this.#followers.all.filter(
       ({ id, hasReplied }) =>
         quorum.voters.includes(id) &&
         hasReplied &&
-        nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
+        nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < timeoutMs,
     );
   }
 
@@ -394,7 +395,9 @@ export class Proposer implements LeaderState {
    * True if the leader is stuck fetching its missing slots below `base`, and must campaign again.
    */
   isLearningStalled(nowMs: number): boolean {
-    return this.msSinceLearned(nowMs) > this.#options.settings.timings.learnStallMs;
+    const { settings } = this.#options;
+    const timeoutMs = Math.max(settings.timings.learnStallMs, 2 * stallTimeoutOf(settings));
+    return this.msSinceLearned(nowMs) > timeoutMs;
   }
 
   /** Time since the leader last fetched a missing slot below `base`, or 0 if none is missing. */

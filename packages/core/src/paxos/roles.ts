@@ -57,7 +57,7 @@ export function createRoles(
     'start-2: the replica is not waiting for a snapshot (S6)',
   );
   requires(() => decidedThrough + 1 >= firstSlot, 'start-1: no undecided slot is truncated (P11)');
-  const { self, limits, timings, random } = settings;
+  const { self, limits, links, timings, random } = settings;
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
   const quorum = new Quorum(membership);
   const executor = new Executor(membership, decidedThrough, restored.executedThrough);
@@ -80,7 +80,7 @@ export function createRoles(
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
   const restoredLeaseMs = restored.leaseMs;
   const leaseGrantor = new LeaseGrantor({ self, timings, restoredLeaseMs, nowMs });
-  const election = new Election({ quorum, random, timings, nowMs });
+  const election = new Election({ quorum, random, timings, links, nowMs });
   const willingness = new Willingness(settings, executor, learner);
   return { executor, learner, acceptor, proposer, election, willingness, leaseGrantor };
 }

@@ -66,6 +66,11 @@ export interface LayerContext {
    * restarted with different capabilities.
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
+  /**
+   * Says why there is no recent evidence that a member or a joining replica could vote, as in
+   * `MemberHealth.problem`. Returns undefined if there is. Not being a voter yet is no reason.
+   */
+  readonly unfitnessOf: (id: ReplicaId) => string | undefined;
   /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**

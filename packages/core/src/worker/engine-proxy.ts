@@ -3,6 +3,7 @@
  * *application* is the main thread's part of the replica, which runs the state machine.
  */
 import { unreachable } from '@rsl/contracts';
+import { unavailableHealth } from '../api/health.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type {
@@ -140,11 +141,12 @@ export class EngineProxy implements Engine {
     const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
     const { self } = this.#options;
-    const members = status.members.map(({ health: _health, ...m }) => ({
+    const members = status.members.map(({ progress: _progress, ...m }) => ({
       ...m,
       connected: m.id === self,
     }));
-    return { ...status, state: 'stopped', reason, members };
+    const health = unavailableHealth(`Member ${self} has stopped.`);
+    return { ...status, state: 'stopped', reason, members, health };
   }
 
   describeConnections(): string {

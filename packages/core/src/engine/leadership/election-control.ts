@@ -6,11 +6,13 @@ import type { Timings } from '../../limits.ts';
 import type { Counters } from '../../metrics/counters.ts';
 import { canLead, type ElectionPolicy } from '../../paxos/election/policy.ts';
 import type { Input } from '../../paxos/input.ts';
+import type { LinkView } from '../../paxos/links/link-view.ts';
+import { stallTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
-import type { GroupCommit } from '../group-commit.ts';
+import type { WriteMonitor } from '../health/write-monitor.ts';
 import type { Inbox } from '../inbox.ts';
 
 /** The current settings. Each configuration has a new protocol instance, which starts from them. */
@@ -26,7 +28,8 @@ interface ElectionControlDeps {
   readonly logger: Logger;
   readonly counters: Counters;
   readonly inbox: Pick<Inbox, 'push'>;
-  readonly groupCommit: Pick<GroupCommit, 'oldestPendingAppend'>;
+  readonly links: Pick<LinkView, 'delays'>;
+  readonly writes: Pick<WriteMonitor, 'pendingMs'>;
 }
 
 export class ElectionControl {
@@ -34,7 +37,6 @@ export class ElectionControl {
   readonly #state: ElectionState;
   /** The resolve functions of the `setPolicy` calls that the protocol has not processed yet. */
   readonly #pendingChanges: (() => void)[] = [];
-  #oldestAppend: { readonly id: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
   /** The resolve function of the pending `awaitTakeoverRequest` call, if there is one. */
   #notifyOfRequest: (() => void) | undefined;
@@ -101,11 +103,9 @@ export class ElectionControl {
   onTick(nowMs: number): void {
     // Stop waiting if the `canLead` hook is slow or its thread is blocked. Its last answer applies.
     if (nowMs >= (this.#heldRequest?.untilMs ?? Infinity)) this.#releaseRequest();
-    const id = this.#deps.groupCommit.oldestPendingAppend;
-    if (id !== this.#oldestAppend?.id)
-      this.#oldestAppend = id === undefined ? undefined : { id, seenAtMs: nowMs };
-    const pendingMs = nowMs - (this.#oldestAppend?.seenAtMs ?? nowMs);
-    const isLogStalled = pendingMs > this.#state.timings.leaderStallMs / 2;
+    const { links, writes } = this.#deps;
+    const { timings } = this.#state;
+    const isLogStalled = writes.pendingMs > stallTimeoutOf({ links, timings }) / 2;
     // Report a stall on every tick, because a configuration change creates a new protocol instance
     // that does not know about the stall.
     if (isLogStalled || this.#isLogStalled)

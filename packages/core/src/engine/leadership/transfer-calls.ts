@@ -7,6 +7,11 @@ import type { TransferCall, TransferOutcome } from '../../boundary.ts';
 import { OverloadedError } from '../../errors/errors.ts';
 import type { Timings } from '../../limits.ts';
 import { type Ballot, type LeaderView, sameBallot } from '../../paxos/ballot.ts';
+import {
+  electionTimeoutOf,
+  type TimeoutSources,
+  voteTimeoutOf,
+} from '../../paxos/links/timeouts.ts';
 import { memberOf, type ReplicaId } from '../../paxos/membership.ts';
 import type { TransferFailure, TransferReply } from '../../paxos/messages.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
@@ -18,7 +23,7 @@ import type { Inbox } from '../inbox.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { ElectionControl } from './election-control.ts';
 
-interface TransferCallsDeps {
+interface TransferCallsDeps extends TimeoutSources {
   readonly self: PeerIdentity;
   readonly clock: Clock;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs'>;
@@ -50,6 +55,8 @@ const callsMax = 1_024;
 const closeCallId = 0;
 /** A closing replica waits for a successor for two election timeouts, but at most this long. */
 const closeMsMax = 1_000;
+/** If the measured delays call for it, the replica waits for a vote timeout, up to this long. */
+const slowCloseMsMax = 10_000;
 
 /** The failures after which a call tries again until its deadline. */
 const retriedFailures: Readonly<Record<PendingCall['goal'], readonly TransferFailure[]>> = {
@@ -80,7 +87,12 @@ export class TransferCalls {
 
   /** Resolves once another replica leads, or once it is clear that none will take over soon. */
   transferBeforeClose(): Promise<TransferOutcome> {
-    const timeoutMs = Math.min(closeMsMax, 2 * this.#deps.timings.electionTimeoutMsMin);
+    const { electionTimeoutMsMin } = this.#deps.timings;
+    const voteTimeoutMs = voteTimeoutOf(this.#deps);
+    const timeoutMs = Math.max(
+      Math.min(closeMsMax, 2 * electionTimeoutMsMin),
+      voteTimeoutMs > electionTimeoutMsMin ? Math.min(slowCloseMsMax, voteTimeoutMs) : 0,
+    );
     return (this.#handover ??= this.#add(closeCallId, 'close', undefined, timeoutMs));
   }
 
@@ -148,7 +160,7 @@ export class TransferCalls {
     if (isVetoed && nowMs - call.startedAtMs >= 2 * timings.heartbeatMs)
       return { failure: 'unwilling' };
     // Wait before failing, because a newly added replica may not know yet that it is a member.
-    const hasWaitedElectionTimeout = nowMs - call.startedAtMs >= timings.electionTimeoutMsMin;
+    const hasWaitedElectionTimeout = nowMs - call.startedAtMs >= electionTimeoutOf(this.#deps);
     if (hasWaitedElectionTimeout && !memberOf(membership, self.id, self.store))
       return { failure: 'caller-not-a-member' };
     return undefined;

@@ -4,12 +4,14 @@
  *
  * This replica sends a probe, and the peer echoes it. To test the outbound direction, the probe
  * travels on the bulk lane. To test the inbound direction, the echo travels on the bulk lane. Once
- * the echo is back, everything sent earlier on that lane has arrived or is lost. Probes are sent
- * only in response to calls of `isInTransit`.
+ * the echo is back, everything sent earlier on that lane has arrived or is lost. These probes are
+ * sent only in response to calls of `isInTransit`. In addition, a padded *delivery probe* regularly
+ * shows that the link carries full-size packets.
  */
 import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-codec.ts';
 import type { Timings } from '../../limits.ts';
-import type { LinkDirection, LinkView } from '../../paxos/links/link-view.ts';
+import { type LinkDirection, type LinkView, zeroDelayLinks } from '../../paxos/links/link-view.ts';
+import { electionTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -39,6 +41,11 @@ class LaneProbes {
 class Link {
   readonly outbound: LaneProbes;
   readonly inbound: LaneProbes;
+  readonly delivery = {
+    probedAtMs: -Infinity,
+    echoedAtMs: -Infinity,
+    timestampToEchoMs: undefined as number | undefined,
+  };
   /** `onTick` turns this flag into `heardAtMs`, to avoid reading the clock for each message. */
   wasHeardSinceTick = false;
   heardAtMs = -Infinity;
@@ -62,7 +69,7 @@ class Link {
 interface LinkMonitorDeps {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs'>;
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs' | 'probeIntervalMs'>;
   readonly send: SendEngineMessage;
 }
 
@@ -72,6 +79,9 @@ export class LinkMonitor implements LinkView {
   readonly #links = new Map<ReplicaId, Link>();
   #hasMessagesDue = false;
   #warnedAtMs = -Infinity;
+  #areDeliveryProbesRequested = false;
+  /** Set by the `DelayMonitor`. */
+  delays = zeroDelayLinks.delays;
 
   constructor(deps: LinkMonitorDeps) {
     this.#deps = deps;
@@ -109,16 +119,30 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return true;
     if (this.isCongested(peer)) return false;
     const silenceMs = this.#deps.clock.nowMs() - link.heardAtMs;
-    return (
-      !link.wasHeardSinceTick &&
-      silenceMs >= this.#deps.timings.electionTimeoutMsMin + link.roundTripMs
-    );
+    const timeoutMs = electionTimeoutOf({ timings: this.#deps.timings, links: this });
+    return !link.wasHeardSinceTick && silenceMs >= timeoutMs + link.roundTripMs;
   }
 
   isCongested(peer: ReplicaId): boolean {
     const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
     // Two election timeouts allow for a few TCP retransmissions. More would delay failovers.
     return this.#deps.clock.nowMs() - congestedAtMs < 2 * this.#deps.timings.electionTimeoutMsMin;
+  }
+
+  /** For each peer that has confirmed a full-size packet, how long ago it last did. */
+  deliveryAges(): [peer: ReplicaId, ageMs: number][] {
+    const nowMs = this.#deps.clock.nowMs();
+    const ages: [ReplicaId, number][] = [];
+    for (const [peer, { congestedAtMs, delivery }] of this.#links) {
+      // A probe waits behind a large value, whose progress is as good a proof.
+      const confirmedAtMs = Math.max(delivery.echoedAtMs, congestedAtMs);
+      if (confirmedAtMs > -Infinity) ages.push([peer, nowMs - confirmedAtMs]);
+    }
+    return ages;
+  }
+
+  requestDeliveryProbes(): void {
+    this.#areDeliveryProbesRequested = true;
   }
 
   onMessage(from: ReplicaId, message: LinkMessage): void {
@@ -136,11 +160,12 @@ export class LinkMonitor implements LinkView {
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
     // An `inbound` probe meets both conditions, because it is echoed on both lanes.
-    if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
+    if (route === 'votes' || route === 'inbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }
 
   #onEcho(link: Link, { route, sentAtMs }: LinkProbe, nowMs: number): void {
+    if (route === 'delivery') return void (link.delivery.echoedAtMs = nowMs);
     if (route === 'votes') {
       link.echoedProbeSentAtMs = sentAtMs;
       link.roundTripMs = nowMs - sentAtMs;
@@ -158,7 +183,20 @@ export class LinkMonitor implements LinkView {
       link.wasHeardSinceTick = false;
       this.#warnIfSlow(peer, link, 'outbound', nowMs);
       this.#warnIfSlow(peer, link, 'inbound', nowMs);
+      this.#probeDeliveryIfDue(peer, link, nowMs);
     }
+    this.#areDeliveryProbesRequested = false;
+  }
+
+  #probeDeliveryIfDue(peer: ReplicaId, { delivery }: Link, nowMs: number): void {
+    const { send, timings } = this.#deps;
+    const { echoedAtMs, probedAtMs } = delivery;
+    const isUrgent = this.#areDeliveryProbesRequested || echoedAtMs === -Infinity;
+    // A peer that has just connected may not accept probes yet, so repeat an urgent one soon.
+    const urgentIntervalMs = echoedAtMs >= probedAtMs ? 0 : timings.probeIntervalMs / 4;
+    if (nowMs - probedAtMs < (isUrgent ? urgentIntervalMs : timings.probeIntervalMs)) return;
+    delivery.probedAtMs = nowMs;
+    send(peer, { kind: 'link-probe', route: 'delivery', sentAtMs: Math.floor(nowMs) });
   }
 
   /**
@@ -199,6 +237,7 @@ export class LinkMonitor implements LinkView {
       this.#echo(peer, link, 'votes');
       this.#echo(peer, link.outbound, 'outbound');
       this.#echo(peer, link.inbound, 'inbound');
+      this.#echo(peer, link.delivery, 'delivery');
       // Probe the votes lane too, to measure how far the bulk lane lags behind it. An inbound probe
       // makes this unnecessary, because the peer echoes it on both lanes.
       if (link.outbound.isProbeDue && !link.inbound.isProbeDue)
@@ -208,7 +247,7 @@ export class LinkMonitor implements LinkView {
     }
   }
 
-  #echo(peer: ReplicaId, state: Link | LaneProbes, route: ProbeRoute): void {
+  #echo(peer: ReplicaId, state: Pick<Link, 'timestampToEchoMs'>, route: ProbeRoute): void {
     const sentAtMs = state.timestampToEchoMs;
     state.timestampToEchoMs = undefined;
     if (sentAtMs !== undefined) this.#deps.send(peer, { kind: 'link-echo', route, sentAtMs });

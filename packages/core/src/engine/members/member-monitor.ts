@@ -13,6 +13,7 @@ import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type {
   Capabilities,
+  Evidence,
   HeapReport,
   StatusReply,
   StatusRequest,
@@ -28,6 +29,7 @@ import {
   noGroup,
   type ReplicaId,
 } from '../../paxos/membership.ts';
+import { electionTimeoutOf, type TimeoutSources } from '../../paxos/links/timeouts.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -37,6 +39,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { PeerTable } from '../admission/peer-table.ts';
 import type { GroupView } from '../batcher.ts';
 import type { SendEngineMessage } from '../forwarding.ts';
+import { RecentDelay } from '../health/recent-delay.ts';
 import type { Inbox } from '../inbox.ts';
 import type { ElectionState } from '../leadership/election-control.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
@@ -49,7 +52,7 @@ import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
 import type { DivergenceRecord } from './divergence-record.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
 
-interface MemberMonitorDeps {
+interface MemberMonitorDeps extends TimeoutSources {
   readonly self: ReplicaId;
   /** The random ID that this replica chose at startup. */
   readonly runId: number;
@@ -79,7 +82,17 @@ interface Poll {
   unansweredSinceMs: number | undefined;
   /** Whether the peer has requested a status since it connected. */
   hasPeerAsked: boolean;
+  readonly roundTrip: RecentDelay;
 }
+
+/** What a peer has replied on its current connection, and how promptly. */
+export interface Contact extends Pick<Poll, 'unansweredSinceMs'> {
+  readonly reply: StatusReply;
+  readonly roundTripMs: number;
+}
+
+/** The components that raise alarms through this class. */
+type AlarmSource = 'admission' | 'clocks' | 'disk' | 'space' | 'timeouts';
 
 /** A reading of a peer's clock is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
@@ -117,10 +130,7 @@ export class MemberMonitor implements GroupView {
    */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #divergenceCheckedAtMs = -Infinity;
-  #clockAlarms: readonly Alarm[] = [];
-  /** Alarms about peers that refuse this replica, or that report an unknown configuration. */
-  #admissionAlarms: readonly Alarm[] = [];
-  #spaceAlarm: Alarm | undefined;
+  readonly #alarmsBySource = new Map<AlarmSource, readonly Alarm[]>();
   /** The connected members whose last status reported a full log. */
   readonly #membersWithFullLog = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
@@ -172,7 +182,7 @@ export class MemberMonitor implements GroupView {
     return this.#quorum.voters.some((id) => {
       const poll = this.#polls.get(id);
       if (poll === undefined || !this.#needsReading(id, nowMs, wallMs)) return false;
-      return nowMs - (poll.unansweredSinceMs ?? nowMs) < this.#deps.timings.electionTimeoutMsMin;
+      return nowMs - (poll.unansweredSinceMs ?? nowMs) < electionTimeoutOf(this.#deps);
     });
   }
 
@@ -232,6 +242,17 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
+  get quorum(): Quorum {
+    return this.#quorum;
+  }
+
+  contactWith(id: ReplicaId): Contact | undefined {
+    const [poll, status] = [this.#polls.get(id), this.#statuses.get(id)];
+    if (poll === undefined || status?.isCurrent !== true) return undefined;
+    const { roundTrip, unansweredSinceMs } = poll;
+    return { reply: status.reply, roundTripMs: roundTrip.ms, unansweredSinceMs };
+  }
+
   peerReports(): PeerReport[] {
     const nowMs = this.#deps.clock.nowMs();
     return [...this.#statuses].map(([id, { receivedAtMs, reply }]) => ({
@@ -247,14 +268,9 @@ export class MemberMonitor implements GroupView {
     return this.#alarms.active;
   }
 
-  setAdmissionAlarms(alarms: readonly Alarm[]): void {
-    if (alarms.length + this.#admissionAlarms.length === 0) return;
-    this.#admissionAlarms = alarms;
-    this.#updateAlarms();
-  }
-
-  setSpaceAlarm(alarm: Alarm | undefined): void {
-    this.#spaceAlarm = alarm;
+  setAlarms(source: AlarmSource, alarms: readonly Alarm[]): void {
+    if (alarms.length + (this.#alarmsBySource.get(source)?.length ?? 0) === 0) return;
+    this.#alarmsBySource.set(source, alarms);
     this.#updateAlarms();
   }
 
@@ -315,6 +331,7 @@ export class MemberMonitor implements GroupView {
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
         hasPeerAsked: false,
+        roundTrip: new RecentDelay(),
       };
       this.#polls.set(id, poll);
       this.#request(id, poll);
@@ -342,7 +359,7 @@ export class MemberMonitor implements GroupView {
     const isClockCheckDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
     if (isClockCheckDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
       this.#clocksCheckedAtMs = nowMs;
-      this.#clockAlarms = this.#checkClocks();
+      this.#alarmsBySource.set('clocks', this.#checkClocks());
       this.#updateAlarms();
     }
     // Report skew on every tick, because a configuration change creates a new protocol instance
@@ -363,7 +380,13 @@ export class MemberMonitor implements GroupView {
     for (const [id, poll] of this.#polls) this.#request(id, poll);
   }
 
-  #request(to: ReplicaId, poll: Poll): void {
+  /** Asks for new evidence of voting, from each peer that has answered the last request. */
+  requestEvidence(): void {
+    for (const [id, poll] of this.#polls)
+      if (poll.unansweredSinceMs === undefined) this.#request(id, poll, true);
+  }
+
+  #request(to: ReplicaId, poll: Poll, wantsNewEvidence = false): void {
     if (this.#membership === emptyMembership) return;
     const { clock, send } = this.#deps;
     const [nowMs, sentAtWallMs] = [clock.nowMs(), readWallMs(clock)];
@@ -371,10 +394,15 @@ export class MemberMonitor implements GroupView {
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
     const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
-    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport });
+    const heap = this.#heapReport;
+    send(to, { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence });
   }
 
-  onRequest(from: ReplicaId, { id, checksumsThrough, heap }: StatusRequest): void {
+  onRequest(
+    from: ReplicaId,
+    { id, checksumsThrough, heap }: StatusRequest,
+    evidence: Evidence,
+  ): void {
     const { application, runId, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
     // The group does not depend on an observer, so an observer's heap must not stop commands.
@@ -402,6 +430,7 @@ export class MemberMonitor implements GroupView {
       election: this.#hasMemberId(from) ? this.ownElectionStatus : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
       metadata: this.#hasMemberId(from) ? this.metadata : undefined,
+      evidence,
     });
   }
 
@@ -413,7 +442,13 @@ export class MemberMonitor implements GroupView {
     // restarted with different capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
-    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#deps.clock.nowMs() });
+    const receivedAtMs = this.#deps.clock.nowMs();
+    // After a pause of either process, the replies that piled up arrive together. Count only the
+    // last of them, or one pause would look like a lasting delay.
+    const sinceLastMs = receivedAtMs - (this.#statuses.get(from)?.receivedAtMs ?? -Infinity);
+    const isBurst = sinceLastMs < this.#deps.timings.heartbeatMs / 2;
+    poll.roundTrip.add(Math.max(0, receivedAtMs - reply.requestId.sentAtMs), isBurst);
+    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs });
     if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
     // Ignore the rest of a non-member's reply.
     if (!this.#isMember(from)) return;
@@ -558,8 +593,7 @@ export class MemberMonitor implements GroupView {
   }
 
   #updateAlarms(): void {
-    const alarms = [...this.#admissionAlarms, ...this.#clockAlarms];
-    if (this.#spaceAlarm !== undefined) alarms.push(this.#spaceAlarm);
+    const alarms = [...this.#alarmsBySource.values()].flat();
     const divergence = this.#divergence;
     if (divergence?.verdict === 'other-replica') {
       const { message } = new DivergedError(divergence);

@@ -29,10 +29,17 @@ export class AppendQueue {
   #retriedAtMs = -Infinity;
   /** The log's RSL_STORAGE_FULL error, while the oldest append is waiting for space. */
   rejection: RslError | undefined;
+  /** The number of appends with records that have become durable. */
+  durableCount = 0;
 
   constructor(log: Pick<LogStore, 'append'>, quiescence: Pick<Quiescence, 'wake'>) {
     this.#log = log;
     this.#quiescence = quiescence;
+  }
+
+  /** True if the log has been given records that are not durable yet. */
+  get isWriting(): boolean {
+    return this.#inFlightCount > 0 && this.#appends.some(({ records }) => records.length > 0);
   }
 
   get isOverfull(): boolean {
@@ -69,7 +76,10 @@ export class AppendQueue {
     // Ignore the success of an append that followed a rejected one. Both will be retried in order.
     if (this.#isAwaitingRetry && error === undefined) return;
     this.rejection = undefined;
-    this.#appends.shift()?.done(error);
+    const append = this.#appends.shift();
+    if (error === undefined && append !== undefined && append.records.length > 0)
+      this.durableCount += 1;
+    append?.done(error);
   };
 }
 

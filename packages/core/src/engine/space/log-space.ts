@@ -32,7 +32,7 @@ interface LogSpaceDeps {
   readonly disk: DiskSpaceMonitor;
   readonly memberMonitor: Pick<
     MemberMonitor,
-    'hasReportedFullLog' | 'isQuorumOutOfSpace' | 'setSpaceAlarm'
+    'hasReportedFullLog' | 'isQuorumOutOfSpace' | 'setAlarms'
   >;
 }
 
@@ -108,11 +108,12 @@ export class LogSpace {
     const hasLowStatusChanged = this.#disk.update(isWriteWaitingForSpace ? 0 : info.bytesFree);
     if (hasLowStatusChanged) this.#notifyProtocol();
     if (this.#disk.isLow) {
-      if (this.#lowAtMs === undefined) this.#deps.memberMonitor.setSpaceAlarm(this.#createAlarm());
+      if (this.#lowAtMs === undefined)
+        this.#deps.memberMonitor.setAlarms('space', [this.#createAlarm()]);
       this.#lowAtMs = nowMs;
     } else if (this.#lowAtMs !== undefined && nowMs - this.#lowAtMs >= alarmHoldMs) {
       this.#lowAtMs = undefined;
-      this.#deps.memberMonitor.setSpaceAlarm(undefined);
+      this.#deps.memberMonitor.setAlarms('space', []);
     }
   }
 

@@ -4,44 +4,54 @@
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
+import { electionTimeoutOf, type TimeoutSources, voteTimeoutOf } from '../links/timeouts.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Quorum } from '../quorum.ts';
 import type { Random } from '../random.ts';
 
-export interface ElectionOptions {
+export interface ElectionOptions extends TimeoutSources {
   readonly quorum: Quorum;
   readonly random: Random;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'candidateTimeoutMsMin'>;
   readonly nowMs: number;
 }
 
-/** The number of consecutive campaigns after which the wait for promises stops doubling. */
-const backoffCampaignsMax = 6;
+/** What the timer waits for. `other` is a wait that does not depend on the measured delays. */
+type Awaited = 'leader' | 'campaign' | 'other';
+
+/** The number of consecutive campaigns after which the wait for their outcome stops doubling. */
+const backoffCampaignsMax = 4;
+/** A leader has worked if no campaign starts within this many vote timeouts of its election. */
+const workingLeaderTimeouts = 4;
 
 export class Election {
   readonly #options: ElectionOptions;
   readonly #grants = new Set<ReplicaId>();
-  #deadlineMs: number;
-  /** The number of campaigns since the last contact with a leader, up to `backoffCampaignsMax`. */
+  #awaited: Awaited = 'leader';
+  #startMs = 0;
+  /** The wait with the configured timeouts. `#deadlineMs` stretches it to the current ones. */
+  #waitMs = 0;
+  /** The campaigns of any replica since the last working leader, up to `backoffCampaignsMax`. */
   #campaigns = 0;
+  /** The replica, possibly this one, whose campaign is under way, and when it last progressed. */
+  #candidate: { readonly id: ReplicaId; readonly activeAtMs: number } | undefined;
+  /** When the last campaign was found to have produced a leader. */
+  #electedAtMs = Infinity;
   #leaderContactMs = -Infinity;
   #heldUntilMs = -Infinity;
 
   constructor(options: ElectionOptions) {
     this.#options = options;
-    this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
+    this.#startTimer('leader', options.timings.electionTimeoutMsMin, options.nowMs);
   }
 
-  /**
-   * Restarts the election timer. Also called after a promise to a candidate, so that this replica
-   * does not compete with the candidate.
-   */
+  /** Restarts the election timer. */
   onLeaderContact(nowMs: number): void {
     requires(() => nowMs >= this.#leaderContactMs, 'elect-4: time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
-    this.#campaigns = 0;
+    this.onElected(nowMs);
     const { electionTimeoutMsMin } = this.#options.timings;
-    this.#deadlineMs = nowMs + this.#randomTimeout(electionTimeoutMsMin);
+    this.#startTimer('leader', electionTimeoutMsMin, nowMs);
     ensures(() => !this.wouldGrantPreVote(nowMs), 'elect-1: leader contact blocks pre-votes (L1)');
     ensures(
       () => this.#deadlineMs >= nowMs + electionTimeoutMsMin,
@@ -51,13 +61,20 @@ export class Election {
 
   /** Waits a full election timeout, so that other replicas can campaign first. */
   onSteppedDown(nowMs: number): void {
-    this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
+    this.#candidate = undefined;
+    this.#startTimer('leader', this.#options.timings.electionTimeoutMsMin, nowMs);
   }
 
   /** Retries a rejected campaign after 10 to 50 ms, unless a new leader makes contact first. */
   onNack(nowMs: number): void {
-    this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
+    this.#candidate = undefined;
+    this.#startTimer('other', 10, nowMs, /* spreadMs */ 40);
     ensures(() => !this.isDue(nowMs), 'elect-7: a nack is not retried immediately (L6)');
+  }
+
+  /** Stops waiting for the campaign of a replica that is gone. */
+  onDisconnected(peer: ReplicaId, nowMs: number): void {
+    if (this.#candidate?.id === peer) this.onSteppedDown(nowMs);
   }
 
   /**
@@ -67,7 +84,7 @@ export class Election {
   hold(forMs: number, nowMs: number): void {
     this.#heldUntilMs = nowMs + forMs;
     // Randomize the deadline, so that replicas whose holds end together do not campaign together.
-    if (this.#deadlineMs < this.#heldUntilMs) this.#deadlineMs = nowMs + this.#randomTimeout(forMs);
+    if (this.#deadlineMs < this.#heldUntilMs) this.#startTimer('other', forMs, nowMs);
   }
 
   isDue(nowMs: number): boolean {
@@ -78,7 +95,8 @@ export class Election {
   startPreVote(self: ReplicaId, nowMs: number): void {
     this.#grants.clear();
     this.#grants.add(self);
-    this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.candidateTimeoutMsMin);
+    this.#candidate = undefined;
+    this.#startTimer('leader', this.#options.timings.candidateTimeoutMsMin, nowMs);
     ensures(
       () => this.#grants.size === 1 && this.#grants.has(self),
       'elect-5: a pre-vote starts with only this replica’s own grant (L1)',
@@ -87,25 +105,38 @@ export class Election {
   }
 
   /**
-   * Starts the wait for promises. The wait doubles with each consecutive campaign, in case slow
-   * disks are delaying the promises.
+   * Called when this replica promises a new ballot, its own or another's. It then neither competes
+   * with `candidate` nor helps a rival, for a time that doubles with each campaign that produces no
+   * working leader. `isHandover` is true if the last leader began or asked for this campaign.
    */
-  onCampaignStarted(nowMs: number): void {
-    this.#campaigns = Math.min(backoffCampaignsMax, this.#campaigns + 1);
-    this.extendCampaignDeadline(nowMs);
-    const waitMsMax = 2 ** backoffCampaignsMax * this.#options.timings.electionTimeoutMsMin;
-    ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3: the backoff is bounded (L6)');
+  onCampaignStarted(candidate: ReplicaId, nowMs: number, isHandover = false): void {
+    const timeoutMs = voteTimeoutOf(this.#options);
+    const hasLeaderWorked = nowMs - this.#electedAtMs >= workingLeaderTimeouts * timeoutMs;
+    const failures = isHandover || hasLeaderWorked ? 0 : this.#campaigns;
+    this.#campaigns = Math.min(backoffCampaignsMax, failures + 1);
+    this.#electedAtMs = Infinity;
+    this.onCampaignProgress(candidate, nowMs);
+    ensures(
+      () => this.#deadlineMs - nowMs <= 2 ** backoffCampaignsMax * timeoutMs,
+      'elect-3: the backoff is bounded (L6)',
+    );
   }
 
-  /** Restarts the wait for promises, for example because a 1b has arrived. */
-  extendCampaignDeadline(nowMs: number): void {
-    const factor = 2 ** Math.max(0, this.#campaigns - 1);
-    this.#deadlineMs =
-      nowMs + factor * this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
+  /** Restarts the wait for the outcome of a campaign, for example because a 1b has arrived. */
+  onCampaignProgress(candidate: ReplicaId, nowMs: number): void {
+    this.#candidate = { id: candidate, activeAtMs: nowMs };
+    this.#startTimer('campaign', this.#options.timings.electionTimeoutMsMin, nowMs);
   }
 
-  onElected(): void {
-    this.#campaigns = 0;
+  /** Restarts the timer, which was set with the previous configured timeout. */
+  onTimeoutChanged(nowMs: number): void {
+    const awaited = this.#candidate === undefined ? 'leader' : 'campaign';
+    this.#startTimer(awaited, this.#options.timings.electionTimeoutMsMin, nowMs);
+  }
+
+  onElected(nowMs: number): void {
+    this.#candidate = undefined;
+    if (nowMs < this.#electedAtMs) this.#electedAtMs = nowMs;
   }
 
   onPreVoteGranted(from: ReplicaId): void {
@@ -116,14 +147,34 @@ export class Election {
     return this.#options.quorum.isMetBy(this.#grants);
   }
 
-  /** True if no `hold` is active and no leader was heard within the minimum election timeout. */
-  wouldGrantPreVote(nowMs: number): boolean {
+  /**
+   * True if no `hold` is active, no leader was heard within the election timeout, and no campaign
+   * is under way other than that of `requester`.
+   */
+  wouldGrantPreVote(nowMs: number, requester?: ReplicaId): boolean {
     if (nowMs < this.#heldUntilMs) return false;
-    return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;
+    const candidate = this.#candidate;
+    const isRival = candidate !== undefined && candidate.id !== requester;
+    if (isRival && nowMs - candidate.activeAtMs < this.#campaignTimeoutMs) return false;
+    return nowMs - this.#leaderContactMs >= electionTimeoutOf(this.#options);
   }
 
-  /** Returns a random duration between `msMin` and twice `msMin`. */
-  #randomTimeout(msMin: number): number {
-    return msMin + this.#options.random.nextInt(Math.max(1, Math.floor(msMin)));
+  get #campaignTimeoutMs(): number {
+    return 2 ** Math.max(0, this.#campaigns - 1) * voteTimeoutOf(this.#options);
+  }
+
+  /** The deadline follows the measured delays, which may grow or shrink during the wait. */
+  get #deadlineMs(): number {
+    if (this.#awaited === 'other') return this.#startMs + this.#waitMs;
+    const timeoutMs =
+      this.#awaited === 'leader' ? electionTimeoutOf(this.#options) : this.#campaignTimeoutMs;
+    return this.#startMs + this.#waitMs * (timeoutMs / this.#options.timings.electionTimeoutMsMin);
+  }
+
+  /** Waits for a random time, by default between `msMin` and twice `msMin`. */
+  #startTimer(awaited: Awaited, msMin: number, nowMs: number, spreadMs = msMin): void {
+    this.#awaited = awaited;
+    this.#startMs = nowMs;
+    this.#waitMs = msMin + this.#options.random.nextInt(Math.max(1, Math.floor(spreadMs)));
   }
 }

@@ -11,6 +11,7 @@
 import { ensures, requires } from '@rsl/contracts';
 import type { FollowerProgress } from '../follower-progress.ts';
 import type { Learner } from '../learner.ts';
+import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId, votersOf } from '../membership.ts';
 import type { TransferFailure, TransferReply } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
@@ -44,7 +45,6 @@ export class LeadershipTransfer {
   readonly #willingness: Willingness;
   readonly #attemptContext: TransferAttemptContext;
   readonly #otherVoters: readonly ReplicaId[];
-  readonly #stallMsMax: number;
   readonly #disconnected = new Set<ReplicaId>();
   readonly #reconnectedAtMs = new Map<ReplicaId, number>();
   #skewedMembers: readonly ReplicaId[] = [];
@@ -60,18 +60,18 @@ export class LeadershipTransfer {
 
   constructor(settings: PaxosSettings, context: LeadershipTransferContext) {
     const { learner, membership, proposer } = context;
-    const { lease, self, timings } = settings;
+    const { lease, links, self, timings } = settings;
     this.#settings = settings;
     this.#membership = membership;
     this.#proposer = proposer;
     this.#willingness = context.willingness;
     this.#otherVoters = peerIdsOf(votersOf(membership), self);
-    this.#stallMsMax = timings.leaderStallMs;
     this.#backoffMs = timings.leaderStallMs;
     this.#attemptContext = {
       proposer,
       learner,
       timings,
+      links,
       isDisconnected: (id) => this.#disconnected.has(id),
       isWilling: (follower) => this.#isWilling(follower),
       // A voter that has just reconnected may have restarted. It then cannot campaign until any
@@ -99,9 +99,17 @@ export class LeadershipTransfer {
     return this.#attemptContext.learner.dispatchedThrough >= this.#proposer.proposedThrough;
   }
 
-  /** True during and soon after a handover, when a higher ballot is probably the successor's. */
+  get #stallMsMax(): number {
+    return stallTimeoutOf(this.#settings);
+  }
+
+  /** True from when a successor is told to campaign until it has won or the attempt has failed. */
+  get isHandingOver(): boolean {
+    return this.#running?.attempt.hasRelinquishedLease === true;
+  }
+
+  /** True soon after a failed transfer, when a higher ballot is probably the successor's. */
   expectsSuccessor(nowMs: number): boolean {
-    if (this.#running?.attempt.hasRelinquishedLease === true) return true;
     return nowMs - this.#resumedAtMs < this.#stallMsMax;
   }
 
@@ -143,9 +151,9 @@ export class LeadershipTransfer {
     // an attempt that is waiting for a lagging target, so that the shutdown is not delayed.
     const mayReplace = to === undefined && running?.to !== undefined && !this.pausesProposals;
     if (running === undefined || mayReplace) {
-      // An attempt can pause proposals for an election timeout. After a failed attempt, let
-      // proposals run for an election timeout before trying again.
-      if (nowMs - this.#resumedAtMs < this.#settings.timings.electionTimeoutMsMin) return;
+      // An attempt can pause proposals for a vote timeout. After a failed attempt, let proposals
+      // run for as long before trying again.
+      if (nowMs - this.#resumedAtMs < voteTimeoutOf(this.#settings)) return;
       this.#begin(to, candidates, nowMs, out);
     }
     if (this.#running === undefined || this.#running.to !== to) return;
@@ -261,10 +269,10 @@ export class LeadershipTransfer {
    * gave up. That is worthwhile only if the campaign is likely to succeed at once.
    */
   #shouldRegainLease(nowMs: number): boolean {
-    const { lease, timings } = this.#settings;
+    const { lease } = this.#settings;
     if (lease === undefined || this.#isDiskFull || !this.#isAllDecided) return false;
     if (!this.#willingness.canLead || this.#willingness.isClosing) return false;
-    const hasQuorum = this.#proposer.hasQuorum(timings.electionTimeoutMsMin / 2, nowMs);
+    const hasQuorum = this.#proposer.hasQuorum(electionTimeoutOf(this.#settings) / 2, nowMs);
     return hasQuorum && this.#proposer.localLogStalledMs(nowMs) === 0;
   }
 

@@ -7,6 +7,7 @@
  * voter that keeps crashing takes over less and less often.
  */
 import type { FollowerProgress } from '../follower-progress.ts';
+import { voteTimeoutOf } from '../links/timeouts.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Proposer } from '../proposer.ts';
 import type { PaxosSettings } from '../settings.ts';
@@ -166,6 +167,6 @@ export class PriorityTracker {
   }
 
   get #timeoutMs(): number {
-    return this.#settings.timings.electionTimeoutMsMin;
+    return voteTimeoutOf(this.#settings);
   }
 }

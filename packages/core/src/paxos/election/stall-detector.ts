@@ -5,6 +5,7 @@
  * vote, because a new leader would not help with full disks, slow disks, or followers that are
  * still catching up. Nor would it help with a slow link: the value would have to cross it again.
  */
+import { electionTimeoutOf, stallTimeoutOf } from '../links/timeouts.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
@@ -78,8 +79,8 @@ export class StallDetector {
    * so that a leader whose disk hangs tries to transfer leadership before it would step down.
    */
   get #timeoutMs(): number {
-    const { electionTimeoutMsMin, leaderStallMs } = this.#settings.timings;
-    const initialTimeoutMs = 4 * Math.max(leaderStallMs, electionTimeoutMsMin);
+    const settings = this.#settings;
+    const initialTimeoutMs = 4 * Math.max(stallTimeoutOf(settings), electionTimeoutOf(settings));
     return this.#backoffFactor * initialTimeoutMs;
   }
 

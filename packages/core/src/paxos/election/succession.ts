@@ -2,6 +2,7 @@
  * Makes a leader hand over or step down in three cases: it is no longer allowed to lead (it is
  * *vetoed*), a voter has a higher priority, or its oldest proposal stays undecided.
  */
+import { stallTimeoutOf, voteTimeoutOf } from '../links/timeouts.ts';
 import { type Membership, peerIdsOf } from '../membership.ts';
 import type { Outbox } from '../outbox.ts';
 import { Quorum } from '../quorum.ts';
@@ -64,7 +65,7 @@ export class Succession {
 
   #isStalled(isDiskFull: boolean, nowMs: number): boolean {
     const logStalledMs = this.#roles.proposer.localLogStalledMs(nowMs);
-    const isLogResponsive = logStalledMs < this.#settings.timings.leaderStallMs / 2;
+    const isLogResponsive = logStalledMs < stallTimeoutOf(this.#settings) / 2;
     const canWrite = !isDiskFull && isLogResponsive;
     return this.#stallDetector.isStalled(canWrite, nowMs);
   }
@@ -86,7 +87,7 @@ export class Succession {
 
   #onVetoedTick(nowMs: number, out: Outbox): boolean {
     this.#vetoedSinceMs ??= nowMs;
-    const graceMs = vetoGraceTimeouts * this.#settings.timings.electionTimeoutMsMin;
+    const graceMs = vetoGraceTimeouts * voteTimeoutOf(this.#settings);
     if (nowMs - this.#vetoedSinceMs >= graceMs) return true;
     // With no target, `initiate` chooses the best voter.
     if (this.#transfer.isIdle) this.#transfer.initiate(undefined, nowMs, out);

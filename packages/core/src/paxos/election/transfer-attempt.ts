@@ -10,7 +10,7 @@
  * 3. Hand over. The leader gives up its lease and sends `timeout-now`, which tells the target to
  *    campaign.
  *
- * The time limit is one election timeout for stage 1, and another for stages 2 and 3 together.
+ * The time limit is one vote timeout for stage 1, and another for stages 2 and 3 together.
  *
  * IDs such as (L4) refer to rules in docs/internals/protocol.md.
  */
@@ -18,13 +18,14 @@ import { ensures } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
 import type { FollowerProgress } from '../follower-progress.ts';
 import type { Learner } from '../learner.ts';
+import { type TimeoutSources, voteTimeoutOf } from '../links/timeouts.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { TransferFailure } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Slot } from '../slot.ts';
 
-export interface TransferAttemptContext {
+export interface TransferAttemptContext extends TimeoutSources {
   readonly proposer: Proposer;
   readonly learner: Learner;
   readonly timings: Timings;
@@ -101,7 +102,7 @@ export class TransferAttempt {
    * input.
    */
   advance(nowMs: number, out: Outbox): TransferFailure | undefined {
-    const { electionTimeoutMsMin, heartbeatMs } = this.#context.timings;
+    const { heartbeatMs } = this.#context.timings;
     if (this.#target === undefined || this.#obstacleOf(this.#target) !== undefined) {
       this.#timeoutNowSentAtMs = undefined;
       this.#target = this.#chooseTarget(nowMs);
@@ -109,7 +110,7 @@ export class TransferAttempt {
     if (this.#target === undefined) return this.#probeFailure(nowMs);
     this.#pausedAtMs ??= nowMs;
     const pausedMs = nowMs - this.#pausedAtMs;
-    if (pausedMs >= electionTimeoutMsMin) return 'timeout';
+    if (pausedMs >= voteTimeoutOf(this.#context)) return 'timeout';
     const isTimeoutNowDue = nowMs - (this.#timeoutNowSentAtMs ?? -Infinity) >= heartbeatMs;
     if (isTimeoutNowDue && this.#isDrained(this.#target, pausedMs))
       this.#handOver(this.#target, nowMs, out);
@@ -138,7 +139,7 @@ export class TransferAttempt {
       return undefined;
     const hasViableCandidate = obstacles.includes(undefined);
     if (!hasViableCandidate) return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
-    if (nowMs - this.#startedAtMs < this.#context.timings.electionTimeoutMsMin) return undefined;
+    if (nowMs - this.#startedAtMs < voteTimeoutOf(this.#context)) return undefined;
     const isAnyBehind = this.#candidates.some(
       (follower, i) => obstacles[i] === undefined && this.#hasAnswered(follower),
     );
@@ -163,14 +164,14 @@ export class TransferAttempt {
 
   /**
    * True if the target has all decided slots, and the wait for undecided proposals is over. The
-   * wait lasts at most half an election timeout, because the target can recover those proposals in
+   * wait lasts at most half a vote timeout, because the target can recover those proposals in
    * its phase 1.
    */
   #isDrained({ acceptedThrough }: FollowerProgress, pausedMs: number): boolean {
-    const { learner, proposer, timings } = this.#context;
+    const { learner, proposer } = this.#context;
     if (acceptedThrough < learner.dispatchedThrough) return false;
     const isAllDecided = learner.dispatchedThrough >= proposer.proposedThrough;
-    return isAllDecided || pausedMs >= timings.electionTimeoutMsMin / 2;
+    return isAllDecided || pausedMs >= voteTimeoutOf(this.#context) / 2;
   }
 
   #handOver({ id }: FollowerProgress, nowMs: number, out: Outbox): void {

@@ -1,7 +1,7 @@
 /** Decides whether and how soon this replica campaigns, and which members it votes for. */
-import type { Timings } from '../../limits.ts';
 import type { Executor } from '../executor.ts';
 import type { Learner } from '../learner.ts';
+import { electionTimeoutOf } from '../links/timeouts.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { PaxosSettings } from '../settings.ts';
 import {
@@ -18,7 +18,7 @@ const demotedPriority = -priorityMax - 1;
 
 export class Willingness {
   readonly #self: ReplicaId;
-  readonly #timings: Timings;
+  readonly #settings: PaxosSettings;
   readonly #executor: Executor;
   readonly #learner: Learner;
   #policy: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
@@ -32,7 +32,7 @@ export class Willingness {
 
   constructor(settings: PaxosSettings, executor: Executor, learner: Learner) {
     this.#self = settings.self;
-    this.#timings = settings.timings;
+    this.#settings = settings;
     this.#executor = executor;
     this.#learner = learner;
     this.#policy = settings.policy ?? { ...defaultEligibility, withholdsVotesFrom: [] };
@@ -76,15 +76,15 @@ export class Willingness {
    * no new slots are decided without a leader.
    */
   campaignDelayMs(hasSkewedClock: boolean, nowMs: number): number {
-    const { electionTimeoutMsMin } = this.#timings;
+    const timeoutMs = electionTimeoutOf(this.#settings);
     const { executedThrough } = this.#executor;
     if (executedThrough > this.#progress.executedThrough)
       this.#progress = { executedThrough, atMs: nowMs };
     const isBehind = executedThrough < this.#learner.knownThrough;
-    if (isBehind && nowMs - this.#progress.atMs < electionTimeoutMsMin) return Infinity;
+    if (isBehind && nowMs - this.#progress.atMs < timeoutMs) return Infinity;
     // Wait longer if demoted. A demoted replica has just stepped down as leader, and its followers'
     // election timers may have started later than its own.
-    if (nowMs < this.#demotedUntilMs) return 2 * electionTimeoutMsMin;
-    return isBehind || hasSkewedClock ? electionTimeoutMsMin : 0;
+    if (nowMs < this.#demotedUntilMs) return 2 * timeoutMs;
+    return isBehind || hasSkewedClock ? timeoutMs : 0;
   }
 }

@@ -8,6 +8,7 @@ import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
 import { zeroDelayLinks, type LinkDirection, type LinkView } from './link-view.ts';
+import { electionTimeoutOf } from './timeouts.ts';
 
 /** The maximum number of election timeouts to wait for a heartbeat on a congested link. */
 const congestionTimeoutsMax = 32;
@@ -52,13 +53,13 @@ export class ElectionHold {
 
   /** The earliest time at which `onTick` checks for a slow link. No election is due before then. */
   get firstCheckAtMs(): number {
-    return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
+    return this.#leaderContactMs + electionTimeoutOf(this.#settings) / 2;
   }
 
   /** On a non-leader, postpones elections while a slow link delays a heartbeat or a promise. */
   onTick(leader: ReplicaId | undefined, nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
-    const halfTimeoutMs = electionTimeoutMsMin / 2;
+    const halfTimeoutMs = electionTimeoutOf(this.#settings) / 2;
     if (nowMs - Math.max(this.#leaderContactMs, this.#phase1AtMs) < halfTimeoutMs) return;
     const isLeaderDelayed =
       leader !== undefined &&
@@ -80,7 +81,8 @@ export class ElectionHold {
       return false;
     const isInContact = (id: ReplicaId): boolean =>
       id === self ||
-      nowMs - (contactTracker?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin ||
+      nowMs - (contactTracker?.lastContactMs(id) ?? -Infinity) <
+        electionTimeoutOf(this.#settings) ||
       this.#links.isCongested(id);
     return this.#quorum.isMetBy(new Set(this.#quorum.voters.filter(isInContact)));
   }

@@ -7,11 +7,20 @@ import type { ReplicaId } from '../membership.ts';
 /** `outbound` is from this replica to the peer. */
 export type LinkDirection = 'outbound' | 'inbound';
 
+/** The delays that a replica has measured recently, in milliseconds. 0 if unknown. */
+export interface Delays {
+  /** The round trip to the voters that a quorum needs if the nearest one fails. */
+  readonly roundTripMs: number;
+  /** The time in which a quorum of the responsive voters can make a vote durable and deliver it. */
+  readonly voteMs: number;
+}
+
 /**
  * Tracks the delivery of messages that carry values or snapshot chunks. These messages reach a peer
  * in the order in which they were sent. This interface affects only timers, never safety.
  */
 export interface LinkView {
+  readonly delays: Delays;
   /**
    * True if a message may still be in transit. `outbound` asks about the message that this replica
    * sent at `sentAtMs`. `inbound` asks about the peer's immediate reply to that message.
@@ -27,6 +36,7 @@ export interface LinkView {
 
 /** A `LinkView` that assumes instant delivery, so every late message counts as lost. */
 export const zeroDelayLinks: LinkView = {
+  delays: { roundTripMs: 0, voteMs: 0 },
   isInTransit: () => false,
   isSilent: () => false,
   isCongested: () => false,

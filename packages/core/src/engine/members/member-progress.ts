@@ -1,12 +1,12 @@
-/** Builds the leader's report on the health of each member, for the replica's status. */
-import type { MemberHealth } from '../../api/api.ts';
+/** Builds the leader's report on the progress of each member, for the replica's status. */
+import type { MemberProgress } from '../../api/api.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import type { Member } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Endpoint } from '../../ports/transport.ts';
 
-export interface HealthSources {
+export interface ProgressSources {
   /** The protocol's state. This replica must be the leader. */
   readonly view: ReplicaView;
   readonly endpoint: Endpoint | undefined;
@@ -18,11 +18,11 @@ export interface HealthSources {
   readonly nowMs: number;
 }
 
-export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHealth {
+export function memberProgressOf({ id }: Member, sources: ProgressSources): MemberProgress {
   const { endpoint, nowMs, reported, view } = sources;
   const follower = view.followers?.get(id); // Undefined for the leader itself.
   const { acceptedThrough = 0, sentThrough = 0 } = follower ?? {};
-  const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
+  const activity = (slot: Slot, atMs: number | undefined): MemberProgress['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
   // Every vote carries a `payload`, a number that the application defines.

@@ -1,5 +1,5 @@
 /** Tests the leader cookie, the vote payload and the leader's report on each member's health. */
-import type { MemberHealth, Replica } from '@rsl/core';
+import type { MemberProgress, Replica } from '@rsl/core';
 import { afterEach, describe, expect, test } from 'vitest';
 import { bytesOf, Cluster, clock, clusterMode, until } from '../cluster.ts';
 
@@ -10,8 +10,8 @@ afterEach(async () => {
   await cluster.close();
 });
 
-const healthOf = (leader: Replica, id: number): MemberHealth | undefined =>
-  leader.status().members.find((member) => member.id === id)?.health;
+const healthOf = (leader: Replica, id: number): MemberProgress | undefined =>
+  leader.status().members.find((member) => member.id === id)?.progress;
 const cookies = (): unknown[] => [...cluster.replicas.values()].map((r) => r.status().leaderCookie);
 const untilAllSee = (cookie: string | undefined): Promise<void> =>
   until('the cookie', () => cookies().every((seen) => seen === cookie));

@@ -1,0 +1,74 @@
+/** A replica's verdict on whether its group can decide commands, and what more it can survive. */
+import type { ReplicaId } from '../paxos/membership.ts';
+
+/**
+ * The health of a group, as far as one replica has evidence of it. A member about which nothing
+ * recent is known does not count. See docs/guide/health.md.
+ */
+export interface GroupHealth {
+  /**
+   * - `healthy`: there is a leader, and no member has a problem.
+   * - `degraded`: a leader and a quorum are voting, but a member has a problem.
+   * - `unavailable`: there is no evidence that the group can decide commands.
+   */
+  readonly kind: 'healthy' | 'degraded' | 'unavailable';
+  /** How many more voters may fail, whichever they are. 0 if the group is `unavailable`. */
+  readonly failuresTolerated: number;
+  /** Full sentences for an operator, including each member's `problem`. */
+  readonly message: string;
+  /** The members of the configuration. Empty if this replica has none, or has stopped. */
+  readonly members: readonly MemberHealth[];
+}
+
+/** One member's part in the `GroupHealth`. */
+export interface MemberHealth {
+  readonly id: ReplicaId;
+  /**
+   * True if the member counts toward the quorum: it may vote, has recently made a write durable,
+   * exchanges full-size packets with the leader, and keeps up with the leader's proposals.
+   */
+  readonly isVoting: boolean;
+  /** True if the other voters can elect a leader and decide commands without this member. */
+  readonly canStop: boolean;
+  /** Completes a sentence that starts with "Member 2". Undefined if there is no problem. */
+  readonly problem: string | undefined;
+}
+
+/** The answer of `Replica.canStop`. */
+export interface StopVerdict {
+  readonly canStop: boolean;
+  /** Full sentences that give the reason. */
+  readonly message: string;
+}
+
+/** The timeouts in effect on a replica, and the delays that they follow, in milliseconds. */
+export interface TimeoutStatus {
+  /** Without contact for this long, a follower may campaign. At least `electionTimeoutMsMin`. */
+  readonly electionMs: number;
+  /** The time allowed for a round of promises or votes. At least `electionMs`. */
+  readonly voteMs: number;
+  /** The round trip to the voters that a quorum needs if the nearest one fails. */
+  readonly roundTripMs: number;
+  /** This replica's usual time to a durable write, or the age of a pending write if that is more. */
+  readonly writeMs: number;
+}
+
+/** The health of a group about which the replica knows nothing but what `message` says. */
+export const unavailableHealth = (message: string): GroupHealth => ({
+  kind: 'unavailable',
+  failuresTolerated: 0,
+  message,
+  members: [],
+});
+
+/** Answers whether member `id` can be stopped, given the group's health. */
+export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
+  const member = health.members.find((other) => other.id === id);
+  // A replica that is not a member plays no part, but this replica's list may be out of date.
+  const canStop = member?.canStop ?? health.kind !== 'unavailable';
+  const subject = member === undefined ? `Replica ${id}, which is not a member,` : `Member ${id}`;
+  const answer = canStop
+    ? `${subject} can be stopped.`
+    : `${subject} must not be stopped: the others are not known to work without it.`;
+  return { canStop, message: `${answer} ${health.message}` };
+}

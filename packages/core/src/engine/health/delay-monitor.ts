@@ -1,0 +1,126 @@
+/**
+ * Combines the members' round trips and write times into the delays from which the timeouts are
+ * derived, and explains timeouts that have grown. Only a completed round trip counts: a peer that
+ * is silent may be dead, and must not make anyone wait longer for it.
+ */
+import type { Alarm } from '../../api/alarm.ts';
+import type { TimeoutStatus } from '../../api/health.ts';
+import type { Timings } from '../../limits.ts';
+import { electionTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { LinkMonitor } from '../links/link-monitor.ts';
+import type { MemberMonitor } from '../members/member-monitor.ts';
+import type { WriteMonitor } from './write-monitor.ts';
+
+/** Longer delays count as these, which bounds the timeouts at 20 s and 60 s. */
+const roundTripMsMax = 5_000;
+const voteMsMax = 15_000;
+/** The alarm is raised once the timeouts have stayed at this multiple of the configured one. */
+const alarmFactor = 2;
+/** The alarm changes only after this long, so that neither a pause nor noise is reported. */
+const alarmDelayMs = 3_000;
+
+interface DelayMonitorDeps {
+  readonly self: ReplicaId;
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'statusIntervalMs'>;
+  readonly links: Pick<LinkMonitor, 'delays'>;
+  readonly writes: Pick<WriteMonitor, 'writeMs'>;
+  readonly memberMonitor: Pick<MemberMonitor, 'contactWith' | 'quorum' | 'setAlarms'>;
+}
+
+interface VoterDelays {
+  readonly id: ReplicaId;
+  readonly roundTripMs: number;
+  readonly writeMs: number;
+  readonly isSilent: boolean;
+}
+
+const voteMsOf = ({ roundTripMs, writeMs }: VoterDelays): number => roundTripMs + writeMs;
+
+/** Returns the voter that is `rank`th fastest, counted from 1, or else the slowest. */
+const voterAt = (rank: number, voters: VoterDelays[], msOf: (voter: VoterDelays) => number) =>
+  voters.sort((a, b) => msOf(a) - msOf(b))[Math.min(rank, voters.length) - 1];
+
+export class DelayMonitor {
+  readonly #deps: DelayMonitorDeps;
+  #updatedAtMs = -Infinity;
+  #hasAlarm = false;
+  /** When the alarm last matched the timeouts. */
+  #alarmMatchedAtMs = Infinity;
+
+  constructor(deps: DelayMonitorDeps) {
+    this.#deps = deps;
+  }
+
+  get status(): TimeoutStatus {
+    const { links, writes } = this.#deps;
+    return {
+      electionMs: electionTimeoutOf(this.#deps),
+      voteMs: voteTimeoutOf(this.#deps),
+      roundTripMs: links.delays.roundTripMs,
+      writeMs: Math.round(writes.writeMs),
+    };
+  }
+
+  onTick(nowMs: number): void {
+    const { links, memberMonitor, timings } = this.#deps;
+    if (nowMs - this.#updatedAtMs < timings.statusIntervalMs / 5) return;
+    this.#updatedAtMs = nowMs;
+    const voters = this.#measureVoters(nowMs);
+    const { size } = memberMonitor.quorum;
+    // Allow for one more voter than a quorum, so that a leader outlasts its nearest follower.
+    const farthest = voterAt(size + 1, voters, ({ roundTripMs }) => roundTripMs);
+    const responsive = voters.filter(({ isSilent }) => !isSilent);
+    const slowest = voterAt(size, responsive, voteMsOf);
+    links.delays = {
+      roundTripMs: Math.round(Math.min(roundTripMsMax, farthest?.roundTripMs ?? 0)),
+      voteMs: Math.round(Math.min(voteMsMax, slowest === undefined ? 0 : voteMsOf(slowest))),
+    };
+    this.#updateAlarm(farthest, slowest, nowMs);
+  }
+
+  #measureVoters(nowMs: number): VoterDelays[] {
+    const { memberMonitor, self, writes } = this.#deps;
+    const timeoutMs = electionTimeoutOf(this.#deps);
+    const voters: VoterDelays[] = [];
+    for (const id of memberMonitor.quorum.voters) {
+      const contact = memberMonitor.contactWith(id);
+      if (id === self)
+        voters.push({ id, roundTripMs: 0, writeMs: writes.writeMs, isSilent: false });
+      if (contact === undefined) continue;
+      const { reply, roundTripMs, unansweredSinceMs = nowMs } = contact;
+      const isSilent = nowMs - unansweredSinceMs > timeoutMs;
+      voters.push({ id, roundTripMs, writeMs: reply.evidence?.writeMs ?? 0, isSilent });
+    }
+    return voters;
+  }
+
+  #updateAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined, nowMs: number) {
+    const { memberMonitor, timings } = this.#deps;
+    const hasGrown = voteTimeoutOf(this.#deps) >= alarmFactor * timings.electionTimeoutMsMin;
+    if (hasGrown === this.#hasAlarm || nowMs < this.#alarmMatchedAtMs)
+      this.#alarmMatchedAtMs = nowMs;
+    const isChangeDue = nowMs - this.#alarmMatchedAtMs >= alarmDelayMs;
+    if (isChangeDue) [this.#hasAlarm, this.#alarmMatchedAtMs] = [hasGrown, nowMs];
+    if (this.#hasAlarm && hasGrown)
+      memberMonitor.setAlarms('timeouts', [this.#createAlarm(farthest, slowest)]);
+    else if (isChangeDue) memberMonitor.setAlarms('timeouts', []);
+  }
+
+  #createAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined): Alarm {
+    const { self, timings } = this.#deps;
+    const { electionMs, roundTripMs, voteMs } = this.status;
+    const causes: string[] = [];
+    if (electionMs > timings.electionTimeoutMsMin)
+      causes.push(`the round trip to member ${farthest?.id} takes ${roundTripMs} ms`);
+    if (slowest !== undefined && voteMs > electionMs)
+      causes.push(
+        `a durable write on member ${slowest.id} takes ${Math.round(slowest.writeMs)} ms`,
+      );
+    const message =
+      `the election timeout has grown from ${timings.electionTimeoutMsMin} to ${electionMs} ms ` +
+      `and the vote timeout to ${voteMs} ms, because ${causes.join(', and ')}; a failover is ` +
+      'that much slower. If these delays are normal here, raise the configured election timeout';
+    return { kind: 'timeouts-grown', member: self, message };
+  }
+}

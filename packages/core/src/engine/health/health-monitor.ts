@@ -1,0 +1,281 @@
+/**
+ * Gathers the evidence that members can vote, and turns it into the group's health. Each replica
+ * keeps evidence about itself: its last durable write, and the peers to which it has delivered a
+ * full-size packet. A leader adds which voters fall behind its proposals. Status replies carry the
+ * evidence to every member, so a verdict needs no quorum. See docs/guide/health.md.
+ */
+import { type GroupHealth, unavailableHealth } from '../../api/health.ts';
+import type { Evidence, Obstacle } from '../../codec/status-codec.ts';
+import type { Timings } from '../../limits.ts';
+import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
+import type { Member, ReplicaId } from '../../paxos/membership.ts';
+import type { ReplicaView } from '../../paxos/protocol.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
+import type { Lifecycle } from '../lifecycle.ts';
+import type { LinkMonitor } from '../links/link-monitor.ts';
+import type { MemberMonitor } from '../members/member-monitor.ts';
+import type { MembershipTracker } from '../membership-tracker.ts';
+import type { Quiescence } from '../quiescence.ts';
+import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
+import { judgeHealth, type MemberFacts } from './verdict.ts';
+import type { WriteMonitor } from './write-monitor.ts';
+
+/** The shortest time after which a write, a vote or a status reply is overdue. */
+const overdueMsMin = 2_000;
+/** A write is also not overdue until it has taken this many times as long as usual. */
+const overdueWriteFactor = 4;
+/** The bounds on how long a check waits for new evidence. */
+const checkMsMin = 1_000;
+const checkMsMax = 20_000;
+
+const obstacleTexts: Readonly<Record<Obstacle, string>> = {
+  waiting: 'is still starting, and cannot vote yet',
+  'non-voter': 'is not voting',
+  'log-full': 'has a full log',
+  'disk-stalled': 'has a disk that does not complete its writes',
+};
+
+interface HealthMonitorDeps {
+  readonly self: ReplicaId;
+  readonly clock: Clock;
+  readonly timings: Timings;
+  readonly lifecycle: Pick<Lifecycle, 'isStopped' | 'protocol'>;
+  readonly tracker: Pick<MembershipTracker, 'membership'>;
+  readonly peers: Pick<PeerTable, 'statusOf'>;
+  readonly links: Pick<LinkMonitor, 'delays' | 'deliveryAges' | 'requestDeliveryProbes'>;
+  readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
+  readonly quiescence: Pick<Quiescence, 'wake'>;
+  readonly writes: WriteMonitor;
+  readonly memberMonitor: Pick<
+    MemberMonitor,
+    'contactWith' | 'electionStatusOfMember' | 'requestEvidence' | 'setAlarms'
+  >;
+}
+
+/** The calls of `check` that share one round of new evidence. */
+interface Check {
+  readonly result: Promise<GroupHealth>;
+  readonly resolve: (health: GroupHealth) => void;
+  startedAtMs: number;
+  deadlineMs: number;
+}
+
+/** How far the leader had got at one time. */
+interface Mark {
+  readonly proposedThrough: number;
+  readonly dispatchedThrough: number;
+}
+
+export class HealthMonitor {
+  readonly #deps: HealthMonitorDeps;
+  /** The running check, and the one for the calls that were made after it had started. */
+  readonly #checks: Check[] = [];
+  /** A voter is late unless it has reached the older mark. The marks are `#overdueMs` apart. */
+  #olderMark: Mark = { proposedThrough: 0, dispatchedThrough: 0 };
+  #newerMark = this.#olderMark;
+  #markedAtMs = -Infinity;
+  #probedAtMs = -Infinity;
+  #hasDiskAlarm = false;
+
+  constructor(deps: HealthMonitorDeps) {
+    this.#deps = deps;
+  }
+
+  get isIdle(): boolean {
+    return this.#checks.length === 0;
+  }
+
+  /** The health according to the evidence of the last few seconds. */
+  get health(): GroupHealth {
+    return this.#judge(undefined);
+  }
+
+  /** Resolves with the health according to evidence that is newer than the call. */
+  check(): Promise<GroupHealth> {
+    if (this.#deps.lifecycle.isStopped) return Promise.resolve(this.health);
+    const waiting = this.#checks.find(({ startedAtMs }) => startedAtMs === Infinity);
+    if (waiting !== undefined) return waiting.result;
+    let resolve: Check['resolve'] = () => {};
+    const result = new Promise<GroupHealth>((resolveResult) => (resolve = resolveResult));
+    this.#checks.push({ result, resolve, startedAtMs: Infinity, deadlineMs: Infinity });
+    return result;
+  }
+
+  /** Says why a member or a joining replica is not fit to vote, apart from not being a voter. */
+  unfitnessOf(id: ReplicaId): string | undefined {
+    const { self, tracker } = this.#deps;
+    const member = tracker.membership.members.find((other) => other.id === id);
+    const facts = this.#factsOf({ id, role: 'observer' }, undefined);
+    if (facts.obstacle !== undefined) return facts.obstacle;
+    const judged = member?.role === 'voter' && this.health.members.find((m) => m.id === id);
+    const isLinked =
+      id === self ||
+      (facts.reaches.includes(self) &&
+        this.#factsOf({ id: self, role: 'observer' }, undefined).reaches.includes(id));
+    if (!isLinked) return `does not exchange full-size packets with member ${self}`;
+    const isSameStore = member !== undefined && this.#deps.peers.statusOf(member).connected;
+    return judged && isSameStore && !judged.isVoting ? judged.problem : undefined;
+  }
+
+  /** What this replica tells its peers about itself. */
+  ownEvidence(): Evidence {
+    const { clock, lifecycle, links, tracker, writes } = this.#deps;
+    const view = lifecycle.protocol?.view;
+    return {
+      configuration: tracker.membership.number,
+      obstacle: this.#ownObstacle(view),
+      writeMs: writes.writeMs,
+      writeAgeMs: clock.nowMs() - writes.durableAtMs,
+      deliveryAges: links.deliveryAges(),
+      lateVoters: view?.role === 'phase2' ? this.#lateVoters(view) : undefined,
+    };
+  }
+
+  /** Probes the disk and the links now, but at most once per heartbeat interval. */
+  renewOwnEvidence(): void {
+    const { clock, links, quiescence, timings, writes } = this.#deps;
+    const nowMs = clock.nowMs();
+    if (nowMs - this.#probedAtMs < timings.heartbeatMs) return;
+    this.#probedAtMs = nowMs;
+    writes.requestProbe();
+    links.requestDeliveryProbes();
+    quiescence.wake();
+  }
+
+  onTick(nowMs: number): void {
+    if (nowMs - this.#markedAtMs >= this.#overdueMs) {
+      const { dispatchedThrough = 0, proposedThrough = 0 } =
+        this.#deps.lifecycle.protocol?.view ?? {};
+      this.#olderMark = this.#newerMark;
+      this.#newerMark = { proposedThrough, dispatchedThrough };
+      this.#markedAtMs = nowMs;
+    }
+    if (this.#isDiskStalled !== this.#hasDiskAlarm) this.#toggleDiskAlarm();
+    if (this.#checks[0] !== undefined) this.#advanceCheck(this.#checks[0], nowMs);
+  }
+
+  /** Call once the replica has stopped. */
+  close(): void {
+    for (const { resolve } of this.#checks.splice(0)) resolve(this.health);
+  }
+
+  get #overdueMs(): number {
+    return Math.max(overdueMsMin, stallTimeoutOf(this.#deps), electionTimeoutOf(this.#deps));
+  }
+
+  /**
+   * Compares with this disk's completed writes only. The timeouts grow with pending writes, so they
+   * would excuse the disks of a majority that hang together.
+   */
+  get #isDiskStalled(): boolean {
+    const { pendingMs, usualMs } = this.#deps.writes;
+    return pendingMs > Math.max(overdueMsMin, overdueWriteFactor * usualMs);
+  }
+
+  #toggleDiskAlarm(): void {
+    const { memberMonitor, self, timings, writes } = this.#deps;
+    this.#hasDiskAlarm = !this.#hasDiskAlarm;
+    const message =
+      `a write to the log has been pending for over ${Math.floor(writes.pendingMs)} ms, so this ` +
+      `replica cannot vote; check its disk. The replica stops after ${timings.diskStallMsMax} ms`;
+    const alarm = { kind: 'disk-stalled', member: self, message } as const;
+    memberMonitor.setAlarms('disk', this.#hasDiskAlarm ? [alarm] : []);
+  }
+
+  #ownObstacle(view: ReplicaView | undefined): Obstacle | undefined {
+    if (this.#isDiskStalled) return 'disk-stalled';
+    if (this.#deps.disk.isLow) return 'log-full';
+    if (view === undefined) return 'waiting';
+    return view.isVoter ? undefined : 'non-voter';
+  }
+
+  /** The voters that have not voted in this ballot, or lack slots that are overdue. */
+  #lateVoters({ followers, membership, proposedThrough }: ReplicaView): ReplicaId[] {
+    const mark = this.#olderMark;
+    // The mark may be from an earlier ballot, whose last proposals were never decided.
+    const votedThroughMin = Math.min(mark.proposedThrough, proposedThrough);
+    const isLate = ({ id, role }: Member): boolean => {
+      const follower = followers?.get(id);
+      if (follower === undefined || role !== 'voter') return false;
+      const { acceptedThrough, executedThrough, payload } = follower;
+      const hasVoted = payload !== undefined && acceptedThrough >= votedThroughMin;
+      return !hasVoted || executedThrough < mark.dispatchedThrough;
+    };
+    return membership.members.filter(isLate).map(({ id }) => id);
+  }
+
+  /** Ends the check once all connected members are in order, or else at its deadline. */
+  #advanceCheck(check: Check, nowMs: number): void {
+    const { memberMonitor, peers, tracker } = this.#deps;
+    if (check.startedAtMs === Infinity) {
+      check.startedAtMs = nowMs;
+      const waitMs = Math.max(checkMsMin, 2 * voteTimeoutOf(this.#deps));
+      check.deadlineMs = nowMs + Math.min(checkMsMax, waitMs);
+    }
+    const health = this.#judge(check.startedAtMs);
+    const isSettled = (member: Member, i: number): boolean =>
+      health.members[i]?.problem === undefined || !peers.statusOf(member).connected;
+    const isDone = health.kind !== 'unavailable' && tracker.membership.members.every(isSettled);
+    if (isDone || nowMs >= check.deadlineMs) return this.#checks.shift()?.resolve(health);
+    this.renewOwnEvidence();
+    memberMonitor.requestEvidence();
+  }
+
+  /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */
+  #judge(sinceMs: number | undefined): GroupHealth {
+    const { lifecycle, peers, self, tracker } = this.#deps;
+    const { members, number } = tracker.membership;
+    if (lifecycle.isStopped) return unavailableHealth(`Member ${self} has stopped.`);
+    if (members.length === 0)
+      return unavailableHealth(`Replica ${self} is waiting to create or join the group.`);
+    const facts = members.map((member): MemberFacts => {
+      const { connected, lastError } = peers.statusOf(member);
+      const found = this.#factsOf(member, sinceMs);
+      const { configuration = number } = this.#reportOf(member.id, sinceMs)?.evidence ?? {};
+      if (!connected)
+        return { ...found, obstacle: `is unreachable${lastError ? `: ${lastError}` : ''}` };
+      if (configuration === number) return found;
+      return { ...found, obstacle: `is in configuration ${configuration}, not ${number}` };
+    });
+    const id = lifecycle.protocol?.view.leader?.id;
+    const lateVoters = id && this.#reportOf(id, sinceMs)?.evidence.lateVoters;
+    return judgeHealth({
+      members: facts,
+      leader: id && lateVoters ? { id, lateVoters } : undefined,
+    });
+  }
+
+  /** A replica's evidence, unless it is too old. Its ages count back from `atMs` or later. */
+  #reportOf(id: ReplicaId, sinceMs: number | undefined) {
+    const { clock, memberMonitor, self, timings } = this.#deps;
+    const nowMs = clock.nowMs();
+    if (id === self) return { evidence: this.ownEvidence(), atMs: nowMs };
+    const { evidence, requestId } = memberMonitor.contactWith(id)?.reply ?? {};
+    const oldestMs = sinceMs ?? nowMs - timings.statusIntervalMs - this.#overdueMs;
+    if (evidence === undefined || requestId === undefined || requestId.sentAtMs < oldestMs)
+      return undefined;
+    return { evidence, atMs: requestId.sentAtMs };
+  }
+
+  #factsOf({ id, role }: Pick<Member, 'id' | 'role'>, sinceMs: number | undefined): MemberFacts {
+    const { memberMonitor, timings } = this.#deps;
+    const { canLead = false, withholdsVotesFrom = [] } =
+      memberMonitor.electionStatusOfMember(id) ?? {};
+    const isVoter = role === 'voter';
+    const report = this.#reportOf(id, sinceMs);
+    if (report === undefined)
+      return { id, isVoter, canLead, withholdsVotesFrom, reaches: [], obstacle: 'does not reply' };
+    const { atMs, evidence } = report;
+    const ageMsMax =
+      sinceMs === undefined ? timings.probeIntervalMs + this.#overdueMs : atMs - sinceMs;
+    const reaches = evidence.deliveryAges.filter(([, ms]) => ms <= ageMsMax).map(([to]) => to);
+    // A slow disk that still completes its writes has longer gaps between them.
+    const slackMs = sinceMs === undefined ? overdueWriteFactor * evidence.writeMs : 0;
+    const hasWritten = evidence.writeAgeMs <= ageMsMax + slackMs;
+    const reported = evidence.obstacle === 'non-voter' && !isVoter ? undefined : evidence.obstacle;
+    const unproven = hasWritten ? undefined : 'has not made a write durable recently';
+    const obstacle = reported === undefined ? unproven : obstacleTexts[reported];
+    return { id, isVoter, canLead, withholdsVotesFrom, reaches, obstacle };
+  }
+}

@@ -1,0 +1,18 @@
+/** Estimates a delay from its last few samples. */
+
+const samplesMax = 3;
+
+/** The median of the last three samples. It ignores a single pause, and follows a lasting change. */
+export class RecentDelay {
+  readonly #samplesMs: number[] = [];
+  ms = 0;
+
+  /** With `replacesLast`, the sample corrects the previous one instead of counting by itself. */
+  add(sampleMs: number, replacesLast = false): void {
+    const samplesMs = this.#samplesMs;
+    if (replacesLast) samplesMs.pop();
+    if (samplesMs.push(sampleMs) > samplesMax) samplesMs.shift();
+    const [a = 0, b = a, c = Math.min(a, b)] = samplesMs;
+    this.ms = Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
+  }
+}

@@ -1,0 +1,94 @@
+/** Judges the health of a group from the evidence that its members report. Pure. */
+import type { GroupHealth, MemberHealth } from '../../api/health.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+
+/** What is known about one member. Evidence that is too old has already been left out. */
+export interface MemberFacts {
+  readonly id: ReplicaId;
+  readonly isVoter: boolean;
+  /** Why the member cannot vote, whatever its links are like. */
+  readonly obstacle: string | undefined;
+  readonly canLead: boolean;
+  /** The members to which it has delivered a full-size packet. */
+  readonly reaches: readonly ReplicaId[];
+  readonly withholdsVotesFrom: readonly ReplicaId[];
+}
+
+export interface GroupFacts {
+  readonly members: readonly MemberFacts[];
+  /** The leader, if it has confirmed that it leads, and the voters that do not keep up with it. */
+  readonly leader:
+    | { readonly id: ReplicaId; readonly lateVoters: readonly ReplicaId[] }
+    | undefined;
+}
+
+/** Says why `a` cannot work with `b`, if it cannot. */
+function linkProblemOf(a: MemberFacts, b: MemberFacts): string | undefined {
+  if (a === b) return undefined;
+  if (!a.reaches.includes(b.id) || !b.reaches.includes(a.id))
+    return `does not exchange full-size packets with member ${b.id}`;
+  if (a.withholdsVotesFrom.includes(b.id)) return `withholds its votes from member ${b.id}`;
+  return undefined;
+}
+
+const areLinked = (a: MemberFacts, b: MemberFacts): boolean =>
+  linkProblemOf(a, b) === undefined && linkProblemOf(b, a) === undefined;
+
+/**
+ * Drops the worst-connected members until the rest are all linked with each other. This may drop
+ * more than necessary, which errs on the safe side.
+ */
+function fullyLinked(members: readonly MemberFacts[]): readonly MemberFacts[] {
+  const gaps = members.map((a) => members.filter((b) => !areLinked(a, b)).length);
+  const gapsMax = Math.max(0, ...gaps);
+  return gapsMax === 0 ? members : fullyLinked(members.toSpliced(gaps.indexOf(gapsMax), 1));
+}
+
+/** How many of `voting` may fail, whichever they are. Negative if they cannot work as they are. */
+function marginOf(voting: readonly MemberFacts[], quorumSize: number): number {
+  const linked = fullyLinked(voting);
+  return Math.min(linked.length - quorumSize, linked.filter(({ canLead }) => canLead).length - 1);
+}
+
+export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const quorumSize = Math.floor(voters.length / 2) + 1;
+  const leaderFacts = members.find(({ id }) => id === leader?.id);
+  const obstacleOf = (member: MemberFacts): string | undefined => {
+    if (member.obstacle !== undefined || leaderFacts === undefined) return member.obstacle;
+    const isLate = leader?.lateVoters.includes(member.id) === true;
+    return linkProblemOf(member, leaderFacts) ?? (isLate ? 'is behind the leader' : undefined);
+  };
+  const voting = voters.filter((member) => obstacleOf(member) === undefined);
+  const isAvailable = leader !== undefined && voting.length >= quorumSize;
+  const margin = marginOf(voting, quorumSize);
+  const judged = members.map((member): MemberHealth => {
+    const isVoting = voting.includes(member);
+    const others = voting.filter((other) => other !== member);
+    const linkProblems = isVoting ? others.map((other) => linkProblemOf(member, other)) : [];
+    return {
+      id: member.id,
+      isVoting,
+      canStop: isAvailable && (margin > 0 || marginOf(others, quorumSize) >= 0),
+      problem: obstacleOf(member) ?? linkProblems.find((problem) => problem !== undefined),
+    };
+  });
+  const problems = judged.flatMap(({ id, problem }) => (problem ? `Member ${id} ${problem}.` : []));
+  const failuresTolerated = isAvailable ? Math.max(0, margin) : 0;
+  const count = `Voting: ${voting.length} of ${voters.length}, with ${quorumSize} needed.`;
+  const outlook = isAvailable ? describeMargin(failuresTolerated) : describeOutage(leader?.id);
+  return {
+    kind: !isAvailable ? 'unavailable' : problems.length > 0 ? 'degraded' : 'healthy',
+    failuresTolerated,
+    message: [outlook, count, ...problems].join(' '),
+    members: judged,
+  };
+}
+
+const describeMargin = (failures: number): string =>
+  failures === 0
+    ? 'The group works, but may not survive a failure.'
+    : `The group works, and can survive ${failures} ${failures === 1 ? 'failure' : 'failures'}.`;
+
+const describeOutage = (leader: ReplicaId | undefined): string =>
+  leader === undefined ? 'The group has no known leader.' : 'The group has no voting quorum.';
