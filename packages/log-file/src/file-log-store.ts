@@ -72,6 +72,11 @@ export class FileLogStore implements LogStore {
     else queueMicrotask(() => done(closedError()));
   }
 
+  probe(done: (error?: RslError) => void): void {
+    if (this.#closing === undefined) this.#components.appender.probe(done);
+    else queueMicrotask(() => done(closedError()));
+  }
+
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
     requires(isRange, 'file-8: a read range has integer bounds');

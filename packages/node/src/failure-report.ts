@@ -13,13 +13,14 @@ type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
 
 /**
  * No report is written for these errors. Their messages explain the failure, and after some of them
- * `dataDir` may belong to another process.
+ * `dataDir` may belong to another process, or a write to it would block the process forever.
  */
 const unreportedCodes = new Set([
   'RSL_INVALID_OPTION',
   'RSL_LISTEN_FAILED',
   'RSL_RETIRED',
   'RSL_STORAGE_LOCKED',
+  'RSL_STORAGE_STALLED',
   'RSL_STORAGE_UNUSABLE',
   'RSL_WRONG_STATE',
   'RSL_WRONG_STORE',

@@ -73,6 +73,11 @@ class MemoryLogStore implements LogStore {
     if (!this.#isWriting) this.#writeNext();
   }
 
+  /** An empty append waits for `scheduleWrite` and reports a failed disk, like any other write. */
+  probe(done: (error?: RslError) => void): void {
+    this.append([], done);
+  }
+
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const { firstSlot, values, damaged } = this.#disk;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);

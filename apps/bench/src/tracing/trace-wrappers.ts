@@ -34,6 +34,7 @@ function wrapStore(log: LogStore, tracer: Tracer): LogStore {
         done(error);
       });
     },
+    ...(log.probe && { probe: log.probe.bind(log) }),
     recover: (visit) => log.recover(visit),
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
     changeStoreId: () => log.changeStoreId(),

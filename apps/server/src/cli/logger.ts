@@ -5,6 +5,7 @@
  */
 import { inspect } from 'node:util';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import { exitWithoutClosing } from './exit.ts';
 import { LogSink } from './log-sink.ts';
 import type { LogFormat } from './start-settings.ts';
 
@@ -48,7 +49,7 @@ export function captureProcessOutput(logger: Logger): void {
   });
   process.on('uncaughtException', (error) => {
     printFailure(`rsl-server: uncaught exception: ${inspect(error)}`);
-    process.exit(1);
+    exitWithoutClosing();
   });
 }
 

@@ -26,6 +26,7 @@ import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { advertiseClientAddress, toAdvertisedAddress } from './advertised-address.ts';
 import { logNodeEvents } from './event-logging.ts';
+import { exitWithoutClosing, killProcess } from './exit.ts';
 import { findIgnoredFlags } from './ignored-flags.ts';
 import { createLogOption } from './log-store.ts';
 import { captureProcessOutput, createLogger, printFailure } from './logger.ts';
@@ -35,7 +36,7 @@ import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
 /** How long shutdown waits for pending commands before it destroys client connections. */
 const clientCloseTimeoutMs = 5_000;
-/** The process exits with code 1 if the whole shutdown takes longer than this. */
+/** The process kills itself if the whole shutdown takes longer than this. */
 const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
@@ -238,17 +239,21 @@ function installShutdown(
     if (adminServer !== undefined) adminServer.handler = 'stopping';
     logger.info({ event: 'stopping', reason }, 'stopping');
     setTimeout(() => {
-      printFailure(`rsl-server: did not stop within ${shutdownTimeoutMs} ms`);
-      process.exit(1);
+      printFailure(`rsl-server: did not stop within ${shutdownTimeoutMs} ms; check the disk`);
+      killProcess();
     }, shutdownTimeoutMs).unref();
     await server.close(clientCloseTimeoutMs);
-    await node.close();
+    await node.close().catch((error: unknown) => {
+      printFailure(formatFailure(error));
+      exitWithoutClosing();
+    });
     logger.info({ event: 'stopped', exitCode }, 'stopped');
+    // If the replica's disk still hangs, @rsl/core turns this exit into SIGKILL.
     process.exit(exitCode);
   };
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.on(signal, () => {
-      if (isStopping) process.exit(1);
+      if (isStopping) exitWithoutClosing();
       void stop(signal, /* exitCode */ 0);
     });
   }

@@ -149,7 +149,8 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   #onStopped(stop: EventPayload<'stopped'>): void {
     const { error } = stop;
     // Close even after a failure, to release the directory lock and the listening port.
-    const closing = this.close();
+    // If closing fails, the error is logged, and any caller of `close` gets it too.
+    const closing = this.close().catch(() => {});
     this.#ended.abort(error ?? new RslError('RSL_CLOSED', 'the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
       // The error ends the process only if there is no `error` listener and no `stopped` listener.
@@ -175,7 +176,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
       runListeners(() => this.emit('error', error));
     };
     const stopTimer = this.#clock.everyMs(closeMsMax, raise);
-    closing.then(raise, raise);
+    void closing.then(raise);
   }
 }
 

@@ -68,7 +68,7 @@ export interface ReplicaParts {
   readonly engine: Engine;
   readonly store: StoreId; // The random ID of the replica's log.
   /** Closes the layers (extensions), the log and the transport. Call after stopping the engine. */
-  readonly close: () => Promise<void>;
+  readonly close: (failure: RslError | undefined) => Promise<void>;
 }
 
 export interface RunningReplicaContext<C, R> extends ReplicaParts, ResolvedOptions {
@@ -362,7 +362,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { ballot, state } = engine.status();
     // Hand over leadership. A candidate's 1a messages may already have deposed the previous leader,
     // so a candidate first tries to win the election, and then hands over.
-    if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
+    const mayLead = state === 'leader' || (state === 'candidate' && ballot.proposer === this.id);
+    if (mayLead && application.failure === undefined) {
       const handover = engine.call('transferBeforeClose');
       application.beginClosing();
       // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
@@ -372,6 +373,6 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const reason = 'the replica that opened this session has stopped';
     const error = new RslError('RSL_CLOSED', reason, { cause: application.failure });
     for (const session of this.#sessions) session.end(error);
-    await close();
+    await close(application.failure);
   }
 }

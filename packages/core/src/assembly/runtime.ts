@@ -117,7 +117,8 @@ export class Runtime<T extends Transport = Transport> {
     try {
       const replica = await starting;
       replica.ended.addEventListener('abort', () => {
-        void replica.close().then(() => this.#replicas.delete(starting));
+        const forget = () => this.#replicas.delete(starting);
+        replica.close().then(forget, forget);
       });
       return replica;
     } catch (error) {
@@ -140,8 +141,11 @@ export class Runtime<T extends Transport = Transport> {
 
   async #close(options: CloseOptions | undefined): Promise<void> {
     const replicas = [...this.#replicas].map((starting) => starting.catch(() => undefined));
-    await Promise.all(replicas.map(async (replica) => (await replica)?.close(options)));
+    const closings = replicas.map(async (replica) => (await replica)?.close(options));
+    // Close the transport even if the disk of a replica hangs, and report that error afterwards.
+    await Promise.allSettled(closings);
     await this.transport.close();
+    await Promise.all(closings);
   }
 
   #withSharedOptions<C, R>(options: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {

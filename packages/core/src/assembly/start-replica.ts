@@ -8,7 +8,7 @@ import type { Clock } from '../ports/clock.ts';
 import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, type RslError } from '../errors/errors.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -21,6 +21,7 @@ import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
 import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
+import { closeResources } from './close-resources.ts';
 import {
   type EngineHost,
   type EngineSettings,
@@ -136,6 +137,8 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
   }
 }
 
+const closeMsMax = 30_000;
+
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
@@ -148,10 +151,9 @@ async function assemble<C, R>(
   const host = await opening;
   const { membership, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
-  const close = async (): Promise<void> => {
-    await applicationLayers?.close();
-    await host.close();
-  };
+  const steps = [async () => applicationLayers?.close(), () => host.close()];
+  const close = (failure: RslError | undefined): Promise<void> =>
+    closeResources(steps, { clock, logger, failure, waitMsMax: closeMsMax });
   try {
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application = new LocalApplication({
@@ -180,7 +182,8 @@ async function assemble<C, R>(
     if (heap !== undefined) application.guardHeap(heap, runningEngine);
     return { application, engine: runningEngine, store, close };
   } catch (error) {
-    await close();
+    // A failure to close is logged, and must not hide the reason why the start failed.
+    await close(asRslError(error)).catch(() => {});
     throw error;
   }
 }

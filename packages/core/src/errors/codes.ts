@@ -257,6 +257,13 @@ const descriptions = {
     meaning: 'Another process is using the directory.',
     action: 'Stop that process or use a different directory.',
   },
+  RSL_STORAGE_STALLED: {
+    outcome: 'unknown',
+    meaning:
+      'A write to the disk has not returned for `timings.diskStallMsMax`. The replica stops. Its ' +
+      'directory stays locked until the write returns or the process ends.',
+    action: 'Check the disk and the kernel log, then restart the process.',
+  },
   RSL_STORAGE_UNUSABLE: {
     outcome: 'none',
     meaning: 'The directory cannot be created, read or written.',

@@ -44,6 +44,7 @@ function mergeBounds(a: VoteBounds | undefined, b: VoteBounds | undefined): Vote
 export const withMigration = (log: LogStore, migration: LogMigration): LogStore => ({
   recover: (visit) => log.recover(visit),
   append: (records, done) => log.append(records, done),
+  ...(log.probe && { probe: log.probe.bind(log) }),
   read: (from, to, bytesMax) => log.read(from, to, bytesMax),
   changeStoreId: () => log.changeStoreId(),
   truncate: (before) => log.truncate(before),

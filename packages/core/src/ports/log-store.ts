@@ -99,6 +99,20 @@ export interface LogStore {
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
+   * Tests the device with a durable write that takes the same path as an append, so that an idle
+   * replica notices a disk that hangs or fails. Calls `done` once the write is durable, and never
+   * synchronously. An append that completes after the call may serve as that write. Stores that
+   * share a device may also report the outcome of a write that has just completed.
+   *
+   * The replica probes an idle log about every 2 s, one probe at a time. A probe must not change
+   * the records, `position` or the space in use, and a crash during it must not affect recovery.
+   * RSL_STORAGE_FAILED is permanent, as for `append`. RSL_STORAGE_FULL means that the device has no
+   * space even for an overwrite, as on a full copy-on-write volume, and does not affect appends.
+   *
+   * If a log omits this method, a hung disk is noticed only at the next append.
+   */
+  probe?(done: (error?: RslError) => void): void;
+  /**
    * Returns the newest values of the slots `from` … `to`, stopping before the first slot that is
    * not stored. Returns at most `bytesMax` bytes of values, but at least one value if `from` is
    * stored. Reflects every append whose `done` has been called. Rejects with RSL_LOG_TRUNCATED if
@@ -132,6 +146,6 @@ export interface LogStore {
   leaveSpaceForSnapshots?(volume: string, bytes: number): void;
   /** Returns the current state, counting only the appends that are durable. */
   info(): LogInfo;
-  /** Waits for all appends, then releases the lock. Idempotent. */
+  /** Waits for all appends and probes, then releases the lock. Idempotent. */
   close(): Promise<void>;
 }

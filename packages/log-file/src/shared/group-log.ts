@@ -51,6 +51,8 @@ export class GroupLog implements LogStore {
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
   #isTruncationPending = false;
+  /** Resolves when the latest probe has ended. */
+  #probing: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(deps: GroupLogDependencies) {
@@ -104,6 +106,16 @@ export class GroupLog implements LogStore {
     const { acceptor, id } = this.#owner;
     if (!this.#isTruncationPending || records.length === 0) return buildWriteGroup(records, id);
     return buildWriteGroup([{ kind: 'first-slot', slot: acceptor.firstSlot }, ...records], id);
+  }
+
+  probe(done: AppendCallback): void {
+    if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
+    this.#probing = new Promise((resolve) => {
+      this.#storage.probe((error) => {
+        resolve();
+        done(error);
+      });
+    });
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
@@ -194,7 +206,7 @@ export class GroupLog implements LogStore {
     return this.#closing;
   }
 
-  /** Waits for pending appends, and makes any pending truncation durable. */
+  /** Waits for pending appends and probes, and makes any pending truncation durable. */
   async #close(): Promise<void> {
     const owner = this.#owner;
     try {
@@ -206,6 +218,7 @@ export class GroupLog implements LogStore {
     } catch {
       // Ignore the error: only `append` reports a failed or full log.
     }
+    await this.#probing;
     this.#storage.releaseGroup(owner);
     await this.#deps.release();
   }

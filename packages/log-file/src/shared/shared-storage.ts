@@ -21,6 +21,12 @@ import { SharedLogState } from './shared-log-state.ts';
 /** Limited because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
 
+/**
+ * A write answers the probes of all groups for this long, so that their cost does not grow with the
+ * number of groups. It is shorter than the interval between the probes of one group.
+ */
+const probeReuseMs = 1_500;
+
 export class SharedStorage {
   readonly directory: string;
   readonly options: ResolvedOptions;
@@ -113,6 +119,10 @@ export class SharedStorage {
   append(writeGroup: WriteGroup, done: (error?: RslError) => void): void {
     this.#compactor.noteActivity();
     this.#components.appender.append(writeGroup, done);
+  }
+
+  probe(done: (error?: RslError) => void): void {
+    this.#components.appender.probe(done, probeReuseMs);
   }
 
   appendAsync(writeGroup: WriteGroup): Promise<void> {

@@ -5,6 +5,8 @@
  * Each append is stored as one *write group*: a header and its records. The log also adds its own
  * write groups. A *carry-over* starts each segment file and repeats the metadata of older segments.
  * A *sync marker* has no records, and proves to recovery that the previous write was synced.
+ *
+ * A *probe* tests the disk of an idle log, by writing zeros where the next append will go.
  */
 import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
@@ -14,9 +16,11 @@ import {
   closedError,
   fileOperationError,
   appendBytesMax,
+  probeError,
   writeFailedError,
 } from './errors.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
+import { ProbeQueue } from './probe-queue.ts';
 import { SyncMarkerScheduler } from './sync-markers.ts';
 import type { ActiveFile } from './disk-monitor.ts';
 import type { WriteGroup } from '../format/record.ts';
@@ -27,8 +31,8 @@ import { syncMarkerReserveBytes, SegmentSpace } from './segment-space.ts';
 import type { Segment } from '../read/segment.ts';
 import type { SegmentRotatorContext, SegmentRotatorOptions } from './segment-rotator.ts';
 import { SegmentRotator } from './segment-rotator.ts';
-import { type AppendCallback, WriteBuffer } from './write-buffer.ts';
-import type { Writer } from './writer.ts';
+import { type AppendCallback, runCallback, WriteBuffer } from './write-buffer.ts';
+import type { IoCallback, Writer } from './writer.ts';
 
 export interface AppenderOptions extends SegmentRotatorOptions {
   readonly waitingBytesMax: number; // The limit on bytes that are appended but not yet durable.
@@ -40,6 +44,8 @@ export interface AppenderContext extends SegmentRotatorContext {
   readonly clock: Clock;
   /** Called after each durable write, and after each rotation to a new segment. */
   onProgress(this: void, hasRotated: boolean): void;
+  /** Writes a copy of the end marker (the record of how far the log is durable) again. */
+  rewriteEndMarker(this: void, done: IoCallback): void;
 }
 
 /**
@@ -65,6 +71,8 @@ export class Appender {
   #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
   #isChangingSegmentOrStoreId = false;
+  #isProbing = false;
+  readonly #probes: ProbeQueue;
   #isRejecting = false; // True while a microtask that rejects the whole queue is pending.
   #isAdvanceScheduled = false;
   readonly #queue: QueueEntry[] = [];
@@ -80,6 +88,7 @@ export class Appender {
     this.#options = options;
     this.#context = context;
     this.#catalog = context.catalog;
+    this.#probes = new ProbeQueue(context.clock);
     const onDue = () => this.#writeMarker();
     this.#markers = new SyncMarkerScheduler(
       context.clock,
@@ -137,6 +146,17 @@ export class Appender {
     if (failure !== undefined) queueMicrotask(() => done(failure));
     else if (group.records.length === 0) this.#callAfterEarlierAppends(done);
     else this.#enqueue(group, done);
+  }
+
+  /**
+   * Calls `done` after the next durable write, and makes one if the log is idle. A write that ended
+   * less than `ageMsMax` ago serves too, unless another is in flight.
+   */
+  probe(done: AppendCallback, ageMsMax = 0): void {
+    const failure = this.#failure;
+    if (failure !== undefined) return queueMicrotask(() => done(failure));
+    this.#probes.add(done, this.#inFlight === undefined ? ageMsMax : 0);
+    this.#scheduleAdvance();
   }
 
   /** Schedules a sync marker, which records the truncation on disk if no append does so first. */
@@ -223,11 +243,33 @@ export class Appender {
   #advance(): void {
     if (this.#inFlight !== undefined || this.#isChangingSegmentOrStoreId || this.#isRejecting)
       return;
-    if (this.#failure !== undefined) return;
+    if (this.#failure !== undefined || this.#isProbing) return;
     this.#fillFromQueue();
     if (this.#isChangingSegmentOrStoreId) return;
     if (this.#filling.usedBytes > 0) this.#write();
-    else this.#onIdle();
+    else if (this.#probes.isEmpty) this.#onIdle();
+    else this.#writeProbe();
+  }
+
+  /**
+   * Zeroes the block after the end of the log. Recovery treats whatever a crash leaves there as a
+   * torn append. A full segment has no such block, and a block with data must never be rewritten,
+   * so the end marker is written instead: it has a second copy.
+   */
+  #writeProbe(): void {
+    const { segment, start } = this.#filling;
+    const isSegmentFull = start + blockBytes > segment.size;
+    const onEnded: IoCallback = (cause) => {
+      const error = cause && probeError(isSegmentFull ? this.#options.directory : segment.file, cause);
+      this.#isProbing = false;
+      if (error?.code === 'RSL_STORAGE_FAILED') return this.fail(error);
+      this.#probes.onWriteEnded(error);
+      this.#advance();
+    };
+    this.#isProbing = true;
+    if (isSegmentFull) return this.#context.rewriteEndMarker(onEnded);
+    this.#standby.zeroFirstBlock();
+    this.#context.writer.write(this.#standby.index, blockBytes, this.#rotator.fd, start, onEnded);
   }
 
   #fillFromQueue(): void {
@@ -314,6 +356,7 @@ export class Appender {
     this.#markers.isNeeded =
       batch.needsSyncMarker || this.#catalog.hasPendingTruncation(batch.firstSlot);
     this.#inFlight = undefined;
+    this.#probes.onWriteEnded();
     const { callbacks } = batch;
     this.#reclaimer.oldestNeededSegment = batch.oldestNeededSegment;
     this.#advance();
@@ -433,6 +476,7 @@ export class Appender {
     this.#failure = error;
     this.#reclaimer.stop();
     this.#markers.cancel();
+    this.#probes.onWriteEnded(error);
     const callbacks = [...(this.#inFlight?.callbacks ?? []), ...this.#filling.callbacks];
     for (const { done } of this.#queue.splice(0)) if (done !== undefined) callbacks.push(done);
     // Deferred, so that callbacks run after `append` returns and after earlier completions.
@@ -447,17 +491,6 @@ export class Appender {
     return new Promise((resolve) => {
       this.#idleWaiters.push(resolve);
       this.#scheduleAdvance();
-    });
-  }
-}
-
-/** Calls `done`. Rethrows any exception asynchronously, so that the other callbacks still run. */
-function runCallback(done: AppendCallback, error?: RslError): void {
-  try {
-    done(error);
-  } catch (thrown) {
-    queueMicrotask(() => {
-      throw thrown;
     });
   }
 }

@@ -13,6 +13,7 @@ import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-
 import { type FileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
+import type { IoCallback } from './writer.ts';
 
 const delayMsMin = 100;
 /** Limits the write rate. The marker is large if hundreds of Paxos groups share the log. */
@@ -59,7 +60,7 @@ export class EndMarkerWriter {
   #nextCopy: number;
   #delayMs = delayMsMin;
   #stopTimer: (() => void) | undefined;
-  #writing: Promise<void> | undefined;
+  #writing: Promise<Error | undefined> | undefined;
   #isStopped = false;
   #hasWarned = false;
 
@@ -76,13 +77,22 @@ export class EndMarkerWriter {
   schedule(): void {
     if (this.#stopTimer !== undefined || this.#writing !== undefined || this.#isStopped) return;
     if (this.#isCurrent()) return;
-    this.#stopTimer = this.#context.clock.everyMs(this.#delayMs, () => {
-      this.#cancelTimer();
-      this.#writing = this.#writeNextCopy().then(() => {
-        this.#writing = undefined;
-        this.schedule();
-      });
+    this.#stopTimer = this.#context.clock.everyMs(this.#delayMs, () => void this.#startWrite());
+  }
+
+  /** Writes one copy even if both are up to date, or waits for the write that is in progress. */
+  rewrite(done: IoCallback): void {
+    void (this.#writing ?? this.#startWrite()).then(done);
+  }
+
+  #startWrite(): Promise<Error | undefined> {
+    this.#cancelTimer();
+    this.#writing = this.#writeNextCopy().then((error) => {
+      this.#writing = undefined;
+      this.schedule();
+      return error;
     });
+    return this.#writing;
   }
 
   /** Waits for any write in progress. Then updates both copies if `shouldFlush` is set. */
@@ -111,10 +121,10 @@ export class EndMarkerWriter {
   }
 
   /**
-   * Writes one copy. If that fails, the next call writes the same copy again, so that the only
-   * valid copy is never overwritten.
+   * Writes one copy. If that fails, returns the error. The next call then writes the same copy
+   * again, so that the only valid copy is never overwritten.
    */
-  async #writeNextCopy(): Promise<void> {
+  async #writeNextCopy(): Promise<Error | undefined> {
     const { directory, catalog, logger, onFailed } = this.#context;
     const copy = this.#nextCopy;
     const marker = catalog.buildEndMarker();
@@ -124,15 +134,17 @@ export class EndMarkerWriter {
       this.#versions[copy] = versionOf(marker);
       this.#nextCopy = 1 - copy;
       this.#hasWarned = false;
+      return undefined;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to write the end marker');
       this.#hasWarned = true;
       // Try again later if disk space or file descriptors have run out. Any other error is fatal.
-      if (isDiskFullCode(code) || isDescriptorShortage(error)) return;
+      if (isDiskFullCode(code) || isDescriptorShortage(error)) return error as Error;
       this.#isStopped = true;
       onFailed(fileOperationError(directory, error as Error));
+      return error as Error;
     }
   }
 

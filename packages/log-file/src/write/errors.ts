@@ -1,5 +1,7 @@
 /** Errors of the write path. A failed write is never retried, so most of these stop the log. */
 import { OverloadedError, RslError } from '@rsl/core';
+import { isDiskFullCode } from '../format/directory.ts';
+import { isDescriptorShortage } from '../format/file-system.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /** The size limit for a single append. */
@@ -25,6 +27,14 @@ export const fileMissingError = (file: string, cause: Error): RslError =>
 export function diskFullError(directory: string, cause: Error): RslError {
   const problem = `${directory}: no space for the next segment file (${cause.message})`;
   return new RslError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
+}
+
+/** A probe stores nothing, so a lack of space or of file descriptors does not stop the log. */
+export function probeError(file: string, cause: NodeJS.ErrnoException): RslError {
+  const isTemporary = isDiskFullCode(cause.code) || isDescriptorShortage(cause);
+  if (!isTemporary) return fileOperationError(file, cause);
+  const problem = `${file}: cannot overwrite a block (${cause.message})`;
+  return new RslError('RSL_STORAGE_FULL', `${problem}; free up disk space or descriptors`, { cause });
 }
 
 export function appendLimitError(

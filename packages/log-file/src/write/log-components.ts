@@ -282,9 +282,10 @@ function createComponents<S extends SegmentCatalog>(
     endMarker.schedule();
     setup.onWritten?.();
   };
+  const hooks = { onProgress, rewriteEndMarker: endMarker.rewrite.bind(endMarker) };
   const appender: Appender = new Appender(
     { ...options, directory, isDirect },
-    { catalog: state, files, writer, pool, clock, random, descriptorWaiter, onProgress },
+    { catalog: state, files, writer, pool, clock, random, descriptorWaiter, ...hooks },
     isSyncMarkerNeeded,
   );
   pool.adjustSpares();

@@ -118,6 +118,11 @@ export class WriteBuffer {
     return length;
   }
 
+  /** Zeroes the first block, so that a buffer that is not in use can serve for a probe. */
+  zeroFirstBlock(): void {
+    this.memory.bytes.set(zeroBlock);
+  }
+
   #sealLastGroup(end: number): void {
     if (this.#lastGroupOffset < 0) return;
     sealWriteGroup(
@@ -141,5 +146,16 @@ export class WriteBuffer {
       yield { at, header };
       at += header.length;
     }
+  }
+}
+
+/** Calls `done`. Rethrows any exception asynchronously, so that the other callbacks still run. */
+export function runCallback(done: AppendCallback, error?: RslError): void {
+  try {
+    done(error);
+  } catch (thrown) {
+    queueMicrotask(() => {
+      throw thrown;
+    });
   }
 }

@@ -80,6 +80,7 @@ export function withBackgroundGroups(log: LogStore, others: readonly BackgroundG
       log.append(records, done);
       for (const other of others) other.appendNext();
     },
+    ...(log.probe && { probe: log.probe.bind(log) }),
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
     truncate: (before) => log.truncate(before),
     changeStoreId: () => log.changeStoreId(),

@@ -2,7 +2,7 @@
 import type { Slot } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
 import { type Disk, type DiskImage, mountPoint } from '../system/disk.ts';
-import { Directory, type Inode, RegularFile } from '../system/inodes.ts';
+import { Directory, type Inode, pageBytes, RegularFile } from '../system/inodes.ts';
 import { ObservedLog } from './observed-log.ts';
 
 export const dataDir = `${mountPoint}/data`;
@@ -27,6 +27,14 @@ export interface DataCopy {
 
 /** Faults choose among this many of the latest writes to the log. */
 const writesRetained = 200;
+
+/** True for a block of zeros, with which an idle log tests its disk. It holds nothing to damage. */
+function isProbe({ file, position, length }: SegmentWrite): boolean {
+  if (length !== pageBytes) return false;
+  const magic = new Uint8Array(4);
+  file.read(magic, position);
+  return magic.every((byte) => byte === 0);
+}
 
 export const slotOfSnapshot = (name: string): Slot | undefined =>
   name.endsWith('.snapshot') ? Number(name.slice(-25, -9)) : undefined;
@@ -55,7 +63,7 @@ export class DataDirectory {
     this.#disk = disk;
     disk.hooks.onWritten = (file, path, position, length) => {
       if (path.startsWith(`${logDirectory}/end.`)) this.#markerCount += 1;
-      if (!path.endsWith('.log')) return;
+      if (!path.endsWith('.log') || isProbe({ file, position, length })) return;
       const writes = this.#writes;
       while (writes.at(-1)?.file === file && (writes.at(-1)?.position ?? 0) >= position)
         writes.pop();

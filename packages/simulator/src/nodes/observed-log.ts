@@ -137,6 +137,9 @@ export class ObservedLog {
             return info;
           },
           append: (records, done) => this.#append(log, records, done, on),
+          ...(log.probe && {
+            probe: (done) => log.probe?.((error) => (on.isAlive() ? done(error) : undefined)),
+          }),
           read: async (...range) => (await log.read(...range)).map((stored) => this.#alter(stored)),
           changeStoreId: () => this.#changeStoreId(log, on),
           truncate: (before) => {

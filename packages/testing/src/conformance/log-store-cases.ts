@@ -7,10 +7,12 @@ import {
   type FailingLogStoreFactory,
   type FillableLogStoreFactory,
   appendRecords,
+  probeLog,
   voteRecord,
   slotsOf,
 } from './log-store-fixture.ts';
 import { logStoreIdentityCases } from './log-store-identity-cases.ts';
+import { logStoreProbeCases } from './log-store-probe-cases.ts';
 import { logStoreReadCases } from './log-store-read-cases.ts';
 import { logStoreWriteCases } from './log-store-write-cases.ts';
 
@@ -22,6 +24,7 @@ export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
   ...logStoreWriteCases,
   ...logStoreReadCases,
   ...logStoreIdentityCases,
+  ...logStoreProbeCases,
 ].map(withStoreCleanup);
 
 /** Additional cases for stores whose writes can be made to fail. */
@@ -45,6 +48,7 @@ export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFacto
       assert.equal(errors.length, 5);
       assert.equal((errors[0] as { code?: unknown }).code, 'RSL_STORAGE_FAILED');
       for (const error of errors) assert.equal(error, errors[0]);
+      if (log.probe !== undefined) assert.equal(await probeLog(log), errors[0]);
       assert.deepEqual(slotsOf(await log.read(1, 4, MiB)), [1]);
       await log.close();
     },

@@ -54,6 +54,10 @@ export const appendRecords = (log: LogStore, records: readonly LogRecord[]): Pro
     log.append(records, (error) => (error === undefined ? resolve() : reject(error)));
   });
 
+/** Resolves with the error of a probe, if any. Resolves at once if the log has no `probe`. */
+export const probeLog = (log: LogStore): Promise<unknown> =>
+  new Promise((resolve) => (log.probe === undefined ? resolve(undefined) : log.probe(resolve)));
+
 /** Like `log.read`, but returns plain Uint8Arrays so that values compare equal. */
 export async function readValues(
   log: LogStore,
