@@ -674,10 +674,15 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   readonly ended: AbortSignal;
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
-   * takes a few round trips. It waits up to two election timeouts or one second, whichever is less,
-   * and up to 10 s if slow links or disks have made the timeouts grow. The replica then fails
+   * takes a few round trips. It waits up to two election timeouts or one second, whichever is
+   * less, and up to 10 s if slow links or disks have made the timeouts grow. The replica then fails
    * pending calls, flushes the log, and closes the log and transport. Idempotent, but a second call
    * with `transfer: false` stops waiting for the transfer.
+   *
+   * If the disk hangs, closes the transport and rejects with RSL_STORAGE_STALLED once a store has
+   * taken `timings.diskStallMsMax` to close. If the replica has already failed with that error,
+   * resolves within 2 s instead. Until the write returns, the directory stays locked, and any exit
+   * of the process becomes a SIGKILL, because Node would wait for the stuck thread forever.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */
