@@ -92,6 +92,11 @@ export class NvmLogStore implements LogStore {
     else queueMicrotask(() => done(closedError()));
   }
 
+  probe(done: (error?: RslError) => void): void {
+    if (this.#closing === undefined) this.#committer.probe(done);
+    else queueMicrotask(() => done(closedError()));
+  }
+
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     if (this.#closing !== undefined) throw closedError();
     const { firstSlot, lost } = this.#state.acceptor;

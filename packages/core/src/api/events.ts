@@ -149,8 +149,8 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   #onStopped(stop: EventPayload<'stopped'>): void {
     const { error } = stop;
     // Close even after a failure, to release the directory lock and the listening port.
-    // If closing fails, the error is logged, and any caller of `close` gets it too.
-    const closing = this.close().catch(() => {});
+    const closing = this.close();
+    closing.catch(() => {}); // The error is logged, and any other caller of `close` gets it too.
     this.#ended.abort(error ?? new RslError('RSL_CLOSED', 'the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
       // The error ends the process only if there is no `error` listener and no `stopped` listener.
@@ -176,7 +176,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
       runListeners(() => this.emit('error', error));
     };
     const stopTimer = this.#clock.everyMs(closeMsMax, raise);
-    void closing.then(raise);
+    closing.then(raise, raise);
   }
 }
 

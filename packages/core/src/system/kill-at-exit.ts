@@ -4,7 +4,7 @@
  */
 import { isMainThread } from 'node:worker_threads';
 
-const stuckOperations = new Set<Promise<unknown>>();
+let stuckCount = 0;
 
 function kill(): void {
   process.kill(process.pid, 'SIGKILL');
@@ -16,11 +16,11 @@ function kill(): void {
 export function killAtExitUntil(operation: Promise<unknown>): void {
   // The exit of a worker thread must not end the whole process.
   if (!isMainThread) return;
-  if (stuckOperations.size === 0) process.once('exit', kill);
-  stuckOperations.add(operation);
+  if (stuckCount === 0) process.once('exit', kill);
+  stuckCount += 1;
   const onSettled = (): void => {
-    stuckOperations.delete(operation);
-    if (stuckOperations.size === 0) process.off('exit', kill);
+    stuckCount -= 1;
+    if (stuckCount === 0) process.off('exit', kill);
   };
   operation.then(onSettled, onSettled);
 }

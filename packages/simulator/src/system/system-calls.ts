@@ -126,6 +126,8 @@ const fixedReplacements: readonly Replacements[] = [
         end === undefined ? host.random.nextInt(first) : first + host.random.nextInt(end - first),
     },
   },
+  // The listeners of a simulated process, such as one that kills it, must not act on the real one.
+  { owner: globalThis.process, calls: { once: () => globalThis.process } },
   { owner: zlib, calls: canSimulateZlib ? zlibCalls : {} },
   {
     owner: threads,
