@@ -34,6 +34,7 @@ export async function runRecoveryPhase(
   const { nowMs } = environment.network.world;
   await runUntil('overdue calls to end', () => calls.hasNoOverdueCalls(nowMs));
   await runUntil('startNode and close to settle', () => processes.every(isSettled));
+  await awaitHealth(group);
   await runUntil('old snapshots to be deleted', () =>
     processes.every((process) => SnapshotChecker.isWithinBound(process)),
   );
@@ -45,6 +46,27 @@ export async function runRecoveryPhase(
 }
 
 const isSettled = ({ isClosing, node }: SimProcess): boolean => node !== undefined && !isClosing;
+
+/** A verdict that never said "healthy" would pass every check of its safety. */
+async function awaitHealth({ environment, operator }: SimGroup): Promise<void> {
+  const asked = new Set<SimProcess>();
+  let isHealthy = false;
+  await environment.timeline.runUntil('a member to find the group healthy', () => {
+    const [process] = operator.context.runningMembers.filter(({ node }) => node !== undefined);
+    if (process === undefined || asked.has(process) || isHealthy) return isHealthy;
+    asked.add(process);
+    const call = operator.context.call(process, 20_000, ({ replica }) => replica.checkHealth());
+    call.then(({ value }) => {
+      // A member that was destroyed for good stays in the configuration.
+      const running = operator.context.runningMembers.map(({ id }) => id);
+      const members = value?.members.filter(({ id }) => running.includes(id)) ?? [];
+      isHealthy = value?.kind !== 'unavailable' && members.length > 0;
+      isHealthy &&= members.every(({ problem }) => problem === undefined);
+      asked.delete(process);
+    }, environment.timeline.fail);
+    return false;
+  });
+}
 
 export async function awaitCatchUp({ checkers, environment, operator }: SimGroup): Promise<void> {
   const { lastSlot } = checkers.agreement;

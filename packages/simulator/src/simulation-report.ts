@@ -15,6 +15,8 @@ export type OperatorStep =
   | 'renewals'
   | 'listsCorrected'
   | 'rollingRestarts'
+  | 'checkedStops'
+  | 'exitsOnHungDisks'
   | 'duplicateStartsRefused'
   | 'movesByRestart'
   | 'movesOfSeveral'

@@ -7,6 +7,7 @@ import { checkStates } from './checkers/states.ts';
 import { checkTimers } from './checkers/timers.ts';
 import { ExternalClients } from './external-clients.ts';
 import { type FaultProfile, frameFaultKinds } from './faults/fault-profile.ts';
+import { GrayFailures } from './faults/gray-failures.ts';
 import { IdlePhase } from './idle-phase.ts';
 import type { SimProcess } from './nodes/process.ts';
 import { DisasterRecovery } from './operator/disaster-recovery.ts';
@@ -137,6 +138,8 @@ export class Simulation {
     if (this.safetyOnly) return;
     if (this.#rounds === 1) await this.#runBurstPhase();
     const clients = [this.#group.clients, this.#externalClients];
+    const grayFailures = new GrayFailures(this.#group, random.fork('gray failures'));
+    if (this.#rounds === 1 && (await grayFailures.run(clients))) await recover();
     const phase = { faultContext: faults.context, clients, advance: timeline.advance, random };
     const { quiesceAfterMs } = plan.timings;
     const isFaultFree = plan.options.faults === 'none';

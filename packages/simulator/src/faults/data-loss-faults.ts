@@ -23,7 +23,7 @@ export class DataLossFaults {
     const faults: readonly [FaultKind, (victim: SimProcess) => void][] = [
       ['logCorruption', (victim) => this.#corruptLog(victim)],
       ['lostTail', (victim) => this.#afterClose(victim, () => this.#loseTail(victim))],
-      ['wipe', (victim) => this.#wipe(victim)],
+      ['wipe', (victim) => this.wipe(victim)],
       ['storeRollback', (victim) => this.#copyForRollback(victim)],
       ['snapshotCorruption', (victim) => this.#corruptSnapshot(victim)],
       ['snapshotLoss', (victim) => this.#corruptAllSnapshots(victim)],
@@ -107,7 +107,7 @@ export class DataLossFaults {
     victim.data.loseWrites(1 + this.#random.nextInt(this.#random.pick([2, 3, 10, length])));
   }
 
-  #wipe(victim: SimProcess): void {
+  wipe(victim: SimProcess): void {
     const { lossBudget } = this.#context;
     if (!lossBudget.mayLoseData(victim.id)) return;
     this.#recordLoss('wipe', victim);

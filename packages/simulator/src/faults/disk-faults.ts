@@ -11,6 +11,8 @@ const slowAccessPercent = [0, 0.3, 1, 4] as const;
 const novelAccessPercent = [0, 4, 8, 16] as const;
 /** A start makes dozens of rare calls. At full weight, few starts would succeed. */
 const startWeight = 0.1;
+/** Longer than any run. */
+const hangMs = 1e9;
 
 /**
  * The faults that fail an access: their error codes, and the accesses that they affect. An error
@@ -42,6 +44,8 @@ export class DiskFaults {
   readonly #context: FaultContext;
   readonly #stalledUntilMs = new Map<SimProcess, number>();
   readonly #slowUntilMs = new Map<SimProcess, number>();
+  readonly #writeMs = new Map<SimProcess, number>();
+  readonly #hung = new Set<SimProcess>();
   readonly #accessCounts = new Map<string, number>();
   readonly #previousAccesses = new Map<string, string>();
   readonly #outages = new Map<SimProcess, Outage>();
@@ -74,7 +78,19 @@ export class DiskFaults {
         this.#fill(victim);
   }
 
+  /** Makes each durable write take `writeMs`, until `heal`. */
+  setWriteMs(process: SimProcess, writeMs: number): void {
+    this.#writeMs.set(process, writeMs);
+  }
+
+  /** No durable write that starts before `heal` ever completes. */
+  hang(process: SimProcess): void {
+    this.#hung.add(process);
+  }
+
   heal(): void {
+    this.#writeMs.clear();
+    this.#hung.clear();
     this.#stalledUntilMs.clear();
     this.#slowUntilMs.clear();
     this.#outages.clear();
@@ -83,7 +99,8 @@ export class DiskFaults {
 
   #latencyMs(process: SimProcess, mayRead: boolean): number {
     const { random, faultProfile, world, isFaultPhase } = this.#context;
-    if (!isFaultPhase) return 0.2;
+    if (!mayRead && this.#hung.has(process)) return hangMs;
+    if (!isFaultPhase) return (mayRead ? undefined : this.#writeMs.get(process)) ?? 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
     // Every other start finds the page cache cold, so that timers fire while it reads its files.

@@ -69,6 +69,10 @@ export const faultKinds = {
   restore: 'the group is stopped, and a backup is restored into a new group',
   majorityLoss: 'a majority is lost for good, and a new group is recovered from a survivor',
   lateNetwork: 'a node starts before its network is up',
+  longRoundTrips: 'round trips to one node, or between all, take up to 2 s for a long time',
+  slowWrites: 'durable writes on one node, or on all, take up to 3 s for a long time',
+  hungDisk: 'the writes of one or two nodes never complete',
+  brokenLink: 'some links of a node lose all packets, or the full-size ones, for a long time',
 } as const;
 
 /** The name of a kind of fault. */
@@ -95,6 +99,10 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'throwingCommand',
   'divergence',
   'exclusiveCommand',
+  'longRoundTrips',
+  'slowWrites',
+  'hungDisk',
+  'brokenLink',
   ...disasterKinds,
 ];
 

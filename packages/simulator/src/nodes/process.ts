@@ -8,6 +8,7 @@ import {
   type Replica,
   type ReplicaId,
   resolveLimits,
+  type RslError,
   silentLogger,
   type Slot,
   type StateMachine,
@@ -113,6 +114,8 @@ export class SimProcess {
   /** Callbacks compare this count to detect that the process has restarted in the meantime. */
   startCount = 0;
   isLeader = false;
+  /** How many elections the node has won, over all of its starts. */
+  electionCount = 0;
   /** Called whenever the state machine saves or loads its state. */
   onState: OnState = () => {};
   /** The error codes that the currently injected faults can cause. */
@@ -170,11 +173,13 @@ export class SimProcess {
         this.#lastError instanceof Error ? `, last error: ${this.#lastError.message}` : '';
       return prefix + (this.isUp ? 'starting' : 'down') + error;
     }
-    const { alarms, configuration, executedThrough, firstSlot, reason, state } = this.node.status();
+    const status = this.node.status();
+    const { alarms, configuration, executedThrough, firstSlot, health, reason, state } = status;
     const facts = [
       state + (reason ? ` (${reason.code})` : '') + (this.isClosing ? ', closing' : ''),
       `configuration ${configuration}, executedThrough ${executedThrough}, firstSlot ${firstSlot}`,
       `alarms [${alarms.map(({ kind }) => kind).join(', ')}]`,
+      ...(health.kind === 'healthy' ? [] : [health.message]),
     ];
     return prefix + facts.join(', ');
   }
@@ -298,8 +303,10 @@ export class SimProcess {
     this.isClosing ||= this.node !== undefined;
     await this.call((node) => node.close({ transfer }));
     if (running !== this.#running) return;
-    this.#checkNothingIsOpen('close');
-    this.#exit({ wasClosed: true });
+    // The files of a hung disk stay open until the process exits.
+    const isHung = (this.replica?.ended.reason as RslError)?.code === 'RSL_STORAGE_STALLED';
+    if (!isHung) this.#checkNothingIsOpen('close');
+    this.#exit({ wasClosed: !isHung });
     this.options.on.exited();
   }
 
@@ -324,6 +331,7 @@ export class SimProcess {
     this.node = node;
     this.options.on.started?.();
     node.on('leading', () => !running.isKilled && (this.isLeader = true));
+    node.on('leading', () => (this.electionCount += 1));
     node.on('following', () => !running.isKilled && (this.isLeader = false));
     // The replica may have failed during the start, and not have emitted `stopped` yet.
     if (node.status().state === 'stopped') void this.close();

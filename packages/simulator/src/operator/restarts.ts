@@ -27,14 +27,15 @@ export class Restarts {
       context.spawn(this.#startAgain(random.pick(processes)));
   }
 
-  /** Waits for each member to know a leader again. May update the `members` option as it goes. */
+  /** Asks `canStop`, but goes on whatever it says. May update the `members` option as it goes. */
   async #restartInTurn(): Promise<void> {
     const context = this.#context;
     const updatesLists = this.#random.chance(50);
     this.#isRolling = true;
     for (const process of context.runningMembers) {
       if (!context.faults.isFaultPhase || this.#random.chance(10)) break;
-      if (process.node === undefined) continue;
+      await context.call(process, 20_000, ({ replica }) => replica.canStop());
+      if (process.node === undefined || !context.faults.isFaultPhase) continue;
       context.faults.recordFault('rollingRestart', process.id);
       context.count('rollingRestarts');
       if (updatesLists) process.peers = context.currentPeersOf(process);

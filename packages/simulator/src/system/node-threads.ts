@@ -47,8 +47,8 @@ interface WorkerOptions {
 export class SimWriterThread extends EventEmitter {
   readonly #process: HostProcess;
   readonly #loop: WriterLoop;
-  /** Identifies the current sleep, so that its timeout can tell if the thread was woken first. */
-  #sleep: object | undefined;
+  /** The pending step or sleep. Its event does nothing once this has been replaced. */
+  #next: { readonly mayRestart: boolean } | undefined;
 
   constructor(process: HostProcess, { name, workerData }: WorkerOptions) {
     super();
@@ -64,31 +64,32 @@ export class SimWriterThread extends EventEmitter {
 
   unref(): void {}
 
+  /** A step that only follows another starts over, so that a new write takes the full latency. */
   readonly #wake = (): void => {
-    if (this.#sleep !== undefined) this.#scheduleStep(false);
+    if (this.#next?.mayRestart === true) this.#scheduleStep(false);
   };
 
   /** The disk's latency passes before the step, so a crash in that time prevents the write. */
-  #scheduleStep(hasTimedOut: boolean): void {
+  #scheduleStep(hasTimedOut: boolean, mayRestart = false): void {
     const process = this.#process;
-    this.#sleep = undefined;
+    const next = (this.#next = { mayRestart });
     const latencyMs = process.host.disk.hooks.latencyMs('durable-write');
-    process.schedule(latencyMs, () => this.#step(hasTimedOut));
+    process.schedule(latencyMs, () => this.#next === next && this.#step(hasTimedOut));
   }
 
   #step(hasTimedOut: boolean): void {
     const process = this.#process;
+    this.#next = undefined;
     process.isOnOtherThread = true;
     const waitMs = this.#loop.step(hasTimedOut);
     process.isOnOtherThread = false;
-    if (waitMs === 0) return this.#scheduleStep(false);
+    if (waitMs === 0) return this.#scheduleStep(false, /* mayRestart */ true);
     if (waitMs === undefined) {
       process.threadWakers.delete(this.#wake);
       return process.schedule(wakeUpMs, () => this.emit('exit', 0));
     }
-    const sleep = {};
-    this.#sleep = sleep;
+    const sleep = (this.#next = { mayRestart: true });
     if (waitMs < Infinity)
-      process.schedule(waitMs, () => this.#sleep === sleep && this.#scheduleStep(true));
+      process.schedule(waitMs, () => this.#next === sleep && this.#scheduleStep(true));
   }
 }

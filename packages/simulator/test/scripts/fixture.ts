@@ -70,7 +70,6 @@ class StoredTextMachine extends TextMachine {
   }
 }
 
-const timeoutMs = 20_000;
 const diskLatencyMs = 0.2;
 /** A disk's latency is fixed when an access starts, so the end of a stall is set in advance. */
 const stallMs = 2_000;
@@ -78,6 +77,9 @@ const stallMs = 2_000;
 interface GroupSettings {
   readonly limits: Partial<Limits>;
   readonly timings: Partial<Timings>;
+  readonly seed?: number;
+  /** How long to wait for a condition or a call. Defaults to 20 s. */
+  readonly timeoutMs?: number;
 }
 
 export class ScriptFixture {
@@ -98,12 +100,24 @@ export class ScriptFixture {
   readonly #blockedLinks = new Set<string>();
   readonly #stallEndsMs = new Map<number, number>();
   readonly #commands = new Map<string, Uint8Array>();
+  readonly #timeoutMs: number;
+  #writeMs = diskLatencyMs;
   #failure: unknown;
 
   constructor(memberCount: number, settings: GroupSettings) {
+    this.#timeoutMs = settings.timeoutMs ?? 20_000;
     this.#network.latencyMs = () => 0.5;
     const ids = Array.from({ length: memberCount }, (_, i) => i + 1);
     this.processes = ids.map((id) => this.#createProcess(id, ids, settings));
+  }
+
+  get electionCount(): number {
+    return this.processes.reduce((sum, { electionCount }) => sum + electionCount, 0);
+  }
+
+  setDelays({ roundTripMs, writeMs }: { roundTripMs: number; writeMs: number }): void {
+    this.#network.latencyMs = () => roundTripMs / 2;
+    this.#writeMs = writeMs;
   }
 
   process(id: number): SimProcess {
@@ -127,7 +141,7 @@ export class ScriptFixture {
     await this.until('all replicas have started', () => this.processes.every((p) => p.replica));
     await this.finish(
       'the group is created',
-      this.process(1).call((node) => node.createGroup()),
+      this.process(1).call((node) => node.createGroup({ timeoutMs: this.#timeoutMs })),
     );
   }
 
@@ -146,9 +160,12 @@ export class ScriptFixture {
   }
 
   async until(condition: string, done: () => unknown): Promise<void> {
-    const endMs = this.world.nowMs + timeoutMs;
+    const endMs = this.world.nowMs + this.#timeoutMs;
     while (!done()) {
-      if (this.world.nowMs > endMs) throw new Error(`timed out waiting until ${condition}`);
+      if (this.world.nowMs > endMs) {
+        const nodes = this.processes.map((process) => process.describe());
+        throw new Error([`timed out waiting until ${condition}`, ...nodes].join('\n  '));
+      }
       await this.wait(5);
     }
   }
@@ -166,7 +183,7 @@ export class ScriptFixture {
       this.#checkers.runGuarded(run);
     };
     this.replica(id)
-      .propose(command, { timeoutMs })
+      .propose(command, { timeoutMs: this.#timeoutMs })
       .then(
         () => onOutcome('done', () => outcomes.onResult(commandId)),
         (error: { readonly outcome: 'not-executed' | 'unknown' }) =>
@@ -252,9 +269,9 @@ export class ScriptFixture {
   }
 
   #createProcess(id: number, ids: readonly number[], settings: GroupSettings): SimProcess {
-    const host = new Host(this.#network, ipOf(id), new SeededRandom(id));
-    host.disk.hooks.latencyMs = () =>
-      Math.max(diskLatencyMs, (this.#stallEndsMs.get(id) ?? 0) - this.world.nowMs);
+    const host = new Host(this.#network, ipOf(id), new SeededRandom(id + 100 * (settings.seed ?? 0)));
+    host.disk.hooks.latencyMs = (access) =>
+      Math.max(access === 'durable-write' ? this.#writeMs : diskLatencyMs, (this.#stallEndsMs.get(id) ?? 0) - this.world.nowMs);
     host.disk.hooks.beforeAccess = (access) =>
       this.failingDisks.has(id) && (access === 'write' || access === 'sync') ? 'EIO' : undefined;
     const peers = ids.filter((other) => other !== id);
