@@ -62,6 +62,11 @@ export const defaultClientLimits = {
   subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
+  /**
+   * TCP probes a connection that has been idle for this long. A client that acknowledges no output
+   * for this long is disconnected. 0 disables both.
+   */
+  keepAliveMs: 60_000,
   /** How long a closing connection stays open after its last reply was sent. */
   lingerMs: 500,
   /** How long the server retries a command, including across leader changes. */

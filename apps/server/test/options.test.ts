@@ -76,6 +76,7 @@ test('omitted options take their defaults', async () => {
     maxConnections: 4_096,
     maxCommandBytes: 524_288,
     maxOutputBytes: 67_108_864,
+    tcpKeepalive: 60,
     logBytes: 268_435_456,
     window: 64,
     adminHost: [],

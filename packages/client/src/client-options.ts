@@ -60,7 +60,7 @@ export const replicaSideTimeoutMs = 10_000;
 export const defaultClientTimings = {
   /** How often the client checks its timers. */
   tickMs: 20,
-  /** The time allowed for connecting, including the handshake. */
+  /** The least time allowed for connecting, including the handshake. See `ConnectTimeout`. */
   connectTimeoutMs: 2_000,
   /** The delay between connection attempts: exponential backoff with jitter, up to the maximum. */
   retryMsMin: 50,
@@ -109,7 +109,10 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   readonly sessionTtlMs?: number;
   /** Integers from 1 to 2^31. See `defaultClientLimits`. */
   readonly limits?: { readonly [K in keyof typeof defaultClientLimits]?: number };
-  /** `connectTimeoutMs` is the time allowed for connecting and the handshake. Defaults to 2,000. */
+  /**
+   * `connectTimeoutMs` is the time allowed for connecting and the handshake. Defaults to 2,000. On
+   * a slow network, the client allows up to eight times as long.
+   */
   readonly timings?: { readonly connectTimeoutMs?: number };
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */

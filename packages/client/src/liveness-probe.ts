@@ -28,8 +28,9 @@ export class LivenessProbe {
     return isProbe;
   }
 
-  isOverdue(nowMs: number): boolean {
-    return this.#number !== undefined && nowMs - (this.#sinceMs ?? nowMs) >= probeIntervalMs;
+  isOverdue(nowMs: number, roundTripMs: number): boolean {
+    const waitedMs = nowMs - (this.#sinceMs ?? nowMs);
+    return this.#number !== undefined && waitedMs >= probeIntervalMs + roundTripMs;
   }
 
   reset(): void {

@@ -28,12 +28,13 @@ import {
   type CredentialOptions,
   exposedPasswordError,
 } from './access/credentials.ts';
+import { ConnectTimeout } from './connect-timeout.ts';
 import { KnownMembers } from './known-members.ts';
 import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
-  /** The handshake completed. */
-  up(welcome: Welcome): void;
+  /** The handshake completed. The replica's welcome arrived `roundTripMs` after our hello. */
+  up(welcome: Welcome, roundTripMs: number): void;
   /**
    * The connection was lost. Outstanding requests will get no response. `lostRun` is defined if the
    * replica may have crashed or may hang. It is the same number as last time, unless this is
@@ -79,7 +80,9 @@ export class ReplicaConnection {
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #retryAtMs = 0;
-  #handshakeDeadlineMs = Infinity;
+  #dialedAtMs = 0;
+  #helloSentAtMs = 0;
+  readonly #connectTimeout: ConnectTimeout;
   #upSinceMs = 0;
   #leaderAddress = ''; // As reported by the connected replica.
   readonly #backoff: AddressBackoff;
@@ -105,6 +108,8 @@ export class ReplicaConnection {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
+    const { connectTimeoutMs } = options.timings;
+    this.#connectTimeout = new ConnectTimeout(connectTimeoutMs, options.addresses.length);
     this.#addressLog = new AddressLog(options.group, options.addresses);
     this.#knownMembers = new KnownMembers(options.addresses.length);
   }
@@ -175,10 +180,11 @@ export class ReplicaConnection {
     if (this.#isClosed) return;
     if (this.#connection === undefined) {
       if (nowMs >= this.#retryAtMs) this.#dial(nowMs);
-    } else if (nowMs >= this.#handshakeDeadlineMs) {
-      this.disconnect(`handshake timed out after ${this.#options.timings.connectTimeoutMs} ms`);
     } else if (this.#isUp) {
       this.#switchToLeader(nowMs);
+    } else if (nowMs >= this.#dialedAtMs + this.#connectTimeout.timeoutMs) {
+      this.disconnect(`handshake timed out after ${this.#connectTimeout.timeoutMs} ms`);
+      this.#connectTimeout.onTimeout();
     }
   }
 
@@ -225,7 +231,7 @@ export class ReplicaConnection {
   }
 
   #dial(nowMs: number): void {
-    const { addresses, connector, group, timings } = this.#options;
+    const { addresses, connector, group } = this.#options;
     this.#address =
       this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
     if (this.#redirectAddress === '') {
@@ -235,7 +241,7 @@ export class ReplicaConnection {
     this.#redirectAddress = '';
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
-    this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
+    this.#dialedAtMs = nowMs;
     const isPasswordSafe = isSafeToDial(this.#address, this.#options);
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
@@ -269,6 +275,7 @@ export class ReplicaConnection {
     if (objection) return this.disconnect(objection.text, { isRefusal: objection.isFinal });
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
+    this.#helloSentAtMs = this.#options.clock.nowMs();
     try {
       this.#connection?.send(frame);
     } catch (error) {
@@ -321,12 +328,12 @@ export class ReplicaConnection {
     }
     this.#isUp = true;
     this.#upSinceMs = this.#options.clock.nowMs();
-    this.#handshakeDeadlineMs = Infinity;
+    this.#connectTimeout.onConnected(this.#upSinceMs - this.#dialedAtMs);
     this.#failureCount = 0;
     this.#hasLoggedLoginError = false;
     this.#replicaId = message.replica;
     this.#addressLog.expireRefusals();
-    this.#options.on.up(message);
+    this.#options.on.up(message, this.#upSinceMs - this.#helloSentAtMs);
     // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint({ address: message.leader, condition: message.condition });
   }
@@ -395,7 +402,6 @@ export class ReplicaConnection {
     this.#connection?.close();
     this.#connection = undefined;
     this.#isUp = false;
-    this.#handshakeDeadlineMs = Infinity;
     // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
     // quickly if every address refuses.
     const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;

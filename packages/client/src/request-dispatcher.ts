@@ -96,7 +96,7 @@ export class RequestDispatcher<C, R> {
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
-      up: (welcome: Welcome) => this.#onUp(welcome),
+      up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
       down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
       // Leaving would hide whether the replica survives the query.
       mustStay: () => this.#queries.hasSuspectInFlight,
@@ -189,7 +189,7 @@ export class RequestDispatcher<C, R> {
     );
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
     if (isOverdue) {
-      const isReplicaGone = this.#probe.isOverdue(nowMs);
+      const isReplicaGone = this.#probe.isOverdue(nowMs, this.#responseTimeout.roundTripMs);
       this.#connection.disconnect('response timed out', { isReplicaGone });
     }
     const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
@@ -238,7 +238,8 @@ export class RequestDispatcher<C, R> {
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
   }
 
-  #onUp(welcome: Welcome): void {
+  #onUp(welcome: Welcome, roundTripMs: number): void {
+    this.#responseTimeout.onConnected(roundTripMs);
     // The replica refuses commands that do not fit into its queue, so a frame must fit.
     this.#frameBytesMax = Math.min(
       this.#options.limits.frameCommandBytesMax,

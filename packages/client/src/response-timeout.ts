@@ -1,12 +1,15 @@
 /**
  * Decides when a client gives up on an unresponsive replica and tries another. Switching resends
  * all pending commands, so the timeout is extended while large commands may still be in transit on
- * a slow network.
+ * a slow network, and while the round trip is long.
  */
 import type { ClientTimings } from './client-options.ts';
 
 /** The lowest bandwidth that the timeout allows for: about 0.5 Mbit/s, or 16 s per MiB. */
 const bytesPerMsMin = 64;
+
+/** A forwarded command takes three round trips: to the replica, the leader, and a quorum. */
+const roundTripsPerResponseMax = 4;
 
 const notWaiting = Infinity;
 
@@ -23,14 +26,26 @@ export class ResponseTimeout {
   #transferMs = 0;
   #lastLargeSequence = 0;
   #previousPartialBytes = 0;
+  /** True if no response was awaited at a tick since the last response. */
+  #wasIdle = false;
+  /** The shortest round trip to the connected replica so far. */
+  roundTripMs = 0;
 
   constructor(timings: ClientTimings) {
     this.#timings = timings;
     this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
+  onConnected(roundTripMs: number): void {
+    this.roundTripMs = roundTripMs;
+    this.#wasIdle = false;
+  }
+
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
+    // Only the first response after an idle time shows a round trip. Later ones overlap with it.
+    if (this.#wasIdle) this.roundTripMs = Math.min(this.roundTripMs, this.#waitedMs);
+    this.#wasIdle = false;
     // Several responses may arrive between two ticks. Only the first one ends the wait.
     const wasWaitingAtLastTick = this.#waitedMs !== 0;
     const hasWaitAlreadyEnded = wasWaitingAtLastTick && this.#waitingSinceMs === notWaiting;
@@ -67,10 +82,13 @@ export class ResponseTimeout {
   checkExpired(isAwaitingResponse: boolean, nowMs: number): boolean {
     this.#waitingSinceMs = isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : notWaiting;
     this.#waitedMs = Math.max(0, nowMs - this.#waitingSinceMs);
-    if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs)) return false;
+    this.#wasIdle ||= !isAwaitingResponse;
+    const { responseTimeoutMsMax } = this.#timings;
+    const networkMs = Math.min(responseTimeoutMsMax, roundTripsPerResponseMax * this.roundTripMs);
+    if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs, networkMs)) return false;
     this.#waitingSinceMs = notWaiting;
     this.#waitedMs = 0;
-    this.#timeoutMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#timeoutMs);
+    this.#timeoutMs = Math.min(responseTimeoutMsMax, 2 * this.#timeoutMs);
     return true;
   }
 }

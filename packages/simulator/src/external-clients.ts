@@ -5,7 +5,9 @@ import type { Classes } from '@rsl/machine';
 import { connect, type RslClient } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
 import type { CheckerSet } from './checkers/checker-set.ts';
+import { expectClose } from './checkers/vanished-clients.ts';
 import { callDeadlineMs } from './client-turn.ts';
+import { type FaultContext, faultIntervalMs } from './faults/fault-context.ts';
 import { groupName, type SimProcess } from './nodes/process.ts';
 import { shouldClientAct } from './random-config.ts';
 import { remoteCallOf, withCommandId } from './recording-state-machine.ts';
@@ -31,6 +33,7 @@ export interface ExternalClientsOptions {
   readonly allProcesses: () => readonly SimProcess[];
   /** Returns the checkers of the group that is in service. */
   readonly checkers: () => CheckerSet;
+  readonly faultContext: () => FaultContext;
   readonly random: SeededRandom;
   /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
@@ -51,6 +54,8 @@ const unknownReplica = 0;
 export class ExternalClients {
   readonly #options: ExternalClientsOptions;
   readonly #acknowledgedCounts = new Map<number, number>();
+  /** For each client, the functions that tell the checkers that a pending call has ended. */
+  readonly #pendingCalls = new Map<number, Set<() => void>>();
   /** The addresses that the clients were given. */
   #addresses: readonly string[] = [];
   /** While true, clients make no new calls, but still keep their sessions alive. */
@@ -63,9 +68,39 @@ export class ExternalClients {
   }
 
   start(index: number): void {
-    const { allProcesses, isSoak, network, onFailure, quiesceAfterMs, workload } = this.#options;
+    const { allProcesses, faultContext, network } = this.#options;
     const random = this.#options.random.fork(`client ${index}`);
-    const process = new Host(network, `10.1.0.${index + 1}`, random.fork('host')).spawn();
+    const host = new Host(network, `10.1.0.${index + 1}`, random.fork('host'));
+    const faultRandom = random.fork('faults');
+    const injectFaults = (): void => {
+      if (host.isPoweredOn && faultContext().shouldInject('vanishedClient', faultRandom)) {
+        this.#vanish(index, host);
+        network.world.schedule(faultRandom.nextInt(2_000), () => this.#run(index, host, random));
+      }
+      network.world.schedule(faultIntervalMs, injectFaults);
+    };
+    this.#addresses = allProcesses().map(({ address }) => address);
+    this.#acknowledgedCounts.set(index, 0);
+    this.#run(index, host, random);
+    if (faultContext().faultProfile.vanishedClient > 0) injectFaults();
+  }
+
+  /** Cuts the power of a client's host. Its connections stay silent even after it has restarted. */
+  #vanish(index: number, host: Host): void {
+    const { faultContext, network, onFailure } = this.#options;
+    faultContext().recordFault('vanishedClient', index);
+    for (const connection of network.connections) {
+      if (connection.dialer.host !== host) continue;
+      connection.isSevered = true;
+      expectClose(connection.listener, onFailure);
+    }
+    host.losePower();
+    for (const endCall of this.#pendingCalls.get(index) ?? []) endCall();
+  }
+
+  #run(index: number, host: Host, random: SeededRandom): void {
+    const { isSoak, onFailure, quiesceAfterMs, workload } = this.#options;
+    const process = host.spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
     const connectTo = (addresses: readonly string[]): Client =>
       connect({
@@ -91,8 +126,7 @@ export class ExternalClients {
         this.#makeRandomCall(index, connected.client, random).catch(onFailure);
       process.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
-    this.#addresses = allProcesses().map(({ address }) => address);
-    this.#acknowledgedCounts.set(index, 0);
+    this.#pendingCalls.set(index, new Set());
     process.defer(loop);
   }
 
@@ -114,11 +148,14 @@ export class ExternalClients {
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
     const deadlineMs = network.world.nowMs + callDeadlineMs(timeoutMs);
     const call = checkers.calls.begin({ description, deadlineMs });
+    const endCall = (): void => checkers.calls.end(call);
+    const pendingCalls = this.#pendingCalls.get(index)?.add(endCall);
     try {
       if (isQuery) await this.#query(client, timeoutMs);
       else await this.#propose(index, client, timeoutMs, random);
     } finally {
-      checkers.calls.end(call);
+      pendingCalls?.delete(endCall);
+      endCall();
     }
   }
 

@@ -76,6 +76,7 @@ export class Simulation {
       network: this.network,
       allProcesses: () => this.#group.allProcesses,
       checkers: () => this.#group.checkers,
+      faultContext: () => this.#group.faults.context,
       quiesceAfterMs: plan.timings.quiesceAfterMs,
       isSoak: plan.isSoak,
       nextCommandId: this.#environment.nextCommandId,

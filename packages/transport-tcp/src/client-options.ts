@@ -6,7 +6,7 @@ import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
 /** Options shared by {@link tcpListener} and {@link tcpConnector}. */
 export interface TcpClientOptions {
-  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
+  /** Time allowed for each phase of a dial, or for an inbound handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
   /** Close a connection that is silent for this long. Defaults to 5000. */
   readonly deadAfterMs?: number;

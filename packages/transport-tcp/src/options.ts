@@ -32,8 +32,8 @@ export interface TcpOptions {
    */
   readonly connectionsMax?: number;
   /**
-   * Time allowed for a handshake. Also limits how long an unknown peer may stay connected. Defaults
-   * to 5000.
+   * Time allowed for each step of connecting. Also limits how long an unknown peer may stay
+   * connected. Defaults to 5000.
    */
   readonly handshakeTimeoutMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */

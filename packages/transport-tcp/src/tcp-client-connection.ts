@@ -151,10 +151,11 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#events?.closed(error);
   }
 
-  /** Ends an attempt to connect that has lasted `timeoutMs`. */
-  timeOut(timeoutMs: number): void {
-    const phase = this.#connection?.dialPhase ?? 'connecting';
-    this.#failDial(describeDialTimeout(phase, timeoutMs));
+  /** Ends an attempt to connect if its current phase has lasted `timeoutMs`. */
+  checkDialTimeout(timeoutMs: number): void {
+    if (this.#connection?.hasDialStalled(timeoutMs) !== true) return;
+    this.#owner.context.counters.increment('handshakesTimedOut');
+    this.#failDial(describeDialTimeout(this.#connection.dialPhase, timeoutMs));
   }
 
   /** True if a new connection would use another local certificate, or TLS instead of plaintext. */

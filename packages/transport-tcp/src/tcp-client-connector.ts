@@ -38,7 +38,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   readonly #clock: Clock;
   readonly #connections = new Set<TcpClientConnection>();
   /** Connections that have not completed their handshake. */
-  readonly #dialing = new Map<TcpClientConnection, { events: DialEvents; deadlineMs: number }>();
+  readonly #dialing = new Map<TcpClientConnection, DialEvents>();
   #stopTicking: (() => void) | undefined;
 
   constructor(options: TcpConnectorOptions) {
@@ -92,10 +92,9 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
 
   #dial(connection: TcpClientConnection, target: DialTarget, events: DialEvents): void {
     const { context, limits } = this;
-    const { time, counters, settings } = context;
     this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
-    this.#dialing.set(connection, { events, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
-    counters.increment('dials');
+    this.#dialing.set(connection, events);
+    context.counters.increment('dials');
     const protocol = { limits, createReader: () => new ClientHelloReader() };
     const socketConnection = dial(target, protocol, context, connection, (connected) => {
       connected.sendHandshake(encodeClientHello(limits));
@@ -104,9 +103,9 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   }
 
   onClientConnected(connection: TcpClientConnection): void {
-    const dialing = this.#dialing.get(connection);
+    const events = this.#dialing.get(connection);
     this.#dialing.delete(connection);
-    dialing?.events.open();
+    events?.open();
   }
 
   onClientClosed(connection: TcpClientConnection): void {
@@ -115,14 +114,11 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   }
 
   #tick(): void {
-    const { time, sockets, counters, settings } = this.context;
+    const { time, sockets, settings } = this.context;
     time.tick();
     this.#security.tls?.tick();
-    for (const [connection, { deadlineMs }] of this.#dialing) {
-      if (time.nowMs < deadlineMs) continue;
-      counters.increment('handshakesTimedOut');
-      connection.timeOut(settings.handshakeTimeoutMs);
-    }
+    for (const connection of this.#dialing.keys())
+      connection.checkDialTimeout(settings.handshakeTimeoutMs);
     for (const connection of this.#connections) connection.tick();
     sockets.tick(time.nowMs);
     if (sockets.size > 0) return;

@@ -71,7 +71,13 @@ export class AdminServer {
    * during shutdown. In these two states, only `/livez` succeeds.
    */
   handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
-  readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
+  readonly #listener = createServer({
+    noDelay: true,
+    allowHalfOpen: true,
+    // Detects a client that vanishes while it waits for a slow response.
+    keepAlive: true,
+    keepAliveInitialDelay: adminLimits.requestTimeoutMs,
+  });
   readonly #http: http.Server;
   readonly #handshakePacer = new Pacer(adminLimits.handshakesPerSecond);
   /** Each connection is stored under two keys: its socket and the stream that wraps the socket. */

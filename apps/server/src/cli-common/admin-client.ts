@@ -9,6 +9,7 @@ import {
   type TlsOptions,
   withHostLookup,
 } from '@rsl/transport-tcp';
+import { UnacknowledgedOutputMonitor } from '../connection/unacknowledged-output.ts';
 import { toFlagError } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
 import { parseJsonReply, parseReply } from './admin-reply.ts';
@@ -24,6 +25,10 @@ export interface ServerAddress extends HostPort {
 }
 
 const replyTimeoutMs = 5_000;
+/** Allows for connecting, TLS, a login and one request, with round trips of 2 s. */
+const exchangeTimeoutMs = 10_000;
+/** While a slow command runs, the server's machine must show this often that it still exists. */
+const keepAliveMs = 10_000;
 const noTimeout = 0;
 const pollIntervalMs = 250;
 
@@ -50,7 +55,7 @@ export class AdminClient {
     this.memberIds = socket.memberIds ?? [];
     this.#address = formatAddress(address);
     this.#socket = socket;
-    this.#socket.setNoDelay(true);
+    this.#socket.setNoDelay(true).setKeepAlive(true, keepAliveMs);
     this.#socket.on('data', (chunk) => this.#onData(chunk));
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
       // The message is empty if Node tried several addresses for the host name.
@@ -75,7 +80,12 @@ export class AdminClient {
 
   /** For slow commands: waits until the server replies or the connection is lost. */
   requestWithoutClientTimeout(...args: RequestArgs): Promise<Buffer> {
-    return this.#send(args, noTimeout);
+    const monitor = new UnacknowledgedOutputMonitor({
+      sockets: () => [this.#socket],
+      timeoutMs: keepAliveMs,
+      onTimeout: () => this.#fail(`the request was not acknowledged within ${keepAliveMs} ms`),
+    });
+    return this.#send(args, noTimeout).finally(() => monitor.close());
   }
 
   close(): void {
@@ -165,7 +175,7 @@ export async function waitForServer(address: ServerAddress, timeoutMs: number): 
   while (true) {
     try {
       // A proxy accepts the connection even if the server is down, so require a reply.
-      const limit = { timeoutMs: Math.min(replyTimeoutMs, timeoutMs) };
+      const limit = { timeoutMs: Math.min(exchangeTimeoutMs, timeoutMs) };
       return void (await withAdminClient(address, (server) => server.request('PING'), limit));
     } catch (error) {
       if (!mayBeStarting(error) || performance.now() + pollIntervalMs >= deadlineMs) throw error;

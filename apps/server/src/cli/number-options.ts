@@ -49,6 +49,13 @@ export const numberOptions = {
     defaultValue: 64 * MiB,
     description: 'maximum size of a reply to a read; exceeding it closes the connection',
   },
+  tcpKeepalive: {
+    flags: '--tcp-keepalive <seconds>',
+    min: 0,
+    max: 32_767, // The most that Linux accepts.
+    defaultValue: 60,
+    description: 'check that a silent Redis client still exists after this long (0 disables this)',
+  },
   logBytes: {
     flags: '--log-bytes <n>',
     min: 32 * MiB,

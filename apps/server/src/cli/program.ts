@@ -174,6 +174,7 @@ function addClientOptions(command: Command): void {
       parseMaxMemory,
     );
   addNumberOptions(command, 'timeoutMs', 'maxConnections', 'maxCommandBytes', 'maxOutputBytes');
+  addNumberOptions(command, 'tcpKeepalive');
 }
 
 function addConsensusOptions(command: Command): void {

@@ -62,6 +62,7 @@ export interface StartSettings extends SecuritySettings {
   readonly maxConnections: number;
   readonly maxCommandBytes: number;
   readonly maxOutputBytes: number;
+  readonly tcpKeepalive: number;
   readonly logBytes: number;
   readonly window: number;
   readonly snapshotEverySlots: number;

@@ -207,6 +207,7 @@ function serveRedis(
     connectionsMax: settings.maxConnections,
     commandBytesMax: settings.maxCommandBytes,
     outputBytesMax: settings.maxOutputBytes,
+    keepAliveMs: 1_000 * settings.tcpKeepalive,
     timeoutMs: settings.timeoutMs,
   };
   const advertise = (bound: string): string =>

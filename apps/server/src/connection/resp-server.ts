@@ -32,6 +32,7 @@ import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
 import { SocketPool } from './guest-pool.ts';
 import { TimeRefresher } from './time-refresher.ts';
+import { UnacknowledgedOutputMonitor } from './unacknowledged-output.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
@@ -72,11 +73,14 @@ export class RespServer {
   readonly #logger: Logger;
   readonly #shared: SharedResources;
   readonly #stallTimer: NodeJS.Timeout;
+  readonly #outputMonitor: UnacknowledgedOutputMonitor | undefined;
   #nextClientId = 1;
 
   /** Starts a server. Rejects with RSL_LISTEN_FAILED if it cannot listen on the address. */
   static async listen(options: RespServerOptions): Promise<RespServer> {
-    const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
+    const { keepAliveMs } = options.limits;
+    const keepAlive = { keepAlive: keepAliveMs > 0, keepAliveInitialDelay: keepAliveMs };
+    const server = createServer({ allowHalfOpen: true, noDelay: true, ...keepAlive });
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => {
         reject(listenError(formatAddress(options.listen), error));
@@ -137,7 +141,16 @@ export class RespServer {
     replica.on('configuration', this.#onConfiguration);
     this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / stalledChecksMax);
     this.#stallTimer.unref();
+    if (limits.keepAliveMs > 0) this.#outputMonitor = this.#monitorOutput(limits.keepAliveMs);
     warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
+  }
+
+  #monitorOutput(timeoutMs: number): UnacknowledgedOutputMonitor {
+    return new UnacknowledgedOutputMonitor({
+      sockets: () => this.#connections.keys(),
+      timeoutMs,
+      onTimeout: (socket) => socket.destroy(new Error('the client acknowledges no output')),
+    });
   }
 
   #createOverLimitPool(socketsMax: number, timeoutMs: number): SocketPool {
@@ -171,6 +184,7 @@ export class RespServer {
   /** Stops listening, answers pending commands, and closes every connection within `withinMs`. */
   async close(withinMs: number): Promise<void> {
     clearInterval(this.#stallTimer);
+    this.#outputMonitor?.close();
     this.#context.replica.off('configuration', this.#onConfiguration);
     this.#tls?.close();
     const closed = new Promise<void>((resolve) => {

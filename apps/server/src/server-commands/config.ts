@@ -88,6 +88,7 @@ function settingsOf({ address, limits, machine }: ServerContext): Readonly<Recor
     port: address.slice(colon + 1),
     'proto-max-bulk-len': String(limits.commandBytesMax),
     save: '',
+    'tcp-keepalive': String(limits.keepAliveMs / 1_000),
     timeout: '0',
   };
 }

@@ -40,6 +40,10 @@ const flushBytes = 64 * 1024;
 const bulkRecordBytesMax = 4 * 1024;
 /** How long a graceful close may take to send the remaining data. */
 export const lingerMs = 250;
+/** The number of a *keepalive*, a pong that answers no ping. Pings are numbered from 1. */
+const keepaliveNumber = 0;
+/** How long a write may take while reading is paused: a minute, plus 16 s per MiB. */
+const pausedWriteMsMax = (bytes: number): number => 60_000 + bytes / 64;
 
 /** Buffers incoming bytes until the peer's hello (its handshake message) is complete. */
 export interface HelloReader<Hello> {
@@ -99,6 +103,8 @@ export class Connection<Hello = Handshake> {
   /** True if data has arrived since the previous tick, and its last frame is still incomplete. */
   #isMidFrame = false;
   #wroteAtMs: number;
+  /** The latest phase that `hasDialStalled` has seen, and when it began. */
+  #dialStep: { readonly phase: DialPhase; readonly sinceMs: number };
   /** The ping and the pong to send with the next write. A pong repeats the number of its ping. */
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
@@ -117,6 +123,7 @@ export class Connection<Hello = Handshake> {
     this.remote = remote;
     this.remoteAddress = socket.remoteAddress;
     this.openedAtMs = this.#wroteAtMs = context.time.nowMs;
+    this.#dialStep = { phase: this.dialPhase, sinceMs: this.openedAtMs };
     this.#limits = protocol.limits;
     this.#helloReader = protocol.createReader();
     this.#context = context;
@@ -181,7 +188,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed) return;
     if (type === 'mark') return this.#pacer?.onMark(offset);
     const answersOurMark = this.#pacer?.onReached(offset);
-    if (answersOurMark) this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (answersOurMark) this.recordActivity();
   }
 
   /**
@@ -221,6 +228,16 @@ export class Connection<Hello = Handshake> {
   get dialPhase(): DialPhase {
     // A dialer sends its handshake once it is connected.
     return this.#hasSentHandshake ? 'connected' : (this.#socket.dialPhase ?? 'connecting');
+  }
+
+  /**
+   * True once the dial has spent `timeoutMs` in one phase. Each phase takes about one round trip,
+   * so a distant peer gets more time in total than a dead one. Call on every tick.
+   */
+  hasDialStalled(timeoutMs: number): boolean {
+    const [phase, { nowMs }] = [this.dialPhase, this.#context.time];
+    if (phase !== this.#dialStep.phase) this.#dialStep = { phase, sinceMs: nowMs };
+    return nowMs - this.#dialStep.sinceMs >= timeoutMs;
   }
 
   get security(): SocketSecurity | undefined {
@@ -278,10 +295,18 @@ export class Connection<Hello = Handshake> {
    * frame can delay the traffic of both lanes. Call this before `tick` on either connection.
    */
   shareActivityOf(other: Connection<Hello>): void {
-    if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (other.#isMidFrame) this.recordActivity();
   }
 
-  /** Stops reading, and stops timing out the peer. Bytes already read are still delivered. */
+  /** Restarts the time after which a silent peer counts as dead. */
+  recordActivity(): void {
+    this.#liveness.recordActivity(this.#context.time.nowMs);
+  }
+
+  /**
+   * Stops reading. Bytes already read are still delivered. Until `resume`, the peer counts as dead
+   * only if a write to it does not finish.
+   */
   pause(): void {
     if (this.#closed) return;
     this.#paused = true;
@@ -291,7 +316,7 @@ export class Connection<Hello = Handshake> {
   resume(): void {
     if (this.#closed || !this.#paused) return;
     this.#paused = false;
-    this.#liveness.recordActivity(this.#context.time.nowMs);
+    this.recordActivity();
     this.#socket.resume();
   }
 
@@ -315,19 +340,22 @@ export class Connection<Hello = Handshake> {
     if (hasWriteProgress) this.#liveness.recordActivity(nowMs);
     this.#ticksSinceWrite += 1;
     this.#unsentBytes = unsentBytes;
-    if (this.#paused) {
-      // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
-      if (this.#liveness.isPingDue(nowMs)) this.#sendKeepalive(nowMs);
-      return;
-    }
-    // Send an unsolicited pong while a frame is arriving. The peer's pings may be stuck behind that
-    // frame, and without a pong the peer could conclude that we are dead.
-    if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
-      this.#sendKeepalive(nowMs);
     this.#isMidFrame = false;
-    const status = this.#liveness.check(nowMs);
+    const status = this.#paused ? this.#checkPausedWrite(nowMs) : this.#liveness.check(nowMs);
     if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
     else if (status !== 'alive') this.#abort(status.dead, new Error(status.dead));
+    // Write something in every ping interval, without waiting for a ping. The peer's pings may be
+    // unread, stuck behind a large frame, or on a path whose round trip exceeds the peer's timeout.
+    else if (nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
+      this.#sendPong(this.#pendingPong ?? keepaliveNumber);
+  }
+
+  /** Reading may be paused until our output drains, which it never does if the peer is gone. */
+  #checkPausedWrite(nowMs: number): 'alive' | { readonly dead: string } {
+    const waitedMs = nowMs - this.#wroteAtMs;
+    if (this.#writing === undefined || waitedMs < pausedWriteMsMax(this.#writing.bytes))
+      return 'alive';
+    return { dead: `a write did not finish within ${Math.round(waitedMs)} ms` };
   }
 
   /** Closes immediately and discards queued data. The owner is not notified. */
@@ -363,7 +391,7 @@ export class Connection<Hello = Handshake> {
   receive(bytes: Uint8Array): void {
     if (this.#closed) return;
     this.#context.counters.bytesIn += bytes.length;
-    this.#liveness.recordActivity(this.#context.time.nowMs);
+    this.recordActivity();
     try {
       if (this.#splitter !== undefined) this.#receiveFrames(this.#splitter, bytes);
       else this.#receiveHandshake(bytes);
@@ -444,11 +472,6 @@ export class Connection<Hello = Handshake> {
     this.#scheduleFlush();
   }
 
-  /** Sends the pending pong if there is one, or else a pong that answers no ping. */
-  #sendKeepalive(nowMs: number): void {
-    this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
-  }
-
   #scheduleWrite(): void {
     const { nextWrite, waitingBytes } = this.#scheduler;
     const isLarge = nextWrite.bytes + waitingBytes >= flushBytes;
@@ -508,7 +531,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed || this.#writesFinished !== this.#writesStarted || this.#writing === undefined)
       return;
     // The kernel's buffer was full and has drained, so the peer must be reading.
-    if (this.#wasWriteBlocked) this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (this.#wasWriteBlocked) this.recordActivity();
     this.#completeWrite();
     this.#write();
     if (!this.#closed) this.#scheduler.emitDrains();

@@ -40,19 +40,8 @@ export class LivenessMonitor {
     }
     if (nowMs - this.#lastActivityMs >= deadAfterMs)
       return { dead: `silent for ${deadAfterMs} ms` };
-    return this.isPingDue(nowMs) ? 'ping' : 'alive';
-  }
-
-  isPingDue(nowMs: number): boolean {
-    return (
-      nowMs - Math.max(this.#lastActivityMs, this.#lastPingMs) >= this.#settings.pingIntervalMs
-    );
-  }
-
-  /** Returns the number for a *keepalive*, an unsolicited pong. Pings are numbered from 1. */
-  startKeepalive(nowMs: number): number {
-    this.#lastPingMs = nowMs;
-    return 0;
+    const quietMs = nowMs - Math.max(this.#lastActivityMs, this.#lastPingMs);
+    return quietMs >= this.#settings.pingIntervalMs ? 'ping' : 'alive';
   }
 
   /** Returns the number for the ping that the caller is about to send. */

@@ -26,7 +26,6 @@ import type { Link } from './link.ts';
 interface Attempt {
   readonly linkNumber: number;
   readonly connection: Connection;
-  readonly deadlineMs: number;
 }
 
 export interface DialerSubscriber {
@@ -121,12 +120,10 @@ export class Dialer implements ConnectionOwner {
   }
 
   tick(): void {
-    const attempt = this.#attempt;
-    if (attempt !== undefined && this.#nowMs >= attempt.deadlineMs) {
-      const { handshakeTimeoutMs } = this.#owner.linkDeps.context.settings;
-      const phase = attempt.connection.dialPhase;
-      this.#failAttempt(describeDialTimeout(phase, handshakeTimeoutMs).description);
-    }
+    const connection = this.#attempt?.connection;
+    const { handshakeTimeoutMs } = this.#owner.linkDeps.context.settings;
+    if (connection?.hasDialStalled(handshakeTimeoutMs) === true)
+      this.#failAttempt(describeDialTimeout(connection.dialPhase, handshakeTimeoutMs).description);
     this.#dialIfDue();
   }
 
@@ -189,13 +186,12 @@ export class Dialer implements ConnectionOwner {
   #dial(): void {
     const { context } = this.#owner.linkDeps;
     const linkNumber = context.nextLinkNumber();
-    const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
     const connection = dialLane(this.address, 'votes', linkNumber, this.#owner.linkDeps, this);
     invariant(
       () => this.#attempt === undefined,
       'peering-12: a dialer makes one attempt at a time',
     );
-    this.#attempt = { linkNumber, connection, deadlineMs };
+    this.#attempt = { linkNumber, connection };
     context.counters.increment('dials');
   }
 

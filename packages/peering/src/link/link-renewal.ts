@@ -53,7 +53,7 @@ export class LinkRenewal {
     for (const { link, processId } of this.#processes.values()) {
       if (link === undefined || !this.#remaining.delete(link)) continue;
       const channelCount = this.#countChannels(processId);
-      const deadlineMs = time.nowMs + settings.handshakeTimeoutMs;
+      const deadlineMs = time.nowMs + settings.handshakeTimeoutMs + 2 * link.setupMs;
       this.#current = { processId, remote: link.votesLane.remote, channelCount, deadlineMs };
       return link.abort('reconnecting with new TLS settings');
     }

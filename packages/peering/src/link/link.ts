@@ -10,7 +10,7 @@
  *
  * A channel is *admitted* if its peer is listed in the group's `setPeers` call. Otherwise the peer
  * is a *guest*. A link is admitted while it has an admitted channel. A link that is not admitted
- * closes after `handshakeTimeoutMs`, even if it carries traffic.
+ * closes `handshakeTimeoutMs` after it came up, even if it carries traffic.
  */
 import { isRslError, type ReplicaId, type RslError } from '@rsl/core';
 import { guestFrameBytesMax, type LocalIdentity } from '@rsl/core/protocol';
@@ -154,6 +154,11 @@ export class Link implements ConnectionOwner, ChannelLink {
     return channels.filter(({ isAdmitted, phase }) => isAdmitted && phase === 'up').length;
   }
 
+  /** How long it took to open both lanes, which is several round trips. */
+  get setupMs(): number {
+    return this.#upSinceMs === undefined ? 0 : this.#upSinceMs - this.votesLane.openedAtMs;
+  }
+
   uptimeMs(nowMs: number): number {
     return this.#upSinceMs === undefined ? 0 : nowMs - this.#upSinceMs;
   }
@@ -164,7 +169,9 @@ export class Link implements ConnectionOwner, ChannelLink {
       () => this.#bulk !== undefined && this.#upSinceMs === undefined,
       'peering-18: a link comes up only once, and with both lanes',
     );
-    this.#upSinceMs = this.#owner.context.time.nowMs;
+    this.#upSinceMs = this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
+    // The dialer sends nothing on the votes lane while it opens the bulk lane.
+    this.votesLane.recordActivity();
     this.#owner.onLinkUp(this);
   }
 
@@ -296,7 +303,11 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   tick(nowMs: number): void {
     const { settings, counters } = this.#owner.context;
-    if (!this.isAdmitted && nowMs - this.#unadmittedSinceMs >= settings.handshakeTimeoutMs) {
+    // With TLS, opening both lanes takes twice as many round trips. The peer that gets this extra
+    // time has presented a valid certificate.
+    const isOpeningTls = !this.isUp && this.votesLane.security?.isEncrypted === true;
+    const timeoutMs = (isOpeningTls ? 2 : 1) * settings.handshakeTimeoutMs;
+    if (!this.isAdmitted && nowMs - this.#unadmittedSinceMs >= timeoutMs) {
       counters.increment('linksTimedOut');
       this.abort(
         this.isUp ? 'no listed peer uses the link' : 'timed out waiting for the bulk lane',

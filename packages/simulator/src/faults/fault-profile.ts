@@ -69,6 +69,7 @@ export const faultKinds = {
   restore: 'the group is stopped, and a backup is restored into a new group',
   majorityLoss: 'a majority is lost for good, and a new group is recovered from a survivor',
   lateNetwork: 'a node starts before its network is up',
+  vanishedClient: "a client's host loses power, and none of its connections is closed",
 } as const;
 
 /** The name of a kind of fault. */
@@ -133,6 +134,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     'bandwidthDrop',
     'groupGrowth',
     'lateNetwork',
+    'vanishedClient',
     ...builtInMachineKinds,
   );
   const hasFrequentEvents = kinds.some(
