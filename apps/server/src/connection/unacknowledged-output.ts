@@ -76,7 +76,8 @@ export class UnacknowledgedOutputMonitor {
 
 /** Any acknowledgement resets the kernel's count, so a lower count starts a new silence. */
 function extendSilence(silence: Silence | undefined, count: number): Silence {
-  if (silence === undefined || count < silence.count) return { firstCount: count, count, checks: 0 };
+  if (silence === undefined || count < silence.count)
+    return { firstCount: count, count, checks: 0 };
   return { ...silence, count, checks: silence.checks + 1 };
 }
 
