@@ -73,6 +73,7 @@ export const faultKinds = {
   slowWrites: 'durable writes on one node, or on all, take up to 3 s for a long time',
   hungDisk: 'the writes of one or two nodes never complete',
   brokenLink: 'some links of a node lose all packets, or the full-size ones, for a long time',
+  vanishedClient: "a client's host loses power, and none of its connections is closed",
 } as const;
 
 /** The name of a kind of fault. */
@@ -141,6 +142,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     'bandwidthDrop',
     'groupGrowth',
     'lateNetwork',
+    'vanishedClient',
     ...builtInMachineKinds,
   );
   const hasFrequentEvents = kinds.some(
