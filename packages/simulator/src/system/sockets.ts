@@ -92,7 +92,9 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     const target = network.hosts.find((other) => other.ip === ip);
     if (target !== undefined && network.reaches(host, target) && network.reaches(target, host)) {
       const link = network.link(host, target);
-      const extraMs = link.slowUntilMs > world.nowMs ? link.extraLatencyMs : 0;
+      const extraMs = [link, network.link(target, host)]
+        .filter(({ slowUntilMs }) => slowUntilMs > world.nowMs)
+        .reduce((sum, { extraLatencyMs }) => sum + extraLatencyMs, 0);
       const address = `${ip}:${port}`;
       const establish = (): void =>
         this.#establish(network.servers.get(address), port, 'ECONNREFUSED', address);

@@ -64,7 +64,7 @@ class DelayedGroup extends ScriptFixture {
 
   /** Expects no campaign for a minute, half of it idle, and a verdict of health on every member. */
   async expectStableLeader(): Promise<void> {
-    await this.until('all members are healthy', () => this.#isHealthy);
+    await this.until('all members are healthy', () => this.#isHealthy, /* stepMs */ 250);
     const [leader, round] = [this.leader?.id, this.round];
     await this.keepWriting(observationMs / 2);
     expect(this.#isHealthy).toBe(true);

@@ -159,14 +159,14 @@ export class ScriptFixture {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async until(condition: string, done: () => unknown): Promise<void> {
+  async until(condition: string, done: () => unknown, stepMs = 5): Promise<void> {
     const endMs = this.world.nowMs + this.#timeoutMs;
     while (!done()) {
       if (this.world.nowMs > endMs) {
         const nodes = this.processes.map((process) => process.describe());
         throw new Error([`timed out waiting until ${condition}`, ...nodes].join('\n  '));
       }
-      await this.wait(5);
+      await this.wait(stepMs);
     }
   }
 
