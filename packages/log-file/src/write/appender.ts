@@ -260,7 +260,8 @@ export class Appender {
     const { segment, start } = this.#filling;
     const isSegmentFull = start + blockBytes > segment.size;
     const onEnded: IoCallback = (cause) => {
-      const error = cause && probeError(isSegmentFull ? this.#options.directory : segment.file, cause);
+      const error =
+        cause && probeError(isSegmentFull ? this.#options.directory : segment.file, cause);
       this.#isProbing = false;
       if (error?.code === 'RSL_STORAGE_FAILED') return this.fail(error);
       this.#probes.onWriteEnded(error);

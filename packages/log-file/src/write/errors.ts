@@ -34,7 +34,9 @@ export function probeError(file: string, cause: NodeJS.ErrnoException): RslError
   const isTemporary = isDiskFullCode(cause.code) || isDescriptorShortage(cause);
   if (!isTemporary) return fileOperationError(file, cause);
   const problem = `${file}: cannot overwrite a block (${cause.message})`;
-  return new RslError('RSL_STORAGE_FULL', `${problem}; free up disk space or descriptors`, { cause });
+  return new RslError('RSL_STORAGE_FULL', `${problem}; free up disk space or descriptors`, {
+    cause,
+  });
 }
 
 export function appendLimitError(
