@@ -137,8 +137,6 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
   }
 }
 
-const closeMsMax = 30_000;
-
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
@@ -153,7 +151,7 @@ async function assemble<C, R>(
   let applicationLayers: ApplicationLayers | undefined;
   const steps = [async () => applicationLayers?.close(), () => host.close()];
   const close = (failure: RslError | undefined): Promise<void> =>
-    closeResources(steps, { clock, logger, failure, waitMsMax: closeMsMax });
+    closeResources(steps, { clock, logger, failure, waitMsMax: resolved.timings.diskStallMsMax });
   try {
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application = new LocalApplication({
