@@ -83,7 +83,7 @@ export class DiskFaults {
     this.#writeMs.set(process, writeMs);
   }
 
-  /** No durable write that starts before `heal` ever completes. */
+  /** No access that starts before `heal` ever completes. */
   hang(process: SimProcess): void {
     this.#hung.add(process);
   }
@@ -99,7 +99,7 @@ export class DiskFaults {
 
   #latencyMs(process: SimProcess, mayRead: boolean): number {
     const { random, faultProfile, world, isFaultPhase } = this.#context;
-    if (!mayRead && this.#hung.has(process)) return hangMs;
+    if (this.#hung.has(process)) return hangMs;
     if (!isFaultPhase) return (mayRead ? undefined : this.#writeMs.get(process)) ?? 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
