@@ -290,6 +290,7 @@ test('HELLO 3 switches later replies to RESP3', async () => {
 
 test('answers the introspection commands that clients and benchmarks send', async () => {
   expect(await client.call('CONFIG', 'GET', 'save')).toEqual(['save', '']);
+  expect(await client.call('CONFIG', 'GET', 'tcp-keepalive')).toEqual(['tcp-keepalive', '60']);
   expect(await client.call('CONFIG', 'GET', 'append*')).toEqual([
     'appendfsync',
     'always',

@@ -25,13 +25,17 @@ export class ConnectTimeout {
    */
   onTimeout(): void {
     this.#timeoutCount += 1;
-    if (this.#timeoutCount > this.#addressCount / 2) this.timeoutMs = growthMax * this.#timeoutMsMin;
+    if (this.#timeoutCount > this.#addressCount / 2)
+      this.timeoutMs = growthMax * this.#timeoutMsMin;
   }
 
   /** Allows the next attempt twice the time that this one took. */
   onConnected(tookMs: number): void {
     const timeoutMsMin = this.#timeoutMsMin;
     this.#timeoutCount = 0;
-    this.timeoutMs = Math.min(growthMax * timeoutMsMin, Math.max(timeoutMsMin, Math.ceil(2 * tookMs)));
+    this.timeoutMs = Math.min(
+      growthMax * timeoutMsMin,
+      Math.max(timeoutMsMin, Math.ceil(2 * tookMs)),
+    );
   }
 }

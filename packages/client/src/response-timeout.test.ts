@@ -36,3 +36,13 @@ test('waits twice as long as the last response took', () => {
   timeout.onResponse();
   expect(wait(timeout)).toBe(3_000);
 });
+
+test('allows for a long round trip until a response shows that it has become short', () => {
+  const timeout = new ResponseTimeout(defaultClientTimings);
+  timeout.onConnected(1_500);
+  timeout.onResponse();
+  expect(wait(timeout)).toBe(6_000);
+  timeout.checkExpired(/* isAwaitingResponse */ false, 0);
+  timeout.onResponse();
+  expect(wait(timeout)).toBe(2_000);
+});

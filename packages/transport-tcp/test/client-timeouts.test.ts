@@ -127,6 +127,28 @@ test('a paused connection does not time out at either end', async () => {
   expect([client.events, serverEnd.events]).toEqual([['open'], ['delayed']]);
 });
 
+test('a paused connection closes if the client stops taking its output', async () => {
+  const clock = new ManualClock();
+  const server = await openTestListener({ clock });
+  const rawClient = await connectRawClient(server.address);
+  const [serverEnd] = server.connections;
+  rawClient.socket.pause();
+  serverEnd?.connection.pause();
+  const frame = [Buffer.alloc(4_000)];
+  /** Keeps the kernel's buffers full. */
+  const advanceWhileSending = async (seconds: number): Promise<void> => {
+    for (let i = 0; i < seconds && serverEnd?.isClosed === false; i++) {
+      for (let sent = 0; sent < 100; sent++) serverEnd.connection.send(frame);
+      await nextTurn();
+      for (let tick = 0; tick < 10; tick++) clock.advance(100);
+    }
+  };
+  await advanceWhileSending(59);
+  expect(serverEnd?.isClosed).toBe(false);
+  await advanceWhileSending(1_000);
+  expect(serverEnd?.error?.message).toMatch(/a write did not finish/);
+});
+
 test('a paused connection detects a reset by the client', async () => {
   const clock = new ManualClock();
   const server = await openTestListener({ clock, ...shortTimeouts });

@@ -16,7 +16,7 @@ const checksPerTimeout = 6;
  */
 const rowWithOutput = /^ *\d+: \S+ \S+ \w\w (?!0{8})\w{8}:\w{8} \S+ (\w{8}) +\d+ +(\d+) (\d+) /gm;
 
-/** A series of checks in which a socket's count of unanswered packets was positive and never fell. */
+/** Consecutive checks in which a socket had unanswered packets, and their count never fell. */
 interface Silence {
   readonly firstCount: number;
   readonly count: number;
@@ -76,7 +76,8 @@ export class UnacknowledgedOutputMonitor {
 
 /** Any acknowledgement resets the kernel's count, so a lower count starts a new silence. */
 function extendSilence(silence: Silence | undefined, count: number): Silence {
-  if (silence === undefined || count < silence.count) return { firstCount: count, count, checks: 0 };
+  if (silence === undefined || count < silence.count)
+    return { firstCount: count, count, checks: 0 };
   return { ...silence, count, checks: silence.checks + 1 };
 }
 

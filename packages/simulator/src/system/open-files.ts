@@ -159,7 +159,8 @@ export class OpenFiles {
       throw error;
     }
     makeDurable();
-    if (!process.isOnOtherThread) process.pause(process.blockedMs + this.#disk.hooks.latencyMs('durable-write'));
+    if (!process.isOnOtherThread)
+      process.pause(process.blockedMs + this.#disk.hooks.latencyMs('durable-write'));
   }
 
   /**

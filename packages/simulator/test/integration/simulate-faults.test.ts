@@ -52,6 +52,11 @@ test('commands that throw or cannot be decoded leave the group running', async (
   await simulateUntil({ throwingCommand: 3 }, [goal], { clients: 4 });
 });
 
+test('nodes close the connections of clients that vanish', async () => {
+  const goal = ({ faults }: SimulationReport): boolean => (faults['vanishedClient'] ?? 0) >= 2;
+  await simulateUntil({ vanishedClient: 3 }, [goal], { durationMs: 12_000 });
+});
+
 test('transfers keep leases and commands safe', async () => {
   const lease = { durationMs: 350, drift: 0.001 };
   await simulateUntil(
