@@ -31,7 +31,7 @@ export interface MembersEdit {
 /** Options for one call of `change`. */
 export interface ChangeCallOptions {
   /**
-   * Skips the wait for new members to catch up, and the check that a quorum is up. This is risky:
+   * Skips the wait for new members to catch up, and the check that a quorum can vote. It is risky:
    * the group decides nothing until enough new members have caught up, which may never happen.
    */
   readonly force?: boolean;
@@ -46,6 +46,8 @@ export interface LaggingMember {
   readonly id: ReplicaId;
   /** How many decided slots the member lacks. Undefined if it has not reported to the leader. */
   readonly behindSlots: number | undefined;
+  /** Why the member could not vote although it is up, such as "has a full log". */
+  readonly problem?: string;
 }
 
 /** The result of a change that took effect. */

@@ -33,7 +33,6 @@ import type {
 } from './messages.ts';
 
 export interface RetireOptions {
-  readonly lingerMs: number;
   readonly onRetired: () => void;
 }
 
@@ -188,13 +187,13 @@ export class ChangeService implements ApplicationLayer {
   }
 
   /** Gives a removed replica `lingerMs` to complete its pending commands, and then stops it. */
-  #retire({ membership }: ChangeNotification & { kind: 'retired' }): void {
+  #retire({ lingerMs, membership }: ChangeNotification & { kind: 'retired' }): void {
     const { clock, logger } = this.#context;
     const ids = membership.members.map(({ id }) => id);
     const error = new RetiredError(membership.number, ids);
     logger.info({ members: ids }, 'replica was removed from its group; shutting down soon');
     this.#retireOptions.onRetired();
-    const deadlineMs = clock.nowMs() + this.#retireOptions.lingerMs;
+    const deadlineMs = clock.nowMs() + lingerMs;
     this.#stopLingerTimer ??= clock.everyMs(pollIntervalMs, () => {
       if (clock.nowMs() < deadlineMs) return;
       this.#stopLingerTimer?.();
@@ -232,8 +231,10 @@ const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
   );
 
 function unfinishedError(lagging: readonly LaggingMember[]): RslError {
-  const describe = ({ behindSlots, id }: LaggingMember): string =>
-    behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
+  const describe = ({ behindSlots, id, problem }: LaggingMember): string => {
+    if (problem !== undefined) return `${id} ${problem}`;
+    return behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
+  };
   return new RslError(
     'RSL_CHANGE_UNFINISHED',
     lagging.length === 0

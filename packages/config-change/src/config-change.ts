@@ -93,7 +93,7 @@ export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
     onRetired = () => {},
     renewsLostStores = false,
   } = { ...internalOptions, ...options };
-  return new ConfigChangeLayer({ lingerMs, onRetired }, { lingerMs, renewsLostStores });
+  return new ConfigChangeLayer({ onRetired }, { lingerMs, renewsLostStores });
 }
 
 /** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */

@@ -115,7 +115,7 @@ export type ChangeNotification =
   /** This replica was removed and then added again. Any pending shutdown is canceled. */
   | { readonly kind: 'rejoined' }
   /** This replica was removed, and no member depends on its log any more. */
-  | { readonly kind: 'retired'; readonly membership: Membership };
+  | { readonly kind: 'retired'; readonly membership: Membership; readonly lingerMs: number };
 
 /** From `ChangeService` to the protocol: a `change` call. */
 export type ChangeSubmission = {

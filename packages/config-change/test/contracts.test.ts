@@ -103,10 +103,10 @@ test.runIf(CONTRACTS)(
 test.runIf(CONTRACTS)('change-1: a stop is created only when no member is lagging (R3)', () => {
   const target = applyEdit(first, { add: [memberAddressOf(4)] }, limits.membersMax);
   if (isRefusal(target)) throw new Error(target.reason);
-  const peers = new PeerTracker(timings);
-  const context = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0 };
+  const peers = new PeerTracker({ peerMs: 1_500 });
+  const context = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0, ...allCompatible };
   const change = new MembershipChange({ target, isForced: false });
   expect(() =>
-    change.createStopValue({ ...context, lagTracker: new LagTracker(), freeSlots: 1 }),
+    change.createStopValue({ ...context, lagTracker: new LagTracker({ lagMs: 500 }), freeSlots: 1 }),
   ).toThrow('change-1');
 });

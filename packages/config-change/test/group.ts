@@ -36,9 +36,11 @@ export const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id
 export class Group {
   readonly #options: GroupOptions;
   /** Return false to drop a frame. */
-  shouldDeliver: (from: number, to: number) => boolean = () => true;
+  shouldDeliver: (from: number, to: number, bytes: number) => boolean = () => true;
+  /** Half the round trip. */
+  delayMs = 0;
   readonly network = new MemoryNetwork({
-    deliveryDelays: (from, to) => (this.shouldDeliver(from, to) ? [0] : []),
+    deliveryDelays: (from, to, _, { length }) => (this.shouldDeliver(from, to, length) ? [this.delayMs] : []),
   });
   /** Overrides the address that a replica listens on. */
   readonly addresses = new Map<number, string>();

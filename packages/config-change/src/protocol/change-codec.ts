@@ -119,19 +119,24 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
   }
 }
 
-function writeLagging(lagging: readonly LaggingMember[], { fields }: FrameWriter): void {
+function writeLagging(lagging: readonly LaggingMember[], out: FrameWriter): void {
+  const { fields } = out;
   fields.u16(lagging.length);
-  for (const { behindSlots, id } of lagging) {
+  for (const { behindSlots, id, problem = '' } of lagging) {
     fields.u16(id);
     fields.u64(behindSlots ?? unknownLag);
+    writeText(problem, out);
   }
 }
 
-function readLagging({ fields }: Frame): LaggingMember[] {
+function readLagging(frame: Frame): LaggingMember[] {
+  const { fields } = frame;
   return fields.list(fields.u16(), () => {
     const id = fields.u16();
     const behindSlots = fields.u64();
-    return { id, behindSlots: behindSlots === unknownLag ? undefined : behindSlots };
+    const member = { id, behindSlots: behindSlots === unknownLag ? undefined : behindSlots };
+    const problem = readText(frame);
+    return problem === '' ? member : { ...member, problem };
   });
 }
 

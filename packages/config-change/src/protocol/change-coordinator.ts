@@ -3,7 +3,7 @@
  * members to catch up, and then proposes a *stop*: the log value that ends the configuration.
  */
 import type { Membership, ReplicaId, Slot } from '@rsl/core';
-import { memberOf, type ReplicaView, type Value } from '@rsl/core/protocol';
+import { type LayerContext, memberOf, type ReplicaView, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ActiveChange, ChangeMessage, ConfigMessage } from '../messages.ts';
 import { MembershipChange, type ChangeContext } from './membership-change.ts';
@@ -14,6 +14,7 @@ import {
   type Refusal,
   validateMembership,
 } from './change-rules.ts';
+import type { ChangeTimeouts } from './change-timeouts.ts';
 import { checkCompatibility, type CompatibilityContext } from './compatibility-rule.ts';
 import { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
@@ -31,20 +32,18 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   propose(value: Value, nowMs: number): void;
   /** Starts to transfer leadership to one of `among`. */
   transferLeadership(among: readonly ReplicaId[], nowMs: number): void;
-  readonly electionTimeoutMs: number;
+  readonly timeouts: ChangeTimeouts;
+  readonly unfitnessOf: LayerContext['unfitnessOf'];
 }
 
-/** Before refusing a change for lack of a quorum, wait for the peer timeout plus this margin. */
-const refusalMarginMs = 500;
 const progressIntervalMs = 250;
 
 export class ChangeCoordinator {
   readonly #context: ChangeCoordinatorContext;
-  readonly #lagTracker = new LagTracker();
+  readonly #lagTracker: LagTracker;
   readonly #refusals = new RefusalCache();
   #change: MembershipChange | undefined;
   #lagging: readonly LaggingMember[] = [];
-  #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
   /** When this leader began to hand over because a change removes or demotes it. */
@@ -54,6 +53,7 @@ export class ChangeCoordinator {
 
   constructor(context: ChangeCoordinatorContext) {
     this.#context = context;
+    this.#lagTracker = new LagTracker(context.timeouts);
   }
 
   get isIdle(): boolean {
@@ -79,7 +79,6 @@ export class ChangeCoordinator {
   onConfigurationStarted(): void {
     this.#change = undefined;
     this.#wasPipelineFull = false;
-    this.#leaderSinceMs = Infinity;
     this.#transferStartedAtMs = undefined;
   }
 
@@ -112,21 +111,20 @@ export class ChangeCoordinator {
   /** `isQuorumCaughtUp` is true if a quorum has every slot of the earlier configurations. */
   onTick(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
     if (view.role !== 'phase2') {
-      this.#leaderSinceMs = Infinity;
       this.#lastSeenDecided = 0;
       return this.#abandon();
     }
-    if (this.#leaderSinceMs === Infinity) this.#leaderSinceMs = nowMs;
     this.#lagTracker.record(view.dispatchedThrough, nowMs);
     const context = this.#changeContext(view, nowMs);
     if (this.#change === undefined) return this.#renewMemberWithNewStore(context);
-    if (this.#change.isExpired(nowMs)) return this.#abandon();
+    if (this.#change.isExpired(nowMs, this.#context.timeouts.requestMs)) return this.#abandon();
     this.#advance(this.#change, context, isQuorumCaughtUp);
   }
 
   /** Evaluates the change between ticks. `view` must have a free slot. */
   onFreeSlot(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
-    if (this.#change === undefined || this.#change.isExpired(nowMs)) return;
+    const { requestMs } = this.#context.timeouts;
+    if (this.#change === undefined || this.#change.isExpired(nowMs, requestMs)) return;
     this.#advance(this.#change, this.#changeContext(view, nowMs), isQuorumCaughtUp);
   }
 
@@ -136,13 +134,13 @@ export class ChangeCoordinator {
     if (this.refuseIfIncompatible(current, context.freeSlots, nowMs)) return;
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
-    // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
-    const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
+    if (refusal === undefined) change.lacksQuorumSinceMs = Infinity;
+    else change.lacksQuorumSinceMs = Math.min(change.lacksQuorumSinceMs, nowMs);
     // Never refuse while the leader cannot propose (`freeSlots` is 0). The stop may already be in
     // flight, and the change could still take effect.
     const canRefuse =
       context.freeSlots > 0 &&
-      nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;
+      nowMs - change.lacksQuorumSinceMs >= this.#context.timeouts.refusalMs;
     if (refusal !== undefined && canRefuse) return this.#refuse(change, refusal, nowMs);
     const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
     if (isReady && context.freeSlots > 0 && !this.#isAwaitingCapabilities(change, context)) {
@@ -172,7 +170,7 @@ export class ChangeCoordinator {
       this.#transferStartedAtMs = nowMs;
       this.#context.transferLeadership(remainingVoters, nowMs);
     }
-    return nowMs - this.#transferStartedAtMs < this.#context.electionTimeoutMs;
+    return nowMs - this.#transferStartedAtMs < this.#context.timeouts.voteMs;
   }
 
   /**
@@ -237,6 +235,13 @@ export class ChangeCoordinator {
   #changeContext(view: ReplicaView, nowMs: number): ChangeContext {
     const { membership: current, dispatchedThrough: decidedThrough, freeSlots } = view;
     const { peers, self } = this.#context;
-    return { self, current, decidedThrough, peers, lagTracker: this.#lagTracker, nowMs, freeSlots };
+    // Look at each replica's evidence at most once per evaluation.
+    const known = new Map<ReplicaId, ReturnType<ChangeContext['unfitnessOf']>>();
+    const unfitnessOf: ChangeContext['unfitnessOf'] = (id) => {
+      if (!known.has(id)) known.set(id, this.#context.unfitnessOf(id));
+      return known.get(id);
+    };
+    const lagTracker = this.#lagTracker;
+    return { self, current, decidedThrough, peers, lagTracker, unfitnessOf, nowMs, freeSlots };
   }
 }

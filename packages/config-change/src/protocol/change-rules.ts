@@ -33,7 +33,7 @@ export const changeRules = {
   'from-member': 'only a member can request a change, but a replica may request its own renewal',
   'one-at-a-time': 'only one change can be in progress at a time',
   'members-compatible': 'members must have the layers, limits and versions that the change needs',
-  'quorum-is-up': 'a quorum of the next configuration must be up and caught up, unless forced',
+  'quorum-is-up': 'a quorum of the next configuration must be able to vote, unless forced',
 } as const;
 
 /** The name of a rule, as reported in the `rule` field of an RSL_ILLEGAL_CHANGE error. */

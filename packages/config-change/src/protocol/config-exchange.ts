@@ -25,6 +25,7 @@ import type {
 } from '../messages.ts';
 import { placeholderStoreId, applyEdit, isRefusal, changesOnlyStoreIdOf } from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
+import type { ChangeTimeouts } from './change-timeouts.ts';
 import { PollTimer } from './poll-timer.ts';
 import { ConfigAnnouncer } from './config-announcer.ts';
 import { ExtraPeers } from './extra-peers.ts';
@@ -37,8 +38,7 @@ export interface ConfigExchangeContext {
   readonly membership: Membership;
   /** If true, a member that restarts with a new store ID automatically regains its vote. */
   readonly renewsLostStores: boolean;
-  /** How long a removed member keeps running once no member needs its log. */
-  readonly lingerMs: number;
+  readonly timeouts: ChangeTimeouts;
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
@@ -53,8 +53,6 @@ export interface ConfigExchangeContext {
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
-/** Replaces `changeStatusTtlMs` while there is no leader, so new replicas can keep catching up. */
-const leaderlessChangeTtlMs = 10 * statusIntervalMs;
 
 export class ConfigExchange {
   readonly #context: ConfigExchangeContext;
@@ -82,17 +80,17 @@ export class ConfigExchange {
   #isHandOverComplete = false;
 
   constructor(context: ConfigExchangeContext) {
-    const { layerContext, membership, outbox, renewsLostStores } = context;
-    const { capabilitiesOf, groupSettings, limits, self, store, timings } = layerContext;
+    const { layerContext, membership, outbox, renewsLostStores, timeouts } = context;
+    const { capabilitiesOf, groupSettings, limits, self, store, unfitnessOf } = layerContext;
     this.#context = context;
-    this.#peers = new PeerTracker(timings);
+    this.#peers = new PeerTracker(timeouts);
     this.#membership = membership;
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
     this.#pending = new PendingChanges((event) => outbox.sendToApplication(event));
     this.#extraPeers = new ExtraPeers({
       peers: this.#peers,
-      lingerMs: context.lingerMs,
+      timeouts,
       onChanged: (peers) => outbox.add({ kind: 'set-extra-peers', peers }),
     });
     this.#coordinator = new ChangeCoordinator({
@@ -107,7 +105,8 @@ export class ConfigExchange {
       propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
       transferLeadership: (among, nowMs) =>
         context.stepProtocol({ kind: 'transfer', to: undefined, among }, nowMs),
-      electionTimeoutMs: timings.electionTimeoutMsMin,
+      timeouts,
+      unfitnessOf,
     });
   }
 
@@ -288,7 +287,7 @@ export class ConfigExchange {
 
   onTick(nowMs: number): void {
     const view = this.#context.view();
-    const { self } = this.#context.layerContext;
+    const { self, unfitnessOf } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     // This replica counts as caught up only once its writes are durable. To wait for that, it sends
     // itself a `status`, which is delivered after those writes.
@@ -303,12 +302,15 @@ export class ConfigExchange {
     this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
     this.#admitJoiners(view, nowMs);
     const isDown = (id: ReplicaId): boolean =>
-      id !== self && !this.#peers.isConnectedOrUp(id, nowMs);
+      id !== self &&
+ (!this.#peers.isConnectedOrUp(id, nowMs) || unfitnessOf(id)?.kind === 'disk-stalled');
     this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
       this.#isRetired = true;
-      this.#context.outbox.sendToApplication({ kind: 'retired', membership: this.#membership });
+      const { outbox, timeouts } = this.#context;
+      const { lingerMs } = timeouts;
+      outbox.sendToApplication({ kind: 'retired', membership: this.#membership, lingerMs });
     }
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
@@ -420,7 +422,7 @@ export class ConfigExchange {
 
   #changeReportedByLeader(nowMs: number): ActiveChange | undefined {
     const last = this.#lastChangeStatus;
-    if (last === undefined || nowMs - last.atMs >= leaderlessChangeTtlMs) return undefined;
+    if (last === undefined || nowMs - last.atMs >= this.#context.timeouts.leaderlessMs) return undefined;
     if (nowMs - Math.max(last.atMs, this.#lastLeaderlessAtMs) >= changeStatusTtlMs) {
       this.#lastChangeStatus = undefined;
       return undefined;

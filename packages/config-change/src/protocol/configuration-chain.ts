@@ -33,6 +33,7 @@ import {
   type ConfigMessage,
 } from '../messages.ts';
 import { CarriedInputs } from './carried-inputs.ts';
+import { ChangeTimeouts } from './change-timeouts.ts';
 import { ConfigExchange } from './config-exchange.ts';
 import { EarlyMessageBuffer } from './early-message-buffer.ts';
 
@@ -43,7 +44,7 @@ export interface ConfigurationChainOptions {
   readonly layerContext: LayerContext;
   /** Whether to automatically re-add a member that lost its log, and so has a new store ID. */
   readonly renewsLostStores: boolean;
-  /** How long a removed member keeps running once no member needs its log. */
+  /** The least time for which a removed member keeps running once no member needs its log. */
   readonly lingerMs: number;
 }
 
@@ -59,6 +60,7 @@ const noSlot: Slot = 0;
 export class ConfigurationChain implements Protocol {
   readonly #options: ConfigurationChainOptions;
   readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
+  readonly #timeouts: ChangeTimeouts;
   readonly #earlyMessages = new EarlyMessageBuffer();
   /** The inputs to replay into the next configuration's protocol instance. */
   readonly #carriedInputs = new CarriedInputs();
@@ -77,13 +79,14 @@ export class ConfigurationChain implements Protocol {
     const { layerContext, createProtocol, membership, renewsLostStores, restored } = options;
     this.#options = options;
     this.#membership = membership;
+    this.#timeouts = new ChangeTimeouts(layerContext, options.lingerMs);
     this.#inner = createProtocol(membership, restored);
     this.#exchange = new ConfigExchange({
       layerContext,
       outbox: this.#outbox,
       membership,
       renewsLostStores,
-      lingerMs: options.lingerMs,
+      timeouts: this.#timeouts,
       view: () => this.#inner.view,
       stepProtocol: (input, nowMs) => this.#stepInner(input, nowMs),
       adoptConfiguration: (next, nowMs) => this.#startConfiguration(next, noSlot, nowMs),
@@ -173,10 +176,10 @@ export class ConfigurationChain implements Protocol {
 
   /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
-    const { self, timings } = this.#options.layerContext;
+    const { self } = this.#options.layerContext;
     const { cookie, nextLeader, members } = decodeStopValue(value);
     const { initialState, group, members: previous, number } = this.#membership;
-    const hasRecentLeader = nowMs - this.#lastHeartbeatMs < timings.electionTimeoutMsMin;
+    const hasRecentLeader = nowMs - this.#lastHeartbeatMs < this.#timeouts.electionMs;
     const next: Membership = {
       group,
       number: number + 1,

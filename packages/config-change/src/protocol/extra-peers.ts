@@ -9,12 +9,12 @@
 import type { Member, Membership, ReplicaId } from '@rsl/core';
 import { type ExtraPeer, memberOf } from '@rsl/core/protocol';
 import { placeholderStoreId } from './change-rules.ts';
+import type { ChangeTimeouts } from './change-timeouts.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
 export interface ExtraPeersContext {
   readonly peers: PeerTracker;
-  /** How long a removed member keeps running after the hand-over. */
-  readonly lingerMs: number;
+  readonly timeouts: Pick<ChangeTimeouts, 'lingerMs' | 'peerMs'>;
   onChanged(peers: readonly ExtraPeer[]): void;
 }
 
@@ -60,8 +60,8 @@ export class ExtraPeers {
   onTickAfterHandover(nowMs: number): void {
     this.#handedOverAtMs = Math.min(this.#handedOverAtMs, nowMs);
     if (this.#leaving.length === 0) return;
-    const { lingerMs, peers } = this.#context;
-    const isLingerOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
+    const { peers, timeouts } = this.#context;
+    const isLingerOver = nowMs - this.#handedOverAtMs >= timeouts.lingerMs + timeouts.peerMs;
     // A leaving member now needs access only to complete its pending commands. If it has
     // disconnected, assume that it has stopped and has none.
     const kept = this.#leaving.filter(({ id }) => !isLingerOver && peers.isConnected(id));

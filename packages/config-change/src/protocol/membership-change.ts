@@ -11,18 +11,12 @@
 import { requires } from '@rsl/contracts';
 import { Quorum, createStopValue } from '@rsl/core/internal';
 import type { Member, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
-import { memberOf, type Value } from '@rsl/core/protocol';
+import { type LayerContext, memberOf, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ChangeRequestId } from '../messages.ts';
 import { placeholderStoreId, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
-
-/**
- * A replica resends its request while it waits for the change. The leader abandons the change if no
- * request has arrived for this long.
- */
-const requestTtlMs = 2_000;
 
 export interface MembershipChangeOptions {
   readonly target: Membership;
@@ -38,6 +32,7 @@ export interface ChangeContext {
   readonly decidedThrough: Slot;
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
+  readonly unfitnessOf: LayerContext['unfitnessOf'];
   readonly nowMs: number;
   /** How many more slots the leader may propose in now. Zero while a stop is in flight. */
   readonly freeSlots: number;
@@ -48,7 +43,8 @@ export class MembershipChange {
   readonly isForced: boolean;
   readonly isAutomatic: boolean;
   readonly #requesters = new Map<ReplicaId, ChangeRequestId>();
-  firstRequestedMs = Infinity;
+  /** Since when `checkQuorum` has returned a refusal without interruption. */
+  lacksQuorumSinceMs = Infinity;
   #lastRequestedMs = 0;
 
   constructor({ isAutomatic = false, isForced, target }: MembershipChangeOptions) {
@@ -64,37 +60,41 @@ export class MembershipChange {
   addRequester(id: ReplicaId, requestId: ChangeRequestId, nowMs: number): void {
     this.#requesters.set(id, requestId);
     this.#lastRequestedMs = nowMs;
-    this.firstRequestedMs = Math.min(this.firstRequestedMs, nowMs);
   }
 
-  isExpired(nowMs: number): boolean {
+  isExpired(nowMs: number, requestTtlMs: number): boolean {
     return nowMs - this.#lastRequestedMs > requestTtlMs;
   }
 
-  /** Returns a refusal if so many current voters are down that the target would have no quorum. */
+  /** Returns a refusal if so many current voters cannot vote that the target has no quorum. */
   checkQuorum(context: ChangeContext): Refusal | undefined {
     if (this.isForced) return undefined;
     const { size, voters } = new Quorum(this.target);
-    const down = voters.filter((id) => this.#isVoterNow(id, context) && !this.#isUp(id, context));
-    if (voters.length - down.length >= size) return undefined;
-    const subject = `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} not up`;
-    const reason = `${subject}, so the next configuration would have no quorum`;
+    const problems = voters.flatMap((id) => {
+      if (!this.#isVoterNow(id, context)) return [];
+      const problem = this.#isUp(id, context) ? this.#problemOf(id, context) : 'is not up';
+      return problem === undefined ? [] : [`member ${id} ${problem}`];
+    });
+    if (voters.length - problems.length >= size) return undefined;
+    const reason = `${problems.join(' and ')}, so the next configuration would have no quorum`;
     return { rule: 'quorum-is-up', reason };
   }
 
   /** Returns the members that the change must wait for. */
   laggingMembers(context: ChangeContext): readonly LaggingMember[] {
-    const { decidedThrough, peers } = context;
-    // Existing voters may lag, as long as a quorum of the next configuration is caught up.
+    const { decidedThrough, peers, self } = context;
+    // Existing voters may lag, as long as a quorum of the next configuration could vote at once.
     const { size, voters } = new Quorum(this.target);
-    const behind = voters.filter((id) => !this.#isCaughtUp(id, context));
-    const blocking = this.isForced || voters.length - behind.length >= size ? [] : behind;
+    const behind = this.isForced ? [] : voters.filter((id) => !this.#couldVote(id, context));
+    const blocking = voters.length - behind.length >= size ? [] : behind;
     return this.target.members
       .filter((member) => !this.#isReady(member, context) || blocking.includes(member.id))
       .map(({ id }) => {
-        const availableThrough = peers.get(id)?.availableThrough;
+        const availableThrough = id === self ? decidedThrough : peers.get(id)?.availableThrough;
         if (availableThrough === undefined) return { id, behindSlots: undefined };
-        return { id, behindSlots: Math.max(0, decidedThrough - availableThrough) };
+        const member = { id, behindSlots: Math.max(0, decidedThrough - availableThrough) };
+        const problem = this.#isUp(id, context) ? this.#problemOf(id, context) : undefined;
+        return problem === undefined ? member : { ...member, problem };
       });
   }
 
@@ -119,7 +119,7 @@ export class MembershipChange {
 
   /**
    * True if the change need not wait for `member`. The member's store ID must be known. A new voter
-   * must also have caught up, unless the change is forced.
+   * must also have caught up and be able to vote, unless the change is forced.
    */
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
@@ -127,7 +127,32 @@ export class MembershipChange {
     if (!isStoreKnown) return false;
     if (this.#isVoterNow(id, context)) return true;
     if (role === 'observer' || this.isForced) return true;
-    return this.#isCaughtUp(id, context);
+    return this.#couldVote(id, context);
+  }
+
+  #couldVote(id: ReplicaId, context: ChangeContext): boolean {
+    return this.#isCaughtUp(id, context) && this.#problemOf(id, context) === undefined;
+  }
+
+  /** Says why a replica that is up does not count as a voter of the target. */
+  #problemOf(id: ReplicaId, context: ChangeContext): string | undefined {
+    const unfitness = context.unfitnessOf(id);
+    const isExcused =
+      unfitness?.kind === 'log-full' && this.#isVoterNow(id, context) && this.#mayRelieveFullLogs(context);
+    return isExcused ? undefined : unfitness?.problem;
+  }
+
+  /**
+   * True if full logs already leave the group without a quorum, and the target is no further from
+   * one. Replacing the members one at a time is a way out, and a full log has room for a stop.
+   */
+  #mayRelieveFullLogs(context: ChangeContext): boolean {
+    const shortfallOf = (membership: Membership): number => {
+      const { size, voters } = new Quorum(membership);
+      return size - voters.filter((id) => context.unfitnessOf(id)?.kind !== 'log-full').length;
+    };
+    const shortfall = shortfallOf(context.current);
+    return shortfall > 0 && shortfallOf(this.target) <= shortfall;
   }
 
   /** True if the replica is up. If the target lists a store ID for a peer, the ID must match. */

@@ -1,6 +1,7 @@
 /** Tracks each peer's liveness, progress and store ID (which changes if the peer loses its log). */
-import type { Membership, ReplicaId, Slot, StoreId, Timings } from '@rsl/core';
+import type { Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
 import type { PeerStatus } from '../messages.ts';
+import type { ChangeTimeouts } from './change-timeouts.ts';
 
 export interface PeerState {
   /** Undefined until the peer reports its status. */
@@ -17,7 +18,6 @@ export interface PeerState {
 
 /** The most peers to track, including non-members. The least recently seen is evicted first. */
 const peersMax = 256;
-const peerTimeoutMsMin = 1_500;
 /** The shortest time between two replies to a peer that is in another configuration. */
 const mismatchReplyIntervalMs = 100;
 
@@ -25,15 +25,10 @@ export class PeerTracker {
   readonly #peers = new Map<ReplicaId, PeerState>();
   readonly #connected = new Set<ReplicaId>();
   readonly #nonMembers = new Set<ReplicaId>();
-  readonly #timings: Pick<Timings, 'electionTimeoutMsMin'>;
+  readonly #timeouts: Pick<ChangeTimeouts, 'peerMs'>;
 
-  constructor(timings: Pick<Timings, 'electionTimeoutMsMin'>) {
-    this.#timings = timings;
-  }
-
-  /** How long a peer may be silent before it is considered down. */
-  get peerTimeoutMs(): number {
-    return Math.max(peerTimeoutMsMin, this.#timings.electionTimeoutMsMin);
+  constructor(timeouts: Pick<ChangeTimeouts, 'peerMs'>) {
+    this.#timeouts = timeouts;
   }
 
   recordContact(id: ReplicaId, nowMs: number): PeerState {
@@ -105,7 +100,7 @@ export class PeerTracker {
   isUp(id: ReplicaId, nowMs: number, store?: StoreId): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined || (store !== undefined && peer.store !== store)) return false;
-    return nowMs - peer.lastContactMs < this.peerTimeoutMs;
+    return nowMs - peer.lastContactMs < this.#timeouts.peerMs;
   }
 
   /** Peers that follow the group's log without being members, such as replicas that are joining. */

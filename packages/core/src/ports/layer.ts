@@ -67,10 +67,11 @@ export interface LayerContext {
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
-   * Says why there is no recent evidence that a member or a joining replica could vote, as in
-   * `MemberHealth.problem`. Returns undefined if there is. Not being a voter yet is no reason.
+   * Says why there is no recent evidence that a member or a joining replica could vote. Returns
+   * undefined if there is. Lagging, and not being a voter yet, are no reasons. If evidence is
+   * missing, the call asks the peers for it, so call this on ticks and only while it matters.
    */
-  readonly unfitnessOf: (id: ReplicaId) => string | undefined;
+  readonly unfitnessOf: (id: ReplicaId) => Unfitness | undefined;
   /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**
@@ -80,6 +81,14 @@ export interface LayerContext {
   readonly groupSettings: () => GroupSettings;
   /** Returns the size and the free space of the log, as of the last tick. */
   readonly logUsage: () => LogUsage;
+}
+
+/** Why a replica does not count as able to vote. */
+export interface Unfitness {
+  /** `log-full` means that nothing else is wrong. `unproven` may only be a delay. */
+  readonly kind: 'disk-stalled' | 'log-full' | 'unproven';
+  /** Completes a sentence that starts with "Member 3", like `MemberHealth.problem`. */
+  readonly problem: string;
 }
 
 /** The size and the free space of a log. */

@@ -51,10 +51,10 @@ test('25 nodes agree, and continue after the leader and 11 others have stopped',
     const next = survivors.find((node) => node.status().state === 'leader');
     const failing = next
       ?.status()
-      .members.filter(({ health }) => (health?.connectionFailures ?? 0) >= 2);
+      .members.filter(({ progress }) => (progress?.connectionFailures ?? 0) >= 2);
     expect(failing?.map(({ id }) => id)).toEqual(stopped.toSorted((a, b) => a - b));
-    for (const { health } of failing ?? [])
-      expect(health?.lastFailureAgeMs).toBeGreaterThanOrEqual(0);
+    for (const { progress } of failing ?? [])
+      expect(progress?.lastFailureAgeMs).toBeGreaterThanOrEqual(0);
     for (const node of survivors) expect(node.status().leaderCookie).toBe(`node ${next?.id}`);
   }, waiting);
 });

@@ -16,6 +16,7 @@ export const createLayerContext = (
   randomInt,
   links: () => zeroDelayLinks,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
+  unfitnessOf: () => undefined,
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });

@@ -11,6 +11,7 @@ import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/li
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Unfitness } from '../../ports/layer.ts';
 import type { PeerTable } from '../admission/peer-table.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
@@ -18,7 +19,7 @@ import type { MemberMonitor } from '../members/member-monitor.ts';
 import type { MembershipTracker } from '../membership-tracker.ts';
 import type { Quiescence } from '../quiescence.ts';
 import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
-import { judgeHealth, type MemberFacts } from './verdict.ts';
+import { exchangePackets, judgeHealth, type MemberFacts } from './verdict.ts';
 import type { WriteMonitor } from './write-monitor.ts';
 
 /** The shortest time after which a write, a vote or a status reply is overdue. */
@@ -76,6 +77,7 @@ export class HealthMonitor {
   #newerMark = this.#olderMark;
   #markedAtMs = -Infinity;
   #probedAtMs = -Infinity;
+  #askedAtMs = -Infinity;
   #hasDiskAlarm = false;
 
   constructor(deps: HealthMonitorDeps) {
@@ -102,20 +104,48 @@ export class HealthMonitor {
     return result;
   }
 
-  /** Says why a member or a joining replica is not fit to vote, apart from not being a voter. */
-  unfitnessOf(id: ReplicaId): string | undefined {
+  /** See `LayerContext.unfitnessOf`. */
+  unfitnessOf(id: ReplicaId): Unfitness | undefined {
+    const { clock, memberMonitor, timings } = this.#deps;
+    const unfitness = this.#findUnfitness(id);
+    const nowMs = clock.nowMs();
+    if (unfitness?.kind === 'unproven' && nowMs - this.#askedAtMs >= timings.heartbeatMs) {
+      this.#askedAtMs = nowMs;
+      this.renewOwnEvidence();
+      memberMonitor.requestEvidence();
+    }
+    return unfitness;
+  }
+
+  #findUnfitness(id: ReplicaId): Unfitness | undefined {
+    const { peers, tracker } = this.#deps;
+    const { members, number } = tracker.membership;
+    const evidence = this.#reportOf(id, undefined)?.evidence;
+    // Evidence about the disk and the links outlasts a configuration, but the role does not.
+    const member = members.find((other) => other.id === id && peers.statusOf(other).connected);
+    const role = member !== undefined && evidence?.configuration === number ? member.role : 'observer';
+    const facts = this.#factsOf({ id, role }, undefined);
+    const kind = evidence?.obstacle;
+    if (kind === 'disk-stalled') return { kind, problem: obstacleTexts[kind] };
+    const problem = (kind === 'log-full' ? undefined : facts.obstacle) ?? this.#linkProblemOf(facts);
+    if (problem !== undefined) return { kind: 'unproven', problem };
+    return kind === 'log-full' ? { kind, problem: obstacleTexts[kind] } : undefined;
+  }
+
+  /** Blames a broken link on the peer, unless only this replica is cut off from the members. */
+  #linkProblemOf(facts: MemberFacts): string | undefined {
     const { self, tracker } = this.#deps;
-    const member = tracker.membership.members.find((other) => other.id === id);
-    const facts = this.#factsOf({ id, role: 'observer' }, undefined);
-    if (facts.obstacle !== undefined) return facts.obstacle;
-    const judged = member?.role === 'voter' && this.health.members.find((m) => m.id === id);
-    const isLinked =
-      id === self ||
-      (facts.reaches.includes(self) &&
-        this.#factsOf({ id: self, role: 'observer' }, undefined).reaches.includes(id));
-    if (!isLinked) return `does not exchange full-size packets with member ${self}`;
-    const isSameStore = member !== undefined && this.#deps.peers.statusOf(member).connected;
-    return judged && isSameStore && !judged.isVoting ? judged.problem : undefined;
+    const own = this.#factsOf({ id: self, role: 'observer' }, undefined);
+    if (exchangePackets(facts, own)) return undefined;
+    const others = tracker.membership.members
+      .filter(({ id }) => id !== self)
+      .map((member) => this.#factsOf(member, undefined));
+    const reachesOthers = (a: MemberFacts): boolean => others.some((b) => exchangePackets(a, b));
+    const isCutOff = !reachesOthers(own) && others.some(reachesOthers);
+    if (facts.id === self)
+      return isCutOff ? 'does not exchange full-size packets with any member' : undefined;
+    if (isCutOff && reachesOthers(facts)) return undefined;
+    return `does not exchange full-size packets with member ${self}`;
   }
 
   /** What this replica tells its peers about itself. */

@@ -25,11 +25,14 @@ export interface GroupFacts {
 /** Says why `a` cannot work with `b`, if it cannot. */
 function linkProblemOf(a: MemberFacts, b: MemberFacts): string | undefined {
   if (a === b) return undefined;
-  if (!a.reaches.includes(b.id) || !b.reaches.includes(a.id))
-    return `does not exchange full-size packets with member ${b.id}`;
+  if (!exchangePackets(a, b)) return `does not exchange full-size packets with member ${b.id}`;
   if (a.withholdsVotesFrom.includes(b.id)) return `withholds its votes from member ${b.id}`;
   return undefined;
 }
+
+/** True if each of the two has delivered a full-size packet to the other. */
+export const exchangePackets = (a: MemberFacts, b: MemberFacts): boolean =>
+  a.reaches.includes(b.id) && b.reaches.includes(a.id);
 
 const areLinked = (a: MemberFacts, b: MemberFacts): boolean =>
   linkProblemOf(a, b) === undefined && linkProblemOf(b, a) === undefined;

@@ -1,0 +1,85 @@
+/** Tests a node's layers with round trips of 2 s and durable writes of 3 s, in simulated time. */
+import { configChange } from '@rsl/config-change';
+import { silentLogger, startReplica } from '@rsl/core';
+import { snapshots } from '@rsl/snapshot';
+import {
+  DigestMachine,
+  MemoryDisk,
+  memoryLog,
+  MemoryNetwork,
+  MemorySnapshotDisk,
+  memorySnapshots,
+  memoryTransport,
+  SeededRandom,
+  SimulatedClock,
+} from '@rsl/testing';
+import { afterAll, assert, expect, test } from 'vitest';
+
+const clock = new SimulatedClock();
+const random = new SeededRandom(1);
+const network = new MemoryNetwork({ deliveryDelays: () => [1_000] });
+afterAll(() => clock.cancelTimers());
+
+const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
+const until = (label: string, condition: () => boolean) => clock.until(label, condition, 120_000);
+
+async function start(id: number) {
+  const disk = new MemoryDisk();
+  const machine = new DigestMachine();
+  const saves = snapshots({ store: memorySnapshots(new MemorySnapshotDisk()), retainSlots: 0 });
+  const members = configChange();
+  const replica = await startReplica({
+    group: 'slow',
+    self: id,
+    stateMachine: machine,
+    clock,
+    random,
+    log: memoryLog({ disk, scheduleWrite: (run) => void clock.schedule(3_000, run) }),
+    transport: memoryTransport(network, `memory:${id}`),
+    peers: [1, 2, 3].map(memberAt),
+    logger: silentLogger,
+    layers: [saves, members],
+  });
+  replica.on('error', () => {}); // A removed member stops with RSL_RETIRED.
+  return { disk, machine, members, replica, saves };
+}
+
+test('a slow group is created, adds a member from a snapshot, and removes its leader', async () => {
+  const L = (s: string) => console.log(s, clock.nowMs());
+  const nodes = await Promise.all([1, 2, 3].map(start));
+  const [first] = nodes;
+  assert(first !== undefined);
+  await first.replica.bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 60_000 });
+  L('boot');
+  const findLeader = () => nodes.find(({ replica }) => replica.status().state === 'leader');
+  await until('a leader', () => findLeader() !== undefined);
+  L('leader');
+  const propose = () => first.replica.propose(Uint8Array.of(1), { timeoutMs: 60_000 });
+  for (let i = 0; i < 2; i += 1) {
+    await propose();
+    await Promise.all(nodes.map(({ saves }) => saves.saveNow()));
+  }
+  L('saved');
+  await until('truncated logs', () => nodes.every(({ disk }) => disk.firstSlot > 1));
+
+  // Keep deciding slots, so that no member is ever completely caught up.
+  const stopLoad = clock.everyMs(500, () => void propose().catch(() => {}));
+  L('trunc');
+  nodes.push(await start(4));
+  expect(await first.members.change({ add: [memberAt(4)] })).toMatchObject({ waitingFor: [] });
+  L('added');
+  await until('a leader', () => findLeader() !== undefined);
+  const leader = findLeader();
+  const [caller, ...others] = nodes.filter((node) => node !== leader);
+  assert(leader !== undefined && caller !== undefined);
+  L('leader');
+  const removal = await caller.members.change({ remove: [leader.replica.id] });
+  L('removed');
+  expect(removal).toMatchObject({ waitingFor: [], membership: { number: 3 } });
+  stopLoad();
+  await until('the old leader stops', () => leader.replica.ended.aborted);
+  expect(leader.replica.ended.reason).toMatchObject({ code: 'RSL_RETIRED' });
+  await caller.replica.propose(Uint8Array.of(2), { timeoutMs: 60_000 });
+  await until('equal states', () => others.every(({ machine }) => machine.digest === caller.machine.digest));
+  L('end');
+});
