@@ -1,4 +1,5 @@
 /** Tests that a change counts only the voters for which there is evidence that they can vote. */
+import { defaultLimits } from '@rsl/core';
 import { MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { clock, Group, type GroupOptions, memberAt } from './group.ts';
@@ -29,11 +30,12 @@ async function createGroup(options?: GroupOptions): Promise<[number, number, num
   await group.bootstrap([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   await group.proposeCommands(leader, 3);
+  await wait(600); // Until the members have exchanged checksums, their status replies are large.
   return [leader, (leader % 3) + 1, ((leader + 1) % 3) + 1];
 }
 
 const hangDisk = (id: number): void => void hungWrites.set(id, []);
-const fillLog = (id: number): void => void (diskOf(id).bytesFree = 1_000);
+const fillLog = (id: number): void => void (diskOf(id).bytesFree = defaultLimits.logReserveBytes - 1);
 function loseLargePackets(id: number): void {
   group.shouldDeliver = (from, to, bytes) => bytes < 1_000 || (from !== id && to !== id);
 }

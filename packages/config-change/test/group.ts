@@ -37,10 +37,8 @@ export class Group {
   readonly #options: GroupOptions;
   /** Return false to drop a frame. */
   shouldDeliver: (from: number, to: number, bytes: number) => boolean = () => true;
-  /** Half the round trip. */
-  delayMs = 0;
   readonly network = new MemoryNetwork({
-    deliveryDelays: (from, to, _, { length }) => (this.shouldDeliver(from, to, length) ? [this.delayMs] : []),
+    deliveryDelays: (from, to, _, { length }) => (this.shouldDeliver(from, to, length) ? [0] : []),
   });
   /** Overrides the address that a replica listens on. */
   readonly addresses = new Map<number, string>();

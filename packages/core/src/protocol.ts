@@ -74,6 +74,7 @@ export type {
   ApplicationLayerContext,
   ApplicationLayer,
   ReplicatedState,
+  Unfitness,
 } from './ports/layer.ts';
 export type { VoteBounds, LogInfo, StoredValue, LogStore } from './ports/log-store.ts';
 export type {

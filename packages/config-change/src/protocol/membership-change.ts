@@ -144,7 +144,7 @@ export class MembershipChange {
 
   /**
    * True if full logs already leave the group without a quorum, and the target is no further from
-   * one. Replacing the members one at a time is a way out, and a full log has room for a stop.
+   * one. Replacing the members one at a time is a way out, and a full log has a reserve for votes.
    */
   #mayRelieveFullLogs(context: ChangeContext): boolean {
     const shortfallOf = (membership: Membership): number => {
@@ -155,10 +155,14 @@ export class MembershipChange {
     return shortfall > 0 && shortfallOf(this.target) <= shortfall;
   }
 
-  /** True if the replica is up. If the target lists a store ID for a peer, the ID must match. */
-  #isUp(id: ReplicaId, context: ChangeContext): boolean {
+  /**
+   * True if the replica is running, and has the store ID that the target lists for it, if any.
+   * Silence is no sign of failure, because an observer sends nothing while the group is idle.
+   */
+  #isUp(id: ReplicaId, { nowMs, peers, self }: ChangeContext): boolean {
     const store = this.#targetStore(id);
-    return id === context.self || context.peers.isUp(id, context.nowMs, store);
+    const hasStore = store === undefined || peers.get(id)?.store === store;
+    return id === self || (hasStore && peers.isConnectedOrUp(id, nowMs));
   }
 
   #isCaughtUp(id: ReplicaId, context: ChangeContext): boolean {

@@ -96,11 +96,10 @@ export class PeerTracker {
     return this.#peers.get(id);
   }
 
-  /** True if the peer was in contact recently and, if `store` is given, reported that store ID. */
-  isUp(id: ReplicaId, nowMs: number, store?: StoreId): boolean {
+  /** True if the peer was in contact recently. */
+  isUp(id: ReplicaId, nowMs: number): boolean {
     const peer = this.#peers.get(id);
-    if (peer === undefined || (store !== undefined && peer.store !== store)) return false;
-    return nowMs - peer.lastContactMs < this.#timeouts.peerMs;
+    return peer !== undefined && nowMs - peer.lastContactMs < this.#timeouts.peerMs;
   }
 
   /** Peers that follow the group's log without being members, such as replicas that are joining. */

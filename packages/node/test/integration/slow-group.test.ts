@@ -17,7 +17,7 @@ import { afterAll, assert, expect, test } from 'vitest';
 
 const clock = new SimulatedClock();
 const random = new SeededRandom(1);
-const network = new MemoryNetwork({ deliveryDelays: () => [1_000] });
+const network = new MemoryNetwork({ deliveryDelays: () => [1_000], schedule: (delayMs, run) => void clock.schedule(delayMs, run) });
 afterAll(() => clock.cancelTimers());
 
 const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
@@ -45,41 +45,32 @@ async function start(id: number) {
 }
 
 test('a slow group is created, adds a member from a snapshot, and removes its leader', async () => {
-  const L = (s: string) => console.log(s, clock.nowMs());
   const nodes = await Promise.all([1, 2, 3].map(start));
   const [first] = nodes;
   assert(first !== undefined);
   await first.replica.bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 60_000 });
-  L('boot');
   const findLeader = () => nodes.find(({ replica }) => replica.status().state === 'leader');
   await until('a leader', () => findLeader() !== undefined);
-  L('leader');
   const propose = () => first.replica.propose(Uint8Array.of(1), { timeoutMs: 60_000 });
   for (let i = 0; i < 2; i += 1) {
     await propose();
     await Promise.all(nodes.map(({ saves }) => saves.saveNow()));
   }
-  L('saved');
   await until('truncated logs', () => nodes.every(({ disk }) => disk.firstSlot > 1));
 
   // Keep deciding slots, so that no member is ever completely caught up.
   const stopLoad = clock.everyMs(500, () => void propose().catch(() => {}));
-  L('trunc');
   nodes.push(await start(4));
   expect(await first.members.change({ add: [memberAt(4)] })).toMatchObject({ waitingFor: [] });
-  L('added');
   await until('a leader', () => findLeader() !== undefined);
   const leader = findLeader();
   const [caller, ...others] = nodes.filter((node) => node !== leader);
   assert(leader !== undefined && caller !== undefined);
-  L('leader');
   const removal = await caller.members.change({ remove: [leader.replica.id] });
-  L('removed');
   expect(removal).toMatchObject({ waitingFor: [], membership: { number: 3 } });
   stopLoad();
   await until('the old leader stops', () => leader.replica.ended.aborted);
   expect(leader.replica.ended.reason).toMatchObject({ code: 'RSL_RETIRED' });
   await caller.replica.propose(Uint8Array.of(2), { timeoutMs: 60_000 });
   await until('equal states', () => others.every(({ machine }) => machine.digest === caller.machine.digest));
-  L('end');
 });
