@@ -63,6 +63,7 @@ describe.each([
     const layer = group.layer(leader);
     await group.start(4);
     await layer.change({ add: [{ ...memberAt(4), role: 'observer' }] });
+    await wait(600);
     harm(4);
     await wait(5_000);
     await expect(layer.change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toThrow(`4 ${problem}`);
