@@ -65,10 +65,15 @@ export class Election {
     this.#startTimer('leader', this.#options.timings.electionTimeoutMsMin, nowMs);
   }
 
-  /** Retries a rejected campaign after 10 to 50 ms, unless a new leader makes contact first. */
+  /**
+   * Retries a rejected campaign after 10 to 50 ms, unless a new leader makes contact first. A nack
+   * needs no write, so it overtakes the rival's 1a, which may wait for two. Allow for those writes,
+   * or two candidates with slow disks would keep outbidding each other.
+   */
   onNack(nowMs: number): void {
     this.#candidate = undefined;
-    this.#startTimer('other', 10, nowMs, /* spreadMs */ 40);
+    const voteMs = this.#options.links?.delays.voteMs ?? 0;
+    this.#startTimer('other', 10 + 3 * voteMs, nowMs, /* spreadMs */ 40);
     ensures(() => !this.isDue(nowMs), 'elect-7: a nack is not retried immediately (L6)');
   }
 
