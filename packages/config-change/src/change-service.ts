@@ -233,7 +233,9 @@ const handOverUnfinishedError = (waitingFor: readonly ReplicaId[]): RslError =>
 function unfinishedError(lagging: readonly LaggingMember[]): RslError {
   const describe = ({ behindSlots, id, problem }: LaggingMember): string => {
     if (problem !== undefined) return `${id} ${problem}`;
-    return behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
+    return behindSlots === undefined
+      ? `no contact with ${id}`
+      : `${id} is ${behindSlots} slots behind`;
   };
   return new RslError(
     'RSL_CHANGE_UNFINISHED',

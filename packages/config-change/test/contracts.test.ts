@@ -107,6 +107,10 @@ test.runIf(CONTRACTS)('change-1: a stop is created only when no member is laggin
   const context = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0, ...allCompatible };
   const change = new MembershipChange({ target, isForced: false });
   expect(() =>
-    change.createStopValue({ ...context, lagTracker: new LagTracker({ lagMs: 500 }), freeSlots: 1 }),
+    change.createStopValue({
+      ...context,
+      lagTracker: new LagTracker({ lagMs: 500 }),
+      freeSlots: 1,
+    }),
   ).toThrow('change-1');
 });

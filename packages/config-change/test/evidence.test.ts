@@ -16,7 +16,11 @@ afterEach(async () => {
 
 const wait = (ms: number) => new Promise<void>((resolve) => clock.schedule(ms, resolve));
 const diskOf = (id: number) => group.disks.get(id) as MemoryDisk;
-const idsOf = (id: number) => group.replica(id).status().members.map((member) => member.id);
+const idsOf = (id: number) =>
+  group
+    .replica(id)
+    .status()
+    .members.map((member) => member.id);
 
 /** Returns the leader and the two followers of a new group. */
 async function createGroup(options?: GroupOptions): Promise<[number, number, number]> {
@@ -35,7 +39,8 @@ async function createGroup(options?: GroupOptions): Promise<[number, number, num
 }
 
 const hangDisk = (id: number): void => void hungWrites.set(id, []);
-const fillLog = (id: number): void => void (diskOf(id).bytesFree = defaultLimits.logReserveBytes - 1);
+const fillLog = (id: number): void =>
+  void (diskOf(id).bytesFree = defaultLimits.logReserveBytes - 1);
 function loseLargePackets(id: number): void {
   group.shouldDeliver = (from, to, bytes) => bytes < 1_000 || (from !== id && to !== id);
 }
@@ -66,7 +71,9 @@ describe.each([
     await wait(600);
     harm(4);
     await wait(5_000);
-    await expect(layer.change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toThrow(`4 ${problem}`);
+    await expect(layer.change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toThrow(
+      `4 ${problem}`,
+    );
     await wait(2_500);
     const { membership } = await layer.change({ promote: [4] }, { force: true, timeoutMs: 500 });
     expect(membership.members[3]?.role).toBe('voter');

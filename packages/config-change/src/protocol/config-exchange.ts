@@ -303,7 +303,7 @@ export class ConfigExchange {
     this.#admitJoiners(view, nowMs);
     const isDown = (id: ReplicaId): boolean =>
       id !== self &&
- (!this.#peers.isConnectedOrUp(id, nowMs) || unfitnessOf(id)?.kind === 'disk-stalled');
+      (!this.#peers.isConnectedOrUp(id, nowMs) || unfitnessOf(id)?.kind === 'disk-stalled');
     this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
@@ -422,7 +422,8 @@ export class ConfigExchange {
 
   #changeReportedByLeader(nowMs: number): ActiveChange | undefined {
     const last = this.#lastChangeStatus;
-    if (last === undefined || nowMs - last.atMs >= this.#context.timeouts.leaderlessMs) return undefined;
+    if (last === undefined || nowMs - last.atMs >= this.#context.timeouts.leaderlessMs)
+      return undefined;
     if (nowMs - Math.max(last.atMs, this.#lastLeaderlessAtMs) >= changeStatusTtlMs) {
       this.#lastChangeStatus = undefined;
       return undefined;

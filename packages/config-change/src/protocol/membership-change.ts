@@ -138,7 +138,9 @@ export class MembershipChange {
   #problemOf(id: ReplicaId, context: ChangeContext): string | undefined {
     const unfitness = context.unfitnessOf(id);
     const isExcused =
-      unfitness?.kind === 'log-full' && this.#isVoterNow(id, context) && this.#mayRelieveFullLogs(context);
+      unfitness?.kind === 'log-full' &&
+      this.#isVoterNow(id, context) &&
+      this.#mayRelieveFullLogs(context);
     return isExcused ? undefined : unfitness?.problem;
   }
 

@@ -1,4 +1,4 @@
-/** Tests a node's layers with round trips of 2 s and durable writes of 3 s, in simulated time. */
+/** Tests a node's layers with durable writes of 3 s and long round trips, in simulated time. */
 import { configChange } from '@rsl/config-change';
 import { silentLogger, startReplica } from '@rsl/core';
 import { snapshots } from '@rsl/snapshot';
@@ -13,12 +13,12 @@ import {
   SeededRandom,
   SimulatedClock,
 } from '@rsl/testing';
-import { afterAll, assert, expect, test } from 'vitest';
+import { afterEach, assert, expect, test } from 'vitest';
 
-const clock = new SimulatedClock();
-const random = new SeededRandom(1);
-const network = new MemoryNetwork({ deliveryDelays: () => [1_000], schedule: (delayMs, run) => void clock.schedule(delayMs, run) });
-afterAll(() => clock.cancelTimers());
+let clock: SimulatedClock;
+let random: SeededRandom;
+let network: MemoryNetwork;
+afterEach(() => clock.cancelTimers());
 
 const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
 const until = (label: string, condition: () => boolean) => clock.until(label, condition, 120_000);
@@ -44,7 +44,14 @@ async function start(id: number) {
   return { disk, machine, members, replica, saves };
 }
 
-test('a slow group is created, adds a member from a snapshot, and removes its leader', async () => {
+// Without a round trip, a nack arrives long before the 1a of the rival that caused it.
+test.each([2_000, 0])('a group %i ms apart starts, grows and removes its leader', async (rttMs) => {
+  clock = new SimulatedClock();
+  random = new SeededRandom(1);
+  network = new MemoryNetwork({
+    deliveryDelays: () => [rttMs / 2],
+    schedule: (delayMs, run) => (delayMs > 0 ? clock.schedule(delayMs, run) : clock.defer(run)),
+  });
   const nodes = await Promise.all([1, 2, 3].map(start));
   const [first] = nodes;
   assert(first !== undefined);
@@ -72,5 +79,7 @@ test('a slow group is created, adds a member from a snapshot, and removes its le
   await until('the old leader stops', () => leader.replica.ended.aborted);
   expect(leader.replica.ended.reason).toMatchObject({ code: 'RSL_RETIRED' });
   await caller.replica.propose(Uint8Array.of(2), { timeoutMs: 60_000 });
-  await until('equal states', () => others.every(({ machine }) => machine.digest === caller.machine.digest));
+  await until('equal states', () =>
+    others.every(({ machine }) => machine.digest === caller.machine.digest),
+  );
 });

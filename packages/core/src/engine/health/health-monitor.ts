@@ -123,11 +123,13 @@ export class HealthMonitor {
     const evidence = this.#reportOf(id, undefined)?.evidence;
     // Evidence about the disk and the links outlasts a configuration, but the role does not.
     const member = members.find((other) => other.id === id && peers.statusOf(other).connected);
-    const role = member !== undefined && evidence?.configuration === number ? member.role : 'observer';
+    const role =
+      member !== undefined && evidence?.configuration === number ? member.role : 'observer';
     const facts = this.#factsOf({ id, role }, undefined);
     const kind = evidence?.obstacle;
     if (kind === 'disk-stalled') return { kind, problem: obstacleTexts[kind] };
-    const problem = (kind === 'log-full' ? undefined : facts.obstacle) ?? this.#linkProblemOf(facts);
+    const problem =
+      (kind === 'log-full' ? undefined : facts.obstacle) ?? this.#linkProblemOf(facts);
     if (problem !== undefined) return { kind: 'unproven', problem };
     return kind === 'log-full' ? { kind, problem: obstacleTexts[kind] } : undefined;
   }
