@@ -30,7 +30,7 @@ test('there are at most 150 mutants, each with a unique name and a killer that e
 });
 
 test('each mutant is named after a safety rule, and each safety rule has a mutant', () => {
-  const ids = read('docs/internals/protocol.md').match(/(?<=^- \*\*)[PQRSV]\d+[a-z]?(?=\.)/gm);
+  const ids = read('docs/internals/protocol.md').match(/(?<=^- \*\*)[HPQRSV]\d+[a-z]?(?=\.)/gm);
   // Q4 defines local reads, which guarantee nothing that a mutant could break.
   const rules = new Set(ids?.filter((id) => id !== 'Q4'));
   expect(new Set(mutants.map(({ name }) => name.split(':')[0]))).toEqual(rules);

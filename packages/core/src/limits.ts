@@ -192,7 +192,10 @@ export const defaultPrimaryTimings = {
    * fetching decided slots. It waits longer if the other members are as slow.
    */
   leaderStallMs: 1_000,
-  /** A replica stops with RSL_STORAGE_STALLED if a write to its log is pending for this long. */
+  /**
+   * A replica stops with RSL_STORAGE_STALLED if a write to its log is pending for this long. At
+   * least 1,000.
+   */
   diskStallMsMax: 30_000,
   /** A member's wall clock is skewed if it differs from a quorum's clocks by more than this. */
   clockSkewMsMax: 500,

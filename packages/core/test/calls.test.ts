@@ -178,6 +178,7 @@ test.each([
   ['unskip', { unskip: [0] }],
   ['unskip', { skip: [7], unskip: [7] }],
   ['skip.length', { skip: Array.from({ length: 1_025 }, (_, i) => i + 1) }],
+  ['timings.diskStallMsMax', { timings: { diskStallMsMax: 999 } }],
   ['lease.durationMs', { lease: { durationMs: 300, drift: 0.001 } }],
   ['lease.durationMs', { lease: { durationMs: 70, drift: 0.001 } }],
   ['lease.durationMs', { lease: { durationMs: 250.5, drift: 0.001 } }],

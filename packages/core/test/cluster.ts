@@ -20,7 +20,7 @@ import {
   connectClient,
   serveClients,
 } from '@rsl/client';
-import type { Layer } from '@rsl/core/protocol';
+import type { Lane, Layer } from '@rsl/core/protocol';
 import {
   DigestMachine,
   type MemoryClientNetwork,
@@ -58,12 +58,19 @@ export const clusterMode: { useWorker: boolean } = { useWorker: false };
 export class Cluster {
   readonly #options: ClusterOptions;
   /** Replace this to drop frames. */
-  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
+  shouldDeliver: (from: number, to: number, lane: Lane, frame: Uint8Array) => boolean = () => true;
+  /** The time that a frame takes in one direction. */
+  latencyMs = 0;
+  /** Replace this to slow down the logs. */
+  writeMsOf: (id: number) => number = () => 0;
+  /** The writes that are waiting on each hung disk. */
+  readonly #hungWrites = new Map<number, (() => void)[]>();
   /** The `skip` option for replicas that are started later. */
   skip: readonly number[] = [];
   unskip: readonly number[] = [];
   readonly network = new MemoryNetwork({
-    deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
+    schedule: runAfter,
+    deliveryDelays: (...frame) => (this.shouldDeliver(...frame) ? [this.latencyMs] : []),
   });
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
@@ -92,7 +99,7 @@ export class Cluster {
       stateMachine,
       clock,
       random,
-      log: memoryLog({ disk }),
+      log: memoryLog({ disk, scheduleWrite: (run) => this.#scheduleWrite(id, run) }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers,
       limits: withInternalOptions(this.#options.limits ?? {}),
@@ -113,6 +120,23 @@ export class Cluster {
       this.servers.set(id, await serveClients(replica, options));
     }
     return replica;
+  }
+
+  #scheduleWrite(id: number, run: () => void): void {
+    const hung = this.#hungWrites.get(id);
+    if (hung === undefined) runAfter(this.writeMsOf(id), run);
+    else hung.push(run);
+  }
+
+  /** Holds back a replica's writes until the returned function is called or the cluster closes. */
+  hangDisk(id: number): () => void {
+    this.#hungWrites.set(id, []);
+    return () => this.#releaseDisk(id);
+  }
+
+  #releaseDisk(id: number): void {
+    for (const run of this.#hungWrites.get(id) ?? []) clock.defer(run);
+    this.#hungWrites.delete(id);
   }
 
   /** Connects a client. By default, it has the addresses of all replicas. */
@@ -169,6 +193,7 @@ export class Cluster {
   }
 
   async close(): Promise<void> {
+    for (const id of this.#hungWrites.keys()) this.#releaseDisk(id);
     await Promise.all([...this.servers.values()].map((server) => server.close()));
     await Promise.all(
       [...this.replicas.values()].map((replica) => replica.close({ transfer: false })),
@@ -187,6 +212,14 @@ afterAll(() => clock.cancelTimers());
 
 export const until = (description: string, condition: () => boolean): Promise<void> =>
   clock.until(description, condition);
+
+export const wait = (ms: number): Promise<void> =>
+  new Promise((resolve) => clock.schedule(ms, resolve));
+
+function runAfter(delayMs: number, run: () => void): void {
+  if (delayMs === 0) clock.defer(run);
+  else clock.schedule(delayMs, run);
+}
 
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);

@@ -138,6 +138,7 @@ export const engineMessages: readonly EngineMessage[] = [
     id: requestId,
     checksumsThrough: 2 ** 33 + 3,
     heap: { slot: 2 ** 33 + 4, roomBytes: 2 ** 32 + 5, isFull: true },
+    wantsNewEvidence: true,
   },
   {
     kind: 'status-reply',
@@ -160,6 +161,14 @@ export const engineMessages: readonly EngineMessage[] = [
     isLogFull: true,
     layers: ['snapshot', 'config-change'],
     checksums,
+    evidence: {
+      configuration: 7,
+      obstacle: 'log-full',
+      writeMs: 258,
+      writeAgeMs: 65_539,
+      deliveryAges: [[3, 1_025]],
+      lateVoters: [3],
+    },
   },
   { kind: 'discover' },
   { kind: 'bootstrap-request', membership },

@@ -1,6 +1,7 @@
 /** Every hand-written mutant. */
 import type { Mutant } from '../mutant.ts';
 import { executionMutants } from './execution.ts';
+import { healthMutants } from './health.ts';
 import { paxosMutants } from './paxos.ts';
 import { readMutants } from './reads.ts';
 import { reconfigurationMutants } from './reconfiguration.ts';
@@ -9,6 +10,7 @@ import { versionMutants } from './versions.ts';
 
 export const mutants: readonly Mutant[] = [
   ...executionMutants,
+  ...healthMutants,
   ...paxosMutants,
   ...readMutants,
   ...reconfigurationMutants,

@@ -43,7 +43,7 @@ export interface StatusRequest {
    */
   readonly heap?: HeapReport | undefined;
   /** Asks the recipient to probe its disk and its links now. A later reply has the results. */
-  readonly wantsNewEvidence?: boolean;
+  readonly wantsNewEvidence: boolean;
 }
 
 /** The wire code of an obstacle is its index plus one. */
@@ -109,7 +109,7 @@ export function writeStatusRequest(request: StatusRequest, out: ByteWriter): voi
     out.u64(request.heap.roomBytes);
     out.u8(request.heap.isFull ? 1 : 0);
   }
-  if (request.wantsNewEvidence === true) out.u8(1);
+  out.u8(request.wantsNewEvidence ? 1 : 0);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
@@ -118,10 +118,9 @@ export function readStatusRequest(reader: ByteReader): StatusRequest {
     reader.u8() === 1
       ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
       : undefined;
-  const wantsNewEvidence = reader.remaining > 0 && reader.u8() === 1;
+  const wantsNewEvidence = reader.u8() === 1;
   reader.skip(reader.remaining);
-  const request = { kind: 'status-request', id, checksumsThrough, heap } as const;
-  return wantsNewEvidence ? { ...request, wantsNewEvidence } : request;
+  return { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence };
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {

@@ -221,7 +221,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#inbox.scheduleTurn();
       case 'status-request':
         return lifecycle.runOrFail(() => {
-          if (message.wantsNewEvidence === true) health.renewOwnEvidence();
+          if (message.wantsNewEvidence) health.renewOwnEvidence();
           memberMonitor.onRequest(from.id, message, health.ownEvidence());
         });
       case 'status-reply':

@@ -350,6 +350,8 @@ export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
   return mergeWithDefaults('limits', defaultPrimaryLimits, options, deriveLimits, highestLimits);
 }
 
+const diskStallMsMin = 1_000;
+
 function checkTimings(timings: Timings): void {
   if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {
     const reason = 'must be at least three times heartbeatMs, to tolerate a late heartbeat';
@@ -359,6 +361,10 @@ function checkTimings(timings: Timings): void {
   if (quiesceAfterMs !== 0 && quiesceAfterMs < electionTimeoutMsMin) {
     const reason = 'must be 0 or at least electionTimeoutMsMin, to avoid quiescing mid-election';
     throw new InvalidOptionError('timings.quiesceAfterMs', reason);
+  }
+  if (timings.diskStallMsMax < diskStallMsMin) {
+    const reason = `must be at least ${diskStallMsMin}, because a working disk can pause that long`;
+    throw new InvalidOptionError('timings.diskStallMsMax', reason);
   }
   if (timings.tickMs > timings.heartbeatMs) {
     throw new InvalidOptionError('timings.tickMs', 'must be at most heartbeatMs');

@@ -70,5 +70,5 @@ testViolation(
 );
 
 testViolation('elect-3: the backoff is bounded (L6)', () => {
-  createElection(() => 2 ** 7 * electionTimeoutMsMin).onCampaignStarted(0);
+  createElection(() => 2 ** 7 * electionTimeoutMsMin).onCampaignStarted(1, 0);
 });

@@ -72,6 +72,19 @@ test('serves commands, reads, sessions, status and metrics', async () => {
   expect(replica.metrics().decideUs.count).toBe(0);
 });
 
+test('answers checks of its health, and reports none once it has stopped', async () => {
+  const replica = await start('none');
+  await replica.bootstrap(members);
+  await replica.propose(add(1));
+  await until('the status shows good health', () => replica.status().health.kind === 'healthy');
+  // The kind would depend on the machine's speed, because a check has a deadline.
+  expect(await replica.checkHealth()).toMatchObject({ members: [{ id: 1, canStop: false }] });
+  expect(await replica.canStop()).toMatchObject({ canStop: false });
+  await replica.close();
+  expect(replica.status().health).toMatchObject({ kind: 'unavailable', members: [] });
+  await expect(replica.checkHealth()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+});
+
 test('executes commands that are larger than the shared rings', async () => {
   const limits = withInternalOptions({ slotRingBytesMax: 65_536, stagedBytesMax: 65_536 });
   const replica = await start('none', { limits });

@@ -2,7 +2,7 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { ChecksumHistory } from '../../src/codec/checksum-history.ts';
-import type { StatusReply, StatusRequest } from '../../src/codec/status-codec.ts';
+import type { Evidence, StatusReply, StatusRequest } from '../../src/codec/status-codec.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Message, SlotReport } from '../../src/paxos/messages.ts';
 import type { Value } from '../../src/paxos/value.ts';
@@ -140,6 +140,15 @@ const checksumHistory: Arbitrary<ChecksumHistory> = fc
     return history;
   });
 
+const evidence: Arbitrary<Evidence> = fc.record({
+  configuration: u32,
+  obstacle: fc.constantFrom(undefined, 'waiting', 'non-voter', 'log-full', 'disk-stalled'),
+  writeMs: u32,
+  writeAgeMs: u32,
+  deliveryAges: fc.array(fc.tuple(integer(65_535), u32)),
+  lateVoters: fc.option(fc.array(integer(65_535)), { nil: undefined }),
+});
+
 export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   fc.record({
     kind: kind('status-request'),
@@ -148,9 +157,11 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     heap: fc.option(fc.record({ slot: u64, roomBytes: u64, isFull: fc.boolean() }), {
       nil: undefined,
     }),
+    wantsNewEvidence: fc.boolean(),
   }),
   fc.record({
     kind: kind('status-reply'),
+    evidence: fc.option(evidence, { nil: undefined }),
     election: fc.option(
       fc.record({
         priority,

@@ -39,8 +39,8 @@ const timeouts: Readonly<Record<EventKind, readonly [msMin: number, msMax: numbe
   'stepped-down': [300, 600],
   nack: [1, 600],
   'pre-vote': [200, 400],
-  campaign: [300, 600 * 2 ** 5],
-  promised: [300, 600 * 2 ** 5],
+  campaign: [300, 600 * 8],
+  promised: [300, 600 * 8],
   elected: undefined,
   granted: undefined,
 };
@@ -55,6 +55,7 @@ test(
         const random = new SeededRandom(seed);
         const election = new Election({ quorum, random, timings, nowMs });
         let lastContactMs = -Infinity;
+        let campaign: { candidate: number; activeAtMs: number } | undefined;
         let grants = new Set<number>();
         for (const { kind, ms, from } of sequence) {
           nowMs += ms;
@@ -65,9 +66,9 @@ test(
             election.startPreVote(1, nowMs);
             grants = new Set([1]);
           }
-          if (kind === 'campaign') election.onCampaignStarted(nowMs);
-          if (kind === 'promised') election.extendCampaignDeadline(nowMs);
-          if (kind === 'elected') election.onElected();
+          if (kind === 'campaign') election.onCampaignStarted(from, nowMs);
+          if (kind === 'promised') election.onCampaignProgress(from, nowMs);
+          if (kind === 'elected') election.onElected(nowMs);
           if (kind === 'granted') {
             election.onPreVoteGranted(from);
             grants.add(from);
@@ -77,7 +78,16 @@ test(
             assert.equal(election.isDue(nowMs + bounds[0] - 1), false, kind);
             assert.equal(election.isDue(nowMs + bounds[1]), true, kind);
           }
-          assert.equal(election.wouldGrantPreVote(nowMs), nowMs - lastContactMs >= 300);
+          if (kind === 'campaign' || kind === 'promised')
+            campaign = { candidate: from, activeAtMs: nowMs };
+          else if (kind !== 'granted') campaign = undefined;
+          const isLeaderGone = nowMs - lastContactMs >= 300;
+          assert.equal(election.wouldGrantPreVote(nowMs, campaign?.candidate), isLeaderGone);
+          if (campaign !== undefined) {
+            const rival = campaign.candidate + 1;
+            assert.equal(election.wouldGrantPreVote(campaign.activeAtMs + 299, rival), false);
+            assert.equal(election.wouldGrantPreVote(campaign.activeAtMs + 300 * 8, rival), true);
+          }
           const voters = [...grants].filter((id) => id <= 5).length;
           if (kind === 'pre-vote' || kind === 'granted')
             assert.equal(election.hasPreVoteQuorum(), voters >= 3);

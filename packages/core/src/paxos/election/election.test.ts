@@ -1,15 +1,16 @@
 /** Tests the election timer and the pre-vote tally. */
 import { expect, test } from 'vitest';
-import { Election } from './election.ts';
+import { Election, type ElectionOptions } from './election.ts';
 import { Quorum } from '../quorum.ts';
 import { group } from '../../../test/paxos/fixture.ts';
 
 /** `fraction` fixes the random choice: 0 gives the shortest timeout, 0.99 nearly the longest. */
-const createElection = (fraction = 0) =>
+const createElection = (fraction = 0, links?: ElectionOptions['links']) =>
   new Election({
     quorum: new Quorum(group(3)),
     random: { nextInt: (limit) => Math.floor(limit * fraction) },
     timings: { electionTimeoutMsMin: 300, candidateTimeoutMsMin: 200 },
+    links,
     nowMs: 1_000,
   });
 
@@ -59,30 +60,63 @@ test('does not carry grants over to the next pre-vote', () => {
   expect([3_199, 3_200].map((ms) => election.isDue(ms))).toEqual([false, true]);
 });
 
-test('backs off after each failed campaign, up to a limit', () => {
-  // Promises on slow disks can outlast the timeout (L6). Contact with a leader resets the backoff.
-  const measureWait = (election: Election): number => {
-    election.onCampaignStarted(0);
-    let ms = 0;
-    while (ms < 60_000 && !election.isDue(ms)) ms += 100;
-    return ms;
-  };
+/** Starts a campaign, and returns how long the election waits for its outcome. */
+function measureWait(election: Election, candidate: number, atMs = 0, isHandover = false): number {
+  election.onCampaignStarted(candidate, atMs, isHandover);
+  let ms = 0;
+  while (ms < 60_000 && !election.isDue(atMs + ms)) ms += 100;
+  return ms;
+}
+
+test('backs off after each failed campaign of any replica, up to a limit', () => {
+  // Promises on slow disks can outlast the timeout (L6).
   const election = createElection();
-  expect([1, 2, 3, 4, 5, 6, 7, 8].map(() => measureWait(election))).toEqual([
-    300, 600, 1_200, 2_400, 4_800, 9_600, 9_600, 9_600,
+  expect([1, 2, 3, 1, 2, 3].map((candidate) => measureWait(election, candidate))).toEqual([
+    300, 600, 1_200, 2_400, 2_400, 2_400,
   ]);
-  election.onLeaderContact(0);
-  expect(measureWait(election)).toBe(300);
-  election.onElected();
-  expect(measureWait(election)).toBe(300);
-  election.extendCampaignDeadline(1_000);
-  expect([1_299, 1_300].map((ms) => election.isDue(ms))).toEqual([false, true]);
+  election.onCampaignProgress(3, 1_000);
+  expect([3_399, 3_400].map((ms) => election.isDue(ms))).toEqual([false, true]);
+});
+
+test('ends the backoff only once a leader has lasted four vote timeouts, or hands over', () => {
+  const election = createElection();
+  measureWait(election, 1);
+  election.onElected(1_000);
+  expect(measureWait(election, 2, 2_199)).toBe(600);
+  election.onLeaderContact(3_000);
+  election.onLeaderContact(4_000);
+  expect(measureWait(election, 3, 4_200)).toBe(300);
+  expect(measureWait(election, 1, 5_000)).toBe(600);
+  expect(measureWait(election, 2, 6_000, /* isHandover */ true)).toBe(300);
+});
+
+test('refuses the pre-votes of rivals until a campaign times out or its candidate is gone', () => {
+  const election = createElection();
+  election.onCampaignStarted(2, 2_000);
+  expect(election.wouldGrantPreVote(2_000, 2)).toBe(true);
+  expect([2_299, 2_300].map((ms) => election.wouldGrantPreVote(ms, 3))).toEqual([false, true]);
+  election.onDisconnected(3, 2_100);
+  expect(election.wouldGrantPreVote(2_100, 3)).toBe(false);
+  election.onDisconnected(2, 2_100);
+  expect(election.wouldGrantPreVote(2_100, 3)).toBe(true);
+});
+
+test('a running timer follows the measured delays, and only a campaign waits for disks', () => {
+  const links = { delays: { roundTripMs: 0, voteMs: 0 } };
+  const election = createElection(0, links);
+  election.onLeaderContact(2_000);
+  links.delays = { roundTripMs: 250, voteMs: 750 };
+  expect([2_999, 3_000].map((ms) => election.isDue(ms))).toEqual([false, true]);
+  expect([2_999, 3_000].map((ms) => election.wouldGrantPreVote(ms))).toEqual([false, true]);
+  expect(measureWait(election, 1, 10_000)).toBe(3_000);
+  links.delays = { roundTripMs: 1, voteMs: 2 };
+  expect([10_299, 10_300].map((ms) => election.isDue(ms))).toEqual([false, true]);
 });
 
 test('reschedules after a campaign, a step-down and a nack', () => {
   // Each delay is bounded and non-zero (L6).
   const election = createElection();
-  election.onCampaignStarted(2_000);
+  election.onCampaignStarted(1, 2_000);
   expect([2_199, 2_600].map((ms) => election.isDue(ms))).toEqual([false, true]);
   election.onSteppedDown(3_000);
   expect([3_299, 3_300].map((ms) => election.isDue(ms))).toEqual([false, true]);
