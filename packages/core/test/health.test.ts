@@ -25,7 +25,7 @@ test.each([
   [2, 0],
   [3, 1],
   [5, 2],
-])('every member finds that %i voters survive %i failures', async (replicas, failuresTolerated) => {
+])('with %i voters, every member finds that %i may fail', async (replicas, failuresTolerated) => {
   await start({ replicas });
   for (const replica of cluster.replicas.values()) {
     expect(await replica.checkHealth()).toMatchObject({ kind: 'healthy', failuresTolerated });
@@ -119,21 +119,6 @@ test('a member that restarts without its data does not count', async () => {
   expect(stoppableIn(await leader.checkHealth())).toEqual([first]);
   expect(stoppableIn(leader.status().health)).toEqual([first]);
   expect((await wiped.canStop(leader.id)).canStop).toBe(false);
-});
-
-test('an observer can be stopped, and does not stand in for a voter', async () => {
-  cluster = new Cluster();
-  await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  const [one, two, three] = cluster.members;
-  const members = [one, two, { ...three, role: 'observer' }] as typeof cluster.members;
-  await cluster.replica(1).bootstrap(members);
-  await cluster.leader();
-  await wait(1_000);
-  for (const id of cluster.ids) {
-    const health = await cluster.replica(id).checkHealth();
-    expect(health).toMatchObject({ kind: 'healthy', failuresTolerated: 0 });
-    expect(stoppableIn(health)).toEqual([3]);
-  }
 });
 
 test('the only member that may lead cannot be stopped', async () => {

@@ -79,8 +79,8 @@ export const readMutants: readonly Mutant[] = [
     name: 'Q2: promises another candidate while a granted lease is valid',
     file: 'packages/core/src/paxos/multi-paxos.ts',
     find: `if (!this.leaseGrantor.canPromise(from, nowMs)) return;
-    if (!this.acceptor.on1a`,
-    replace: 'if (!this.acceptor.on1a',
+    const isNewBallot`,
+    replace: 'const isNewBallot',
     killer: 'packages/core/test/paxos/leases.test.ts',
   },
   {

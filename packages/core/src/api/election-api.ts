@@ -43,7 +43,7 @@ export interface ElectionControls {
   /**
    * Allows this replica to lead, or vetoes it. If there is a `canLead` hook, the replica may lead
    * only while the hook also returns true. A vetoed leader hands over, or steps down after two
-   * election timeouts if no other voter takes over.
+   * vote timeouts if no other voter takes over.
    */
   setCanLead(canLead: boolean): Promise<void>;
   /**

@@ -268,5 +268,5 @@ test('a leader does not campaign against the target of its transfer (L3)', () =>
   const transfers = filterByKind(sentMessagesOf(effects, 2), 'timeout-now');
   expect(transfers).toHaveLength(1);
   leader.receive(2, { kind: 'nack', ballot: firstBallot, promised: ballot(2, 2) }, 120);
-  expect(leader.paxos.view.role).toBe('follower');
+  expect(leader.paxos.view).toMatchObject({ role: 'phase2', ballot: firstBallot });
 });

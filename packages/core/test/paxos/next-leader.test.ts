@@ -15,7 +15,7 @@ function setUpLeader(): PaxosHarness {
   return harness;
 }
 
-test('a leader that is transferring leadership steps down on a nack (L3, L4)', () => {
+test('a leader that is transferring leadership keeps its ballot after a nack (L3, L4)', () => {
   // If it retried with a higher ballot as usual, its successor would never lead.
   const harness = setUpLeader();
   const leaderBallot = harness.replica(1).view.ballot;
@@ -30,7 +30,7 @@ test('a leader that is transferring leadership steps down on a nack (L3, L4)', (
     ballot: leaderBallot,
     promised: ballot(leaderBallot.round + 1, 2),
   });
-  expect(harness.replica(1).view.role).toBe('follower');
+  expect(harness.replica(1).view).toMatchObject({ role: 'phase2', ballot: leaderBallot });
 });
 
 test('a replica with a full disk ignores a timeout-now (S5)', () => {

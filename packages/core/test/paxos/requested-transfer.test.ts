@@ -146,7 +146,14 @@ test('gives its successor time after a nack that overtakes the 1a (L3)', () => {
   harness.lostKinds.add('timeout-now');
   request(harness, 1, 2);
   const { ballot: own } = harness.replica(1).view;
-  harness.inject(2, 1, { kind: 'nack', ballot: own, promised: ballot(own.round + 1, 2) });
+  const nack = { kind: 'nack', ballot: own, promised: ballot(own.round + 1, 2) } as const;
+  harness.inject(2, 1, nack);
+  harness.tick(1);
+  // Its heartbeats keep replica 3 from competing with the successor.
+  expect(harness.replica(1).view).toMatchObject({ role: 'phase2', ballot: own });
+  // Once the transfer has timed out, it steps down instead of trying a higher ballot.
+  harness.wait(400);
+  harness.inject(2, 1, nack);
   harness.tick(1);
   expect(harness.replica(1).view.role).toBe('follower');
 });
