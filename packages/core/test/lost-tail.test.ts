@@ -1,6 +1,6 @@
 /** End-to-end tests of a group with a single member, whose log loses its newest records. */
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, proposeAll, until } from './cluster.ts';
+import { Cluster, proposeAll } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -19,12 +19,9 @@ async function loseTail({ keepsVote }: { readonly keepsVote: boolean }): Promise
   disk?.loseTail(disk.records.length - lastVote - (keepsVote ? 1 : 0));
 }
 
-test('the only member stops if it has lost votes, and says what to do', async () => {
+test('the only member does not start if it has lost votes, and says what to do', async () => {
   await loseTail({ keepsVote: false });
-  await cluster.start(1);
-  const reason = () => cluster.replica(1).status().reason;
-  await until('the replica to stop', () => reason() !== undefined);
-  expect(reason()).toMatchObject({
+  await expect(cluster.start(1)).rejects.toMatchObject({
     code: 'RSL_LOG_CORRUPT',
     message: expect.stringMatching(/no other voter.*lost majority/),
   });

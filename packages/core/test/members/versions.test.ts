@@ -222,7 +222,12 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
 
 test('a status with fields that a later version has appended is readable', () => {
   const reply = replyOf({ protocolVersion: 2 });
-  const request = { kind: 'status-request', id: reply.requestId, checksumsThrough: 9, wantsNewEvidence: false } as const;
+  const request = {
+    kind: 'status-request',
+    id: reply.requestId,
+    checksumsThrough: 9,
+    wantsNewEvidence: false,
+  } as const;
   const roundTrip = <T>(write: (out: ByteWriter) => void, read: (reader: ByteReader) => T): T => {
     const out = new ByteWriter();
     write(out);

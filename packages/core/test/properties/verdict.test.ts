@@ -41,7 +41,9 @@ function canWork({ leader, members }: GroupFacts, stopped: readonly number[]): b
   const votesFor = (a: MemberFacts, b: MemberFacts): boolean =>
     a === b ||
     (a.reaches.includes(b.id) && b.reaches.includes(a.id) && !a.withholdsVotesFrom.includes(b.id));
-  return able.some((b) => b.canLead && 2 * able.filter((a) => votesFor(a, b)).length > voters.length);
+  return able.some(
+    (b) => b.canLead && 2 * able.filter((a) => votesFor(a, b)).length > voters.length,
+  );
 }
 
 /** The size of the smallest set of failures that stops the group, minus one. */

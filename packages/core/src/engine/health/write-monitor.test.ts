@@ -9,7 +9,11 @@ const fullError = new RslError('RSL_STORAGE_FULL', 'the disk is full');
 const stalled = expect.objectContaining({ code: 'RSL_STORAGE_STALLED' });
 
 function setUp({ canProbe = true } = {}) {
-  const appends = { durableCount: 0, isWriting: false, rejection: undefined as RslError | undefined };
+  const appends = {
+    durableCount: 0,
+    isWriting: false,
+    rejection: undefined as RslError | undefined,
+  };
   const probes: ((error?: RslError) => void)[] = [];
   const failures: unknown[] = [];
   const lifecycle = { isActive: true, fail: (error: unknown) => void failures.push(error) };
