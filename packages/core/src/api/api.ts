@@ -652,7 +652,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Has every member probe its disk and its links, and resolves with the health that this new
    * evidence shows. Takes a few round trips if all connected members are in order. Otherwise takes
-   * 1 s, or two vote timeouts up to 20 s. Rejects with RSL_CLOSED if this replica has stopped.
+   * 2 s, or two vote timeouts up to 20 s. Rejects with RSL_CLOSED if this replica has stopped.
    */
   checkHealth(): Promise<GroupHealth>;
   /**

@@ -27,7 +27,7 @@ const overdueMsMin = 2_000;
 /** A write is also not overdue until it has taken this many times as long as usual. */
 const overdueWriteFactor = 4;
 /** The bounds on how long a check waits for new evidence. */
-const checkMsMin = 1_000;
+const checkMsMin = 2_000;
 const checkMsMax = 20_000;
 
 const obstacleTexts: Readonly<Record<Obstacle, string>> = {
@@ -78,6 +78,8 @@ export class HealthMonitor {
   #markedAtMs = -Infinity;
   #probedAtMs = -Infinity;
   #askedAtMs = -Infinity;
+  /** True soon after a request for new evidence, which needs regular ticks. */
+  #isRenewing = false;
   #hasDiskAlarm = false;
 
   constructor(deps: HealthMonitorDeps) {
@@ -85,7 +87,7 @@ export class HealthMonitor {
   }
 
   get isIdle(): boolean {
-    return this.#checks.length === 0;
+    return this.#checks.length === 0 && !this.#isRenewing;
   }
 
   /** The health according to the evidence of the last few seconds. */
@@ -170,12 +172,14 @@ export class HealthMonitor {
     const nowMs = clock.nowMs();
     if (nowMs - this.#probedAtMs < timings.heartbeatMs) return;
     this.#probedAtMs = nowMs;
+    this.#isRenewing = true;
     writes.requestProbe();
     links.requestDeliveryProbes();
     quiescence.wake();
   }
 
   onTick(nowMs: number): void {
+    this.#isRenewing &&= nowMs - this.#probedAtMs < this.#deps.timings.heartbeatMs;
     if (nowMs - this.#markedAtMs >= this.#overdueMs) {
       const { dispatchedThrough = 0, proposedThrough = 0 } =
         this.#deps.lifecycle.protocol?.view ?? {};
@@ -299,8 +303,9 @@ export class HealthMonitor {
     if (report === undefined)
       return { id, isVoter, canLead, withholdsVotesFrom, reaches: [], obstacle: 'does not reply' };
     const { atMs, evidence } = report;
+    // The ages are on another clock. Halving the time since `sinceMs` allows for any drift.
     const ageMsMax =
-      sinceMs === undefined ? timings.probeIntervalMs + this.#overdueMs : atMs - sinceMs;
+      sinceMs === undefined ? timings.probeIntervalMs + this.#overdueMs : (atMs - sinceMs) / 2;
     const reaches = evidence.deliveryAges.filter(([, ms]) => ms <= ageMsMax).map(([to]) => to);
     // A slow disk that still completes its writes has longer gaps between them.
     const slackMs = sinceMs === undefined ? overdueWriteFactor * evidence.writeMs : 0;
