@@ -97,7 +97,7 @@ test('a change that removes nobody does not wait for a member whose disk hangs',
   expect(clock.nowMs() - startMs).toBeLessThan(1_000);
 });
 
-test('members with full logs can be removed one by one, but the one with space cannot', async () => {
+test('members with full logs can be removed in turn, but the one with space cannot', async () => {
   const [leader, a, b] = await createGroup();
   for (const id of [a, b]) fillLog(id);
   await wait(1_000);
