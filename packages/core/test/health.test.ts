@@ -1,7 +1,7 @@
 /** End-to-end tests of `checkHealth`, `canStop` and the health in the status. */
 import type { GroupHealth, Replica } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, type ClusterOptions, clusterMode, until, wait } from './cluster.ts';
+import { bytesOf, Cluster, type ClusterOptions, until, wait } from './cluster.ts';
 
 let cluster: Cluster;
 afterEach(() => cluster.close());
@@ -61,7 +61,7 @@ test('a check finds a disk that has only just hung, and sees it recover', async 
   expect(stoppableIn(await leader.checkHealth())).toEqual(cluster.ids);
 });
 
-test('an idle member whose disk hangs raises an alarm, and stops after diskStallMsMax', async () => {
+test('an idle member with a hung disk raises an alarm, and stops after diskStallMsMax', async () => {
   const { first, leader } = await start({ timings: { diskStallMsMax: 8_000 } });
   const stuck = cluster.replica(first);
   cluster.hangDisk(first);
@@ -159,18 +159,4 @@ test('canStop allows a replica that is not a member, and rejects an invalid ID',
   const { leader } = await start();
   expect((await leader.canStop(9)).message).toMatch(/not a member, can be stopped/);
   await expect(leader.canStop(0)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
-});
-
-test.skipIf(clusterMode.useWorker)('a check wakes a quiescent group only briefly', async () => {
-  cluster = await new Cluster({ timings: { quiesceAfterMs: 300 } }).bootstrap();
-  const isAllQuiescent = () => cluster.ids.every((id) => cluster.replica(id).status().isQuiescent);
-  const { ballot } = (await cluster.leader()).status();
-  for (const id of cluster.ids) {
-    await until('quiescence', isAllQuiescent);
-    await wait(60_000);
-    expect(isAllQuiescent()).toBe(true);
-    const health = await cluster.replica(id).checkHealth();
-    expect(health).toMatchObject({ kind: 'healthy', failuresTolerated: 1 });
-  }
-  expect((await cluster.leader()).status().ballot).toEqual(ballot);
 });

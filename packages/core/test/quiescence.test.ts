@@ -1,7 +1,7 @@
 /** End-to-end tests of how an idle group quiesces and wakes. */
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
-import { bytesOf, clock, Cluster, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, until, wait } from './cluster.ts';
 
 const timings = { quiesceAfterMs: 300 };
 const isAllQuiescent = (cluster: Cluster): boolean =>
@@ -97,5 +97,18 @@ test('the group wakes when a replica closes, and again when it restarts', async 
   await cluster.start(follower.id);
   expect(isAllQuiescent(cluster)).toBe(false);
   await until('all three to quiesce', () => cluster.replicas.size === 3 && isAllQuiescent(cluster));
+  await cluster.close();
+});
+
+test('a check of the health wakes the group, which then quiesces again', async () => {
+  const cluster = await startQuiescentCluster();
+  const { ballot } = (await cluster.leader()).status();
+  for (const id of cluster.ids) {
+    await wait(60_000);
+    expect(isAllQuiescent(cluster)).toBe(true);
+    const health = await cluster.replica(id).checkHealth();
+    expect(health).toMatchObject({ kind: 'healthy', failuresTolerated: 1 });
+  }
+  expect((await cluster.leader()).status().ballot).toEqual(ballot);
   await cluster.close();
 });

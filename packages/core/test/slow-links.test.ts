@@ -63,7 +63,7 @@ test('a leader is not stalled while its value is arriving, but does not wait for
   expect(leader.status()).not.toMatchObject({ state: 'leader', ballot });
 });
 
-test('a fast link carries no probes', async () => {
+test('values on a fast link cause no probes', async () => {
   const { leader, links, first } = await setUp();
   await Promise.all([write(leader, 20, KiB), write(cluster.replica(first), 20, KiB)]);
   expect(links.sentBytes({ kind: 'link-probe' })).toBe(0);

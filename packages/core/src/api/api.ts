@@ -632,9 +632,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   setLeaderCookie(cookie: string | undefined): void;
   /**
    * Sets an application-defined number, such as this member's load, which the leader shows in this
-   * member's `progress`. A voter sends it with every vote and heartbeat reply, and an observer sends
-   * it every 500 ms. It is 0 after each start. Throws RSL_INVALID_OPTION unless
-   * `payload` is an integer from 0 to 2^64 − 1.
+   * member's `progress`. A voter sends it with every vote and heartbeat reply, and an observer
+   * sends it every 500 ms. It is 0 after each start. Throws RSL_INVALID_OPTION unless `payload`
+   * is an integer from 0 to 2^64 − 1.
    */
   setVotePayload(payload: bigint | number): void;
   /**

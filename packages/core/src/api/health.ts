@@ -49,7 +49,7 @@ export interface TimeoutStatus {
   readonly voteMs: number;
   /** The round trip to the voters that a quorum needs if the nearest one fails. */
   readonly roundTripMs: number;
-  /** This replica's usual time to a durable write, or the age of a pending write if that is more. */
+  /** This replica's usual time to a durable write, or a pending write's age if that is more. */
   readonly writeMs: number;
 }
 

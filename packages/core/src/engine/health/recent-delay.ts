@@ -2,7 +2,7 @@
 
 const samplesMax = 3;
 
-/** The median of the last three samples. It ignores a single pause, and follows a lasting change. */
+/** The median of the last three samples. It ignores one pause, and follows a lasting change. */
 export class RecentDelay {
   readonly #samplesMs: number[] = [];
   ms = 0;

@@ -10,7 +10,7 @@ import type { Lifecycle } from '../lifecycle.ts';
 import type { AppendQueue } from '../space/append-queue.ts';
 import { RecentDelay } from './recent-delay.ts';
 
-/** Ticks are at most 100 ms or `tickMs` apart. The rest of a longer gap is a pause of the process. */
+/** Ticks are at most 100 ms or `tickMs` apart. The rest of a longer gap is a process pause. */
 const tickGapMsMax = 250;
 
 interface WriteMonitorDeps {
