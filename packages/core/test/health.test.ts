@@ -61,7 +61,7 @@ test('a check finds a disk that has only just hung, and sees it recover', async 
   expect(stoppableIn(await leader.checkHealth())).toEqual(cluster.ids);
 });
 
-test('an idle member with a hung disk raises an alarm, and stops after diskStallMsMax', async () => {
+test('a member with a hung disk raises an alarm, and stops after diskStallMsMax', async () => {
   const { first, leader } = await start({ timings: { diskStallMsMax: 8_000 } });
   const stuck = cluster.replica(first);
   cluster.hangDisk(first);
@@ -146,13 +146,16 @@ test('a stopped replica reports no health, and refuses checks', async () => {
   await expect(replica.canStop()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
-test('a check that is running when the replica closes does not allow a stop', async () => {
+test('a check that is running when the replica closes fails', async () => {
   const { first, second } = await start();
   cluster.hangDisk(second);
-  const verdict = cluster.replica(first).canStop(second);
+  const outcome = cluster
+    .replica(first)
+    .canStop(second)
+    .catch((error: unknown) => error);
   await wait(200);
   await cluster.stop(first);
-  expect((await verdict).canStop).toBe(false);
+  expect(await outcome).toMatchObject({ code: 'RSL_CLOSED' });
 });
 
 test('canStop allows a replica that is not a member, and rejects an invalid ID', async () => {

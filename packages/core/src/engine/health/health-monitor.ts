@@ -6,6 +6,7 @@
  */
 import { type GroupHealth, unavailableHealth } from '../../api/health.ts';
 import type { Evidence, Obstacle } from '../../codec/status-codec.ts';
+import { RslError } from '../../errors/errors.ts';
 import type { Timings } from '../../limits.ts';
 import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
@@ -56,7 +57,7 @@ interface HealthMonitorDeps {
 /** The calls of `check` that share one round of new evidence. */
 interface Check {
   readonly result: Promise<GroupHealth>;
-  readonly resolve: (health: GroupHealth) => void;
+  readonly resolve: (health: GroupHealth | Promise<never>) => void;
   startedAtMs: number;
   deadlineMs: number;
 }
@@ -66,6 +67,9 @@ interface Mark {
   readonly proposedThrough: number;
   readonly dispatchedThrough: number;
 }
+
+const rejectAsClosed = (): Promise<never> =>
+  Promise.reject(new RslError('RSL_CLOSED', 'the replica stopped before checkHealth completed'));
 
 export class HealthMonitor {
   readonly #deps: HealthMonitorDeps;
@@ -93,7 +97,7 @@ export class HealthMonitor {
 
   /** Resolves with the health according to evidence that is newer than the call. */
   check(): Promise<GroupHealth> {
-    if (this.#deps.lifecycle.isStopped) return Promise.resolve(this.health);
+    if (this.#deps.lifecycle.isStopped) return rejectAsClosed();
     const waiting = this.#checks.find(({ startedAtMs }) => startedAtMs === Infinity);
     if (waiting !== undefined) return waiting.result;
     let resolve: Check['resolve'] = () => {};
@@ -157,7 +161,7 @@ export class HealthMonitor {
 
   /** Call once the replica has stopped. */
   close(): void {
-    for (const { resolve } of this.#checks.splice(0)) resolve(this.health);
+    for (const { resolve } of this.#checks.splice(0)) resolve(rejectAsClosed());
   }
 
   get #overdueMs(): number {
