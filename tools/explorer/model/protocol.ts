@@ -67,6 +67,7 @@ export function createProtocol(
     isNewStore: host.restarts === 0,
     randomInt: nextInt,
     links: () => zeroDelayLinks,
+    unfitnessOf: () => undefined,
   });
   return createChain(membership, restored);
 }
