@@ -16,7 +16,7 @@ const checksPerTimeout = 6;
  */
 const rowWithOutput = /^ *\d+: \S+ \S+ \w\w (?!0{8})\w{8}:\w{8} \S+ (\w{8}) +\d+ +(\d+) (\d+) /gm;
 
-/** A series of checks in which a socket's count of unanswered packets was positive and never fell. */
+/** Consecutive checks in which a socket had unanswered packets, and their count never fell. */
 interface Silence {
   readonly firstCount: number;
   readonly count: number;

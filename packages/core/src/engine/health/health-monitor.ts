@@ -12,6 +12,7 @@ import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/li
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Unfitness } from '../../ports/layer.ts';
 import type { PeerTable } from '../admission/peer-table.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
@@ -19,7 +20,7 @@ import type { MemberMonitor } from '../members/member-monitor.ts';
 import type { MembershipTracker } from '../membership-tracker.ts';
 import type { Quiescence } from '../quiescence.ts';
 import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
-import { judgeHealth, type MemberFacts } from './verdict.ts';
+import { exchangePackets, judgeHealth, type MemberFacts } from './verdict.ts';
 import type { WriteMonitor } from './write-monitor.ts';
 
 /** The shortest time after which a write, a vote or a status reply is overdue. */
@@ -27,7 +28,7 @@ const overdueMsMin = 2_000;
 /** A write is also not overdue until it has taken this many times as long as usual. */
 const overdueWriteFactor = 4;
 /** The bounds on how long a check waits for new evidence. */
-const checkMsMin = 1_000;
+const checkMsMin = 2_000;
 const checkMsMax = 20_000;
 
 const obstacleTexts: Readonly<Record<Obstacle, string>> = {
@@ -80,6 +81,9 @@ export class HealthMonitor {
   #newerMark = this.#olderMark;
   #markedAtMs = -Infinity;
   #probedAtMs = -Infinity;
+  #askedAtMs = -Infinity;
+  /** True soon after a request for new evidence, which needs regular ticks. */
+  #isRenewing = false;
   #hasDiskAlarm = false;
 
   constructor(deps: HealthMonitorDeps) {
@@ -87,7 +91,7 @@ export class HealthMonitor {
   }
 
   get isIdle(): boolean {
-    return this.#checks.length === 0;
+    return this.#checks.length === 0 && !this.#isRenewing;
   }
 
   /** The health according to the evidence of the last few seconds. */
@@ -106,20 +110,50 @@ export class HealthMonitor {
     return result;
   }
 
-  /** Says why a member or a joining replica is not fit to vote, apart from not being a voter. */
-  unfitnessOf(id: ReplicaId): string | undefined {
+  /** See `LayerContext.unfitnessOf`. */
+  unfitnessOf(id: ReplicaId): Unfitness | undefined {
+    const { clock, memberMonitor, timings } = this.#deps;
+    const unfitness = this.#findUnfitness(id);
+    const nowMs = clock.nowMs();
+    if (unfitness?.kind === 'unproven' && nowMs - this.#askedAtMs >= timings.heartbeatMs) {
+      this.#askedAtMs = nowMs;
+      this.renewOwnEvidence();
+      memberMonitor.requestEvidence();
+    }
+    return unfitness;
+  }
+
+  #findUnfitness(id: ReplicaId): Unfitness | undefined {
+    const { peers, tracker } = this.#deps;
+    const { members, number } = tracker.membership;
+    const evidence = this.#reportOf(id, undefined)?.evidence;
+    // Evidence about the disk and the links outlasts a configuration, but the role does not.
+    const member = members.find((other) => other.id === id && peers.statusOf(other).connected);
+    const role =
+      member !== undefined && evidence?.configuration === number ? member.role : 'observer';
+    const facts = this.#factsOf({ id, role }, undefined);
+    const kind = evidence?.obstacle;
+    if (kind === 'disk-stalled') return { kind, problem: obstacleTexts[kind] };
+    const problem =
+      (kind === 'log-full' ? undefined : facts.obstacle) ?? this.#linkProblemOf(facts);
+    if (problem !== undefined) return { kind: 'unproven', problem };
+    return kind === 'log-full' ? { kind, problem: obstacleTexts[kind] } : undefined;
+  }
+
+  /** Blames a broken link on the peer, unless only this replica is cut off from the members. */
+  #linkProblemOf(facts: MemberFacts): string | undefined {
     const { self, tracker } = this.#deps;
-    const member = tracker.membership.members.find((other) => other.id === id);
-    const facts = this.#factsOf({ id, role: 'observer' }, undefined);
-    if (facts.obstacle !== undefined) return facts.obstacle;
-    const judged = member?.role === 'voter' && this.health.members.find((m) => m.id === id);
-    const isLinked =
-      id === self ||
-      (facts.reaches.includes(self) &&
-        this.#factsOf({ id: self, role: 'observer' }, undefined).reaches.includes(id));
-    if (!isLinked) return `does not exchange full-size packets with member ${self}`;
-    const isSameStore = member !== undefined && this.#deps.peers.statusOf(member).connected;
-    return judged && isSameStore && !judged.isVoting ? judged.problem : undefined;
+    const own = this.#factsOf({ id: self, role: 'observer' }, undefined);
+    if (exchangePackets(facts, own)) return undefined;
+    const others = tracker.membership.members
+      .filter(({ id }) => id !== self)
+      .map((member) => this.#factsOf(member, undefined));
+    const reachesOthers = (a: MemberFacts): boolean => others.some((b) => exchangePackets(a, b));
+    const isCutOff = !reachesOthers(own) && others.some(reachesOthers);
+    if (facts.id === self)
+      return isCutOff ? 'does not exchange full-size packets with any member' : undefined;
+    if (isCutOff && reachesOthers(facts)) return undefined;
+    return `does not exchange full-size packets with member ${self}`;
   }
 
   /** What this replica tells its peers about itself. */
@@ -142,12 +176,14 @@ export class HealthMonitor {
     const nowMs = clock.nowMs();
     if (nowMs - this.#probedAtMs < timings.heartbeatMs) return;
     this.#probedAtMs = nowMs;
+    this.#isRenewing = true;
     writes.requestProbe();
     links.requestDeliveryProbes();
     quiescence.wake();
   }
 
   onTick(nowMs: number): void {
+    this.#isRenewing &&= nowMs - this.#probedAtMs < this.#deps.timings.heartbeatMs;
     if (nowMs - this.#markedAtMs >= this.#overdueMs) {
       const { dispatchedThrough = 0, proposedThrough = 0 } =
         this.#deps.lifecycle.protocol?.view ?? {};
@@ -271,8 +307,9 @@ export class HealthMonitor {
     if (report === undefined)
       return { id, isVoter, canLead, withholdsVotesFrom, reaches: [], obstacle: 'does not reply' };
     const { atMs, evidence } = report;
+    // The ages are on another clock. Halving the time since `sinceMs` allows for any drift.
     const ageMsMax =
-      sinceMs === undefined ? timings.probeIntervalMs + this.#overdueMs : atMs - sinceMs;
+      sinceMs === undefined ? timings.probeIntervalMs + this.#overdueMs : (atMs - sinceMs) / 2;
     const reaches = evidence.deliveryAges.filter(([, ms]) => ms <= ageMsMax).map(([to]) => to);
     // A slow disk that still completes its writes has longer gaps between them.
     const slackMs = sinceMs === undefined ? overdueWriteFactor * evidence.writeMs : 0;
