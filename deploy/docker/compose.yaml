@@ -1,6 +1,7 @@
 # Three members on one machine, with Prometheus and Grafana, for development and evaluation:
 #   docker compose -f deploy/docker/compose.yaml up --build --detach
 #   docker compose -f deploy/docker/compose.yaml exec rsl-1 rsl-server init   # the first time only
+# Before you restart a member, run `rsl-server can-stop --wait 60` in it in the same way.
 # There is no TLS and no authentication, so the ports are published only on the loopback address.
 name: rsl
 
@@ -38,7 +39,8 @@ x-member: &member
       - --eval
       - 'fetch("http://127.0.0.1:8401/readyz").then(({ ok }) => process.exit(ok ? 0 : 1))'
     interval: 10s
-    timeout: 5s
+    # /readyz waits out a failover: for 2.4 s, or up to 20 s if links or disks are slow.
+    timeout: 25s
     start_period: 1m
 
 services:

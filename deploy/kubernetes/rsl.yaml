@@ -14,6 +14,8 @@ spec:
   selector:
     app.kubernetes.io/name: rsl
   ports:
+    # Reaches members that are not ready, for example to delete data when the disks are full.
+    - { name: client, port: 6401, targetPort: client }
     - { name: peer, port: 7401, targetPort: peer }
     - { name: admin, port: 8401, targetPort: admin }
 ---
@@ -30,6 +32,7 @@ spec:
   ports:
     - { name: client, port: 6401, targetPort: client }
 ---
+# A pod is ready only while it counts as voting, so this keeps a quorum during node drains.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -70,8 +73,8 @@ spec:
       automountServiceAccountToken: false
       # Service links would add variables such as RSL_PORT, whose prefix the server's settings use.
       enableServiceLinks: false
-      # Covers the preStop hook, and the 15 s after which the server gives up on a graceful stop.
-      terminationGracePeriodSeconds: 30
+      # Covers the preStop hook (up to 60 s), and the 15 s that the server allows for its stop.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -106,8 +109,7 @@ spec:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
             - name: RSL_MEMBERS
               value: 1=rsl-1.rsl-peers:7401,2=rsl-2.rsl-peers:7401,3=rsl-3.rsl-peers:7401
-            # A member with a new volume becomes ready once it has caught up. It must then vote
-            # again, because updates and the disruption budget count every ready pod as a voter.
+            # A member with a new volume is not ready until it is a voter again.
             - { name: RSL_RENEW_LOST_STORES, value: 'true' }
             - { name: RSL_DATA, value: /var/lib/rsl }
             - { name: RSL_LISTEN, value: '0.0.0.0:7401' }
@@ -131,16 +133,18 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # An election is too short to fail three probes in a row.
+          # /readyz waits out a failover: for 2.4 s, or up to 20 s if links or disks are slow.
           readinessProbe:
             httpGet: { path: /readyz, port: admin, scheme: HTTPS }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 25
             failureThreshold: 3
           lifecycle:
-            # Accepts connections until the Service has stopped sending them to this pod.
+            # Accepts connections until the Service has stopped sending them to this pod. Then waits
+            # until the others can do without this member, but stops after 30 s in any case.
             preStop:
-              sleep: { seconds: 5 }
+              exec:
+                command: [sh, -c, 'sleep 5; rsl-server can-stop --wait 30']
           # The server derives its limit on keys from the memory limit. There is no CPU limit,
           # because a throttled leader delays every write and can cause an election.
           resources:

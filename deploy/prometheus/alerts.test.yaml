@@ -4,24 +4,24 @@ rule_files: [alerts.yaml]
 evaluation_interval: 5s
 
 tests:
-  - name: RslNoLeader fires only while no member has a leader
+  - name: RslUnavailable fires only while every member finds the group unavailable
     interval: 1m
     input_series:
-      - series: rsl_has_leader{job="rsl",replica="1",group="a"}
-        values: 0x9
-      - series: rsl_has_leader{job="rsl",replica="2",group="a"}
-        values: 1 1 0 0 1
-      - series: rsl_has_leader{job="rsl-other",replica="1",group="a"}
+      - series: rsl_health{job="rsl",replica="1",group="a",kind="unavailable"}
         values: 1x9
+      - series: rsl_health{job="rsl",replica="2",group="a",kind="unavailable"}
+        values: 0 0 1 1 0
+      - series: rsl_health{job="rsl-other",replica="1",group="a",kind="unavailable"}
+        values: 0x9
     alert_rule_test:
-      - { alertname: RslNoLeader, eval_time: 2m10s }
-      - alertname: RslNoLeader
+      - { alertname: RslUnavailable, eval_time: 2m10s }
+      - alertname: RslUnavailable
         eval_time: 2m15s
         exp_alerts:
           - exp_labels: { severity: critical, job: rsl, group: a }
             exp_annotations:
-              summary: Group a of rsl has no leader.
-      - { alertname: RslNoLeader, eval_time: 4m }
+              summary: Group a of rsl cannot decide commands.
+      - { alertname: RslUnavailable, eval_time: 4m }
 
   - name: RslGroupDown fires only while every member is down
     interval: 1m
@@ -61,43 +61,49 @@ tests:
               summary: Prometheus cannot scrape db1 of rsl.
       - { alertname: RslMemberDown, eval_time: 5m }
 
-  - name: RslMemberDisconnected fires for a member that misses a voter
+  - name: RslRedundancyLost fires for three voters that tolerate no failure, but not for one voter
     interval: 1m
     input_series:
-      - series: rsl_voters{job="rsl",replica="1"}
+      - series: rsl_voters{job="rsl",replica="1",group="a"}
         values: 3x9
-      - series: rsl_voters_connected{job="rsl",replica="1"}
-        values: 3 2 2 2 2 3
+      - series: rsl_failures_tolerated{job="rsl",replica="1",group="a"}
+        values: 1 0 0 0 0 1
+      - series: rsl_voters{job="rsl-other",replica="1",group="a"}
+        values: 1x9
+      - series: rsl_failures_tolerated{job="rsl-other",replica="1",group="a"}
+        values: 0x9
     alert_rule_test:
-      - { alertname: RslMemberDisconnected, eval_time: 3m }
-      - alertname: RslMemberDisconnected
+      - { alertname: RslRedundancyLost, eval_time: 3m }
+      - alertname: RslRedundancyLost
         eval_time: 4m
         exp_alerts:
-          - exp_labels: { severity: warning, job: rsl, replica: '1' }
+          - exp_labels: { severity: warning, job: rsl, group: a }
             exp_annotations:
-              summary: Member 1 of rsl cannot reach every voter.
-      - { alertname: RslMemberDisconnected, eval_time: 5m }
+              summary: Group a of rsl tolerates too few failures.
+      - { alertname: RslRedundancyLost, eval_time: 5m }
 
-  - name: RslMemberNotVoting fires while a voter is missing, but not for an observer
+  - name: RslMemberNotVoting follows the leader's view, and not that of a member that is cut off
     interval: 1m
     input_series:
-      - series: rsl_voters{job="rsl",replica="2"}
-        values: 2x10 1
-      - series: rsl_state{job="rsl",replica="1",state="non-voter"}
-        values: 1x11
-      - series: rsl_state{job="rsl",replica="2",state="non-voter"}
-        values: 0x11
-      - series: rsl_state{job="rsl",replica="2",state="follower"}
-        values: 1x11
+      - series: rsl_is_leader{job="rsl",replica="1"}
+        values: 1x9
+      - series: rsl_is_leader{job="rsl",replica="2"}
+        values: 0x9
+      - series: rsl_member_voting{job="rsl",replica="1",member="2"}
+        values: 1 0 0 0 0 1
+      - series: rsl_member_voting{job="rsl",replica="2",member="1"}
+        values: 0x9
+      - series: rsl_member_voting{job="rsl",replica="2",member="2"}
+        values: 1x9
     alert_rule_test:
-      - { alertname: RslMemberNotVoting, eval_time: 9m }
+      - { alertname: RslMemberNotVoting, eval_time: 3m }
       - alertname: RslMemberNotVoting
-        eval_time: 10m
+        eval_time: 4m
         exp_alerts:
-          - exp_labels: { severity: warning, job: rsl, replica: '1', state: non-voter }
+          - exp_labels: { severity: warning, job: rsl, member: '2' }
             exp_annotations:
-              summary: Member 1 of rsl does not vote.
-      - { alertname: RslMemberNotVoting, eval_time: 11m }
+              summary: Member 2 of rsl does not vote.
+      - { alertname: RslMemberNotVoting, eval_time: 5m }
 
   - name: RslMemberBehind fires for a stuck member, but not for one that trails under load
     interval: 1m
@@ -183,6 +189,19 @@ tests:
             exp_annotations:
               summary: Member 1 of rsl has a failed snapshot.
       - { alertname: RslSnapshotsFailing, eval_time: 35m }
+
+  - name: RslSlowDisk fires for slow writes that the histogram lacks
+    interval: 1m
+    input_series:
+      - series: rsl_log_write_seconds{job="rsl",replica="1"}
+        values: 3x11
+    alert_rule_test:
+      - alertname: RslSlowDisk
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rsl, replica: '1' }
+            exp_annotations:
+              summary: Member 1 of rsl has fsyncs above 100 ms.
 
   - name: RslSlowDisk fires only for the member with slow fsyncs
     interval: 1m

@@ -4,12 +4,12 @@ groups:
   - name: rsl-availability
     interval: 5s
     rules:
-      - alert: RslNoLeader
-        expr: max by (job, group) (rsl_has_leader) == 0
+      - alert: RslUnavailable
+        expr: min by (job, group) (rsl_health{kind="unavailable"}) == 1
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: Group {{ $labels.group }} of {{ $labels.job }} has no leader.
+          summary: Group {{ $labels.group }} of {{ $labels.job }} cannot decide commands.
 
       - alert: RslGroupDown
         expr: max by (job) (up{job=~"rsl(-.+)?"}) == 0
@@ -25,24 +25,25 @@ groups:
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}.
 
-      - alert: RslMemberDisconnected
-        expr: rsl_voters_connected < rsl_voters
+      - alert: RslRedundancyLost
+        expr: |
+          max by (job, group) (rsl_failures_tolerated)
+            < floor((max by (job, group) (rsl_voters) - 1) / 2)
         for: 3m
         labels: { severity: warning }
         annotations:
-          summary: Member {{ $labels.replica }} of {{ $labels.job }} cannot reach every voter.
+          summary: Group {{ $labels.group }} of {{ $labels.job }} tolerates too few failures.
 
-      # Observers are non-voters too, so this fires only if the group is short of voters.
+      # Only the leader's view counts, because a member that is cut off sees no other member vote.
       - alert: RslMemberNotVoting
         expr: |
-          rsl_state{state=~"non-voter|waiting"} == 1 unless on (job, group) (
-            sum by (job, group) (rsl_state{state=~"leader|follower|candidate"})
-              >= max by (job, group) (rsl_voters > 0)
-          )
-        for: 10m
+          max by (job, group, member) (
+            rsl_member_voting and on (job, group, replica) rsl_is_leader == 1
+          ) == 0
+        for: 3m
         labels: { severity: warning }
         annotations:
-          summary: Member {{ $labels.replica }} of {{ $labels.job }} does not vote.
+          summary: Member {{ $labels.member }} of {{ $labels.job }} does not vote.
 
   - name: rsl-health
     interval: 30s
@@ -81,8 +82,11 @@ groups:
         annotations:
           summary: Member {{ $labels.replica }} of {{ $labels.job }} has a failed snapshot.
 
+      # The histogram lacks the writes that are still pending, and the probes of an idle log.
       - alert: RslSlowDisk
-        expr: histogram_quantile(0.99, rate(rsl_log_fsync_duration_seconds_bucket[5m])) > 0.1
+        expr: |
+          histogram_quantile(0.99, rate(rsl_log_fsync_duration_seconds_bucket[5m])) > 0.1
+            or rsl_log_write_seconds > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -112,6 +112,7 @@ async function currentLeader(): Promise<ServerProcess> {
 }
 
 async function restart(victim: ServerProcess, signal: keyof typeof pausesMs): Promise<void> {
+  await waitUntilSafeToStop(victim);
   const role = victim === (await currentLeader()) ? 'leader' : 'follower';
   const victimClient = redisClients[victim.id - 1] as Redis;
   const survivors = redisClients.filter((client) => client !== victimClient);
@@ -143,7 +144,13 @@ async function waitForCommands(): Promise<void> {
   await pWaitFor(isDone, waitOptions(`${surroundingCommands} commands`));
 }
 
-/** Waits as an operator would before the next restart; see docs/guide/operations.md. */
+/** Waits as an operator would before a restart; see docs/guide/health.md. */
+async function waitUntilSafeToStop({ id }: ServerProcess): Promise<void> {
+  const canStop = async (): Promise<boolean> =>
+    JSON.parse(String(await redisClients[id - 1]?.call('RSL.CAN-STOP'))).canStop;
+  await pWaitFor(() => canStop().catch(() => false), waitOptions(`a quorum without server ${id}`));
+}
+
 async function waitForCatchUp(restarted: Redis, peer: Redis): Promise<void> {
   const hasCaughtUp = async (): Promise<boolean> => {
     const { executedThrough } = await fetchStatus(peer);

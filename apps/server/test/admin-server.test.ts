@@ -69,7 +69,7 @@ test('a malformed body is refused while the handler waits for it', async () => {
 });
 
 test('a client that leaves within a request does not keep its connection', async () => {
-  const { exchange } = await start({ requestTimeoutMs: 600_000 });
+  const { exchange } = await start({ requestTimeoutMs: 600_000, guestResponseTimeoutMs: 600_000 });
   expect(await exchange(`GET /${'x'.repeat(10_000)}`)).toBe('');
 });
 
@@ -79,7 +79,7 @@ test('answers 408 to a slow request', async () => {
 });
 
 test('idle connections do not keep a new client out', async () => {
-  const { exchange, open } = await start({ connectionsMax: 2, requestTimeoutMs: 600_000 });
+  const { exchange, open } = await start({ connectionsMax: 2, requestTimeoutMs: 600_000, guestResponseTimeoutMs: 600_000 });
   const oldest = open('');
   await once(oldest, 'connect');
   await once(open(''), 'connect');

@@ -80,7 +80,8 @@ describe('on the admin port,', () => {
     });
     onTestFinished(() => node.close());
     const security = { tls: undefined, users, createAcceptorWithOptionalCerts: () => undefined };
-    const allLimits = { ...adminLimits, connectionsMax, requestTimeoutMs: never, ...limits };
+    const timeouts = { requestTimeoutMs: never, guestResponseTimeoutMs: never };
+    const allLimits = { ...adminLimits, connectionsMax, ...timeouts, ...limits };
     const server = new AdminServer(security, silentLogger, allLimits);
     onTestFinished(() => server.close());
     const settings = { adminHost: [] };
@@ -152,7 +153,7 @@ describe('on the admin port,', () => {
   });
 
   test('a request without a login does not get the time of a slow action', async () => {
-    const { port } = await start(createSlowUsers().users, 4, { requestTimeoutMs: 100 });
+    const { port } = await start(createSlowUsers().users, 4, { guestResponseTimeoutMs: 100 });
     expect([408, 503]).toContain(await nextStatus(open(port, head('GET /status', 'wrong'))));
   });
 });

@@ -4,6 +4,7 @@ import {
   type Alarm,
   type CallOptions,
   defaultLimits,
+  type GroupHealth,
   type ReadLevel,
   type Replica,
   type ReplicaEvents,
@@ -14,6 +15,7 @@ import {
   type SessionId,
   type SessionRelay,
   type StateMachine,
+  type StopVerdict,
 } from '@rsl/core';
 
 type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ResultListener };
@@ -27,6 +29,12 @@ const clockMs = 1_700_000_000_000;
  */
 export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica {
   readonly id = 1;
+  health: GroupHealth = {
+    kind: 'healthy',
+    failuresTolerated: 0,
+    message: 'The group works.',
+    members: [{ id: 1, isVoting: true, canStop: false, problem: undefined }],
+  };
   readonly ended = new AbortController().signal;
   readonly limits = defaultLimits;
   /** Replicated time, which only the test advances. */
@@ -207,6 +215,14 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     return Object.fromEntries(entries);
   }
 
+  async checkHealth(): Promise<GroupHealth> {
+    return this.health;
+  }
+
+  async canStop(id: number = this.id): Promise<StopVerdict> {
+    return { canStop: id !== this.id, message: `About member ${id}.` };
+  }
+
   status(): ReplicaStatus {
     const addresses = { tcp: '127.0.0.1:7001' };
     const store = '0000000000000001';
@@ -217,6 +233,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       state: 'leader',
       reason: undefined,
       alarms: this.alarms,
+      health: this.health,
+      timeouts: { electionMs: 300, voteMs: 400, roundTripMs: 1, writeMs: 99 },
       settings: {
         protocolVersion: 1,
         applicationVersion: this.version,

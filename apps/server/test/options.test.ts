@@ -73,6 +73,7 @@ test('omitted options take their defaults', async () => {
     logFormat: 'json',
     timeoutMs: 10_000,
     electionTimeoutMs: 300,
+    diskStallMs: 30_000,
     maxConnections: 4_096,
     maxCommandBytes: 524_288,
     maxOutputBytes: 67_108_864,

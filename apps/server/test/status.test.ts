@@ -7,16 +7,22 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type Answer, askEndpoint, compareAnswers } from '../src/status/group-report.ts';
 import { formatStatus } from '../src/status/status-table.ts';
 
+const healthOf = (kind: GroupOverview['health']['kind']) => ({
+  kind,
+  failuresTolerated: 0,
+  message: 'Why.',
+});
+
 function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a'): Answer {
   const overview: GroupOverview = {
     group: 'shop',
     self,
     state: 'follower',
     atMs: 0,
-    health: { kind: 'healthy', message: 'Fine.' },
+    health: healthOf('healthy'),
+    timeouts: { electionMs: 300, voteMs: 400, roundTripMs: 1, writeMs: 99 },
     leader: 1,
     configuration: 1,
-    quorum: { voters: 3, needed: 2, reachable: 2 },
     members: [],
     ...changes,
   };
@@ -25,11 +31,11 @@ function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a
 }
 
 const dead = { endpoint: 'h:9', error: 'refused' };
-const cutOff = answerOf(3, { health: { kind: 'no-quorum', message: '' }, leader: undefined });
+const cutOff = answerOf(3, { health: healthOf('unavailable'), leader: undefined });
 
 test.for([
   ['healthy servers', [answerOf(1), answerOf(2)], 0, /^$/],
-  ['a degraded group', [answerOf(1, { health: { kind: 'degraded', message: '' } })], 3, /^$/],
+  ['a degraded group', [answerOf(1, { health: healthOf('degraded') })], 3, /^$/],
   ['one dead endpoint', [dead, answerOf(1)], 3, /^$/],
   ['a server that is cut off', [cutOff, answerOf(1)], 3, /h:1 and h:3 .* leader: 1 and none/],
   ['two configurations', [answerOf(1), answerOf(2, { configuration: 2 })], 3, /configuration/],
@@ -48,7 +54,6 @@ test('shows alarms and progress, but does not present a stale report as current'
     state: 'follower',
     version: '1.2.3',
     startedAtMs: 0,
-    connectedTo: [],
     slots: { first: 1, executedThrough: 4, decidedThrough: 4, proposedThrough: 4, inFlightMax: 1 },
     disk: { usedBytes: 2 ** 20, freeBytes: 2 ** 30 },
     certificateExpiresAtMs: 3 * 86_400_000,
@@ -65,15 +70,17 @@ test('shows alarms and progress, but does not present a stale report as current'
   const catchUp = { fromSlot: 0, targetSlot: 9 };
   const answer = answerOf(1, {
     members: [
-      { ...common, id: 1, isReachable: true, isStale: false, catchUp },
-      { ...common, id: 2, isReachable: false, isStale: true, lastError: 'timed out' },
+      { ...common, id: 1, isVoting: true, isReachable: true, isStale: false, catchUp },
+      { ...common, id: 2, isVoting: false, isReachable: false, isStale: true, lastError: 'timed out' },
     ],
   });
   const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
-  expect(lines.slice(4)).toEqual([
-    'id  role   state        address  executed  lag  peers  version  log    free   certificate',
-    '1   voter  follower     h:1      4         5    0/1    1.2.3    1 MiB  1 GiB  3 days',
-    '2   voter  unreachable  h:1      4         5    -      1.2.3    -      -      3 days',
+  expect(lines.slice(2)).toEqual([
+    'leader 1, configuration 1, election timeout 300 ms, vote timeout 400 ms',
+    '',
+    'id  role   state        voting  address  executed  lag  version  log    free   certificate',
+    '1   voter  follower     yes     h:1      4         5    1.2.3    1 MiB  1 GiB  3 days',
+    '2   voter  unreachable  no      h:1      4         5    1.2.3    -      -      3 days',
     '',
     'member 1: alarm log-full: no room',
     'member 1: copying the snapshot of slot 8, 1 KiB of 2 KiB',

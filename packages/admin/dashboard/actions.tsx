@@ -106,7 +106,7 @@ function Addition({ overview }: { overview: GroupOverview }) {
           <option value="observer">Observer (does not vote)</option>
         </select>
       </label>
-      <Quorum {...predictQuorum([...others, { role, isReachable: true }])} />
+      <Quorum {...predictQuorum([...others, { role, isVoting: true }])} />
     </>
   );
 }

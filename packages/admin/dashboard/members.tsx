@@ -11,7 +11,7 @@ import {
   formatInteger,
   unknown,
 } from './format.ts';
-import { currentReport, findBrokenLinks, findConnectedPeers } from './membership.ts';
+import { currentReport } from './membership.ts';
 
 const expiryWarningMs = 30 * dayMs;
 
@@ -26,7 +26,7 @@ interface CellProps {
   readonly overview: GroupOverview;
 }
 
-const columns = Object.entries({ Role, Connectivity, Lag, Version, Disk, Snapshot, Certificate });
+const columns = Object.entries({ Role, Health, Lag, Version, Disk, Snapshot, Certificate });
 const rowActions: readonly ActionName[] = ['transfer-leadership', 'remove-member'];
 
 export function Members(props: Props) {
@@ -34,10 +34,7 @@ export function Members(props: Props) {
   const hasRowActions = rowActions.some((name) => actions.includes(name));
   const button = (name: 'save-snapshot' | 'add-member', text: string) =>
     actions.includes(name) && (
-      <Button
-        isDisabled={name === 'add-member' ? !canChangeGroup(props) : props.isStale}
-        onClick={() => props.onAction({ name })}
-      >
+      <Button isDisabled={props.isStale} onClick={() => props.onAction({ name })}>
         {text}
       </Button>
     );
@@ -82,10 +79,6 @@ export function Members(props: Props) {
   );
 }
 
-function canChangeGroup({ data, isStale }: Props): boolean {
-  return !isStale && data.overview.health.kind !== 'no-quorum';
-}
-
 function RowActions(props: Props & { member: MemberOverview }) {
   const { data, onAction, member } = props;
   const { id, role, isReachable } = member;
@@ -96,7 +89,7 @@ function RowActions(props: Props & { member: MemberOverview }) {
         {data.actions.includes('transfer-leadership') && (
           <Button
             label={`Make leader: member ${id}`}
-            isDisabled={!canChangeGroup(props) || !canTakeOver}
+            isDisabled={props.isStale || !canTakeOver}
             onClick={() => onAction({ name: 'transfer-leadership', id })}
           >
             Make leader
@@ -105,7 +98,7 @@ function RowActions(props: Props & { member: MemberOverview }) {
         {data.actions.includes('remove-member') && (
           <Button
             label={`Remove member ${id}`}
-            isDisabled={!canChangeGroup(props) || role === 'non-member'}
+            isDisabled={props.isStale || role === 'non-member'}
             onClick={() => onAction({ name: 'remove-member', id })}
           >
             Remove
@@ -131,30 +124,26 @@ function Role({ member, overview }: CellProps) {
   return <span class="badge">{name.charAt(0).toUpperCase() + name.slice(1)}</span>;
 }
 
-function Connectivity({ member, overview }: CellProps) {
-  const { report, reportAgeMs } = member;
+function Health({ member, overview }: CellProps) {
+  const { isVoting, problem, report, reportAgeMs, role } = member;
   const age = (
     <small>
       {reportAgeMs === undefined ? 'No report' : `Last report ${formatAge(reportAgeMs)} ago`}
     </small>
   );
-  if (!member.isReachable) {
-    const peers = findConnectedPeers(member, overview);
+  if (!member.isReachable)
     return (
       <>
         <Status tone="bad">Unreachable</Status>
         {age}
-        <small>
-          {peers.length > 0 ? `Still connected to ${peers.join(', ')}` : member.lastError}
-        </small>
+        <small>{member.lastError}</small>
       </>
     );
-  }
-  if (report === undefined)
+  if (problem !== undefined)
     return (
       <>
-        <Status tone="good">Connected</Status>
-        {age}
+        <Status tone="warning">{role === 'voter' && !isVoting ? 'Not voting' : 'Impaired'}</Status>
+        <small>It {problem}.</small>
       </>
     );
   if (member.isStale)
@@ -164,30 +153,10 @@ function Connectivity({ member, overview }: CellProps) {
         {age}
       </>
     );
-  const broken = findBrokenLinks(member, overview);
-  if (broken.length > 0) {
-    return (
-      <>
-        <Status tone="warning">Partly connected</Status>
-        <small>No link to {broken.join(', ')}</small>
-      </>
-    );
-  }
-  const peers = overview.members.filter(
-    ({ id, role }) => id !== member.id && role !== 'non-member',
-  );
-  const linked = peers.filter(({ id }) => report.connectedTo.includes(id));
   return (
     <>
-      {linked.length === 0 && peers.length > 0 ? (
-        <Status tone="warning">Isolated</Status>
-      ) : (
-        <Status tone="good">Connected</Status>
-      )}
-      <small>
-        {linked.length} of {formatCount(peers.length, 'peer')}, up{' '}
-        {formatAge(overview.atMs - report.startedAtMs)}
-      </small>
+      <Status tone="good">{isVoting ? 'Voting' : 'Connected'}</Status>
+      {report ? <small>Up {formatAge(overview.atMs - report.startedAtMs)}</small> : age}
     </>
   );
 }

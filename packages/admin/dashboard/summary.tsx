@@ -9,7 +9,6 @@ import { leaderMeasurements, throughput } from './samples.ts';
 const healthLabels = {
   healthy: { tone: 'good', title: 'Healthy' },
   degraded: { tone: 'warning', title: 'Degraded' },
-  'no-quorum': { tone: 'bad', title: 'No quorum' },
   unavailable: { tone: 'bad', title: 'Unavailable' },
 } as const;
 
@@ -52,8 +51,9 @@ function describeState({ data, error, receivedAtMs }: PollState): {
 }
 
 export function Summary({ data: { overview, samples } }: { data: DashboardData }) {
-  const { leader, quorum } = overview;
+  const { health, leader } = overview;
   const members = overview.members.filter(({ role }) => role !== 'non-member');
+  const voters = members.filter(({ role }) => role === 'voter');
   const sample = samples.at(-1);
   const figures = [
     {
@@ -62,9 +62,9 @@ export function Summary({ data: { overview, samples } }: { data: DashboardData }
       note: `${formatCount(members.length, 'member')}, configuration ${overview.configuration}`,
     },
     {
-      name: 'Reachable voters',
-      value: `${quorum.reachable} of ${quorum.voters}`,
-      note: `${quorum.needed} needed for a quorum`,
+      name: 'Voting',
+      value: `${voters.filter(({ isVoting }) => isVoting).length} of ${voters.length}`,
+      note: `${formatCount(health.failuresTolerated, 'failure')} tolerated`,
     },
     {
       name: 'Throughput',

@@ -18,8 +18,8 @@ import { createRegistry } from './prometheus/registry.ts';
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /**
- * Returns a request listener that serves `/metrics`, `/livez`, `/readyz`, `/status`, and the
- * dashboard at `/`. Throws RSL_INVALID_OPTION if an argument is invalid.
+ * Returns a request listener that serves `/metrics`, `/livez`, `/readyz`, `/status`, `/can-stop`,
+ * and the dashboard at `/`. Throws RSL_INVALID_OPTION if an argument is invalid.
  *
  * ```js
  * createServer(adminHandler(node)).listen(9401, '127.0.0.1');

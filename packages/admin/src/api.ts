@@ -71,8 +71,8 @@ export interface AdminHandler {
    */
   readonly registry: Registry;
   /**
-   * Resolves with the document that `/status` serves. This can take about 1 s, because it tests
-   * whether a quorum is reachable.
+   * Resolves with the document that `/status` serves. It tries a read and gathers new evidence,
+   * which can take 4 s if a member has a problem, and up to 40 s if the timeouts have grown.
    */
   overview(): Promise<GroupOverview>;
 }

@@ -20,27 +20,22 @@ export interface GroupOverview {
   readonly self: number;
   readonly state: ReplicaState;
   readonly atMs: number;
-  readonly health: GroupHealth;
+  /**
+   * The verdict of `Replica.checkHealth`; see docs/guide/health.md. An alarm or a blocked thread on
+   * any member makes it `degraded` at best, and a read that fails on `self` makes it `unavailable`.
+   */
+  readonly health: {
+    readonly kind: 'healthy' | 'degraded' | 'unavailable';
+    readonly failuresTolerated: number;
+    readonly message: string;
+  };
+  /** The timeouts in effect on `self`; see `ReplicaStatus.timeouts`. */
+  readonly timeouts: Readonly<Record<'electionMs' | 'roundTripMs' | 'voteMs' | 'writeMs', number>>;
   readonly leader?: number | undefined;
   /** The number of the configuration, which grows with each membership change. */
   readonly configuration: number;
-  /** How many voters there are, how many a decision needs, and how many `self` reaches. */
-  readonly quorum: { readonly voters: number; readonly needed: number; readonly reachable: number };
   /** The members, by ascending ID. Before bootstrap, the replicas that `self` is waiting for. */
   readonly members: readonly MemberOverview[];
-}
-
-/** Whether the group works, as far as one member can determine. */
-export interface GroupHealth {
-  /**
-   * - `healthy`: a linearizable read has just succeeded, and nothing needs attention.
-   * - `degraded`: the group works, but a member is unreachable, is behind, or has an alarm.
-   * - `no-quorum`: this member reaches fewer voters than a decision needs.
-   * - `unavailable`: a linearizable read failed for another reason, such as an election.
-   */
-  readonly kind: 'healthy' | 'degraded' | 'no-quorum' | 'unavailable';
-  /** Full sentences for an operator. */
-  readonly message: string;
 }
 
 /** One replica of the group. */
@@ -50,7 +45,10 @@ export interface MemberOverview {
   readonly role: 'voter' | 'observer' | 'non-member';
   /** The address at which peers reach the member. */
   readonly address?: string | undefined;
-  /** Whether the member is connected to `GroupOverview.self` and has replied recently. */
+  /** The member's part in the verdict; see `MemberHealth`. A non-member is not voting. */
+  readonly isVoting: boolean;
+  readonly problem?: string | undefined;
+  /** Whether the member is connected to `GroupOverview.self`. */
   readonly isReachable: boolean;
   /** Why the member is unreachable. */
   readonly lastError?: string | undefined;
@@ -76,8 +74,6 @@ export interface MemberReport {
   /** The release of the program that the member runs. */
   readonly version?: string | undefined;
   readonly startedAtMs: number;
-  /** The IDs of the other members that this member is connected to. */
-  readonly connectedTo: readonly number[];
   readonly slots: SlotWindow;
   /** The space that the member's log uses, and the space that is left for the log. */
   readonly disk: { readonly usedBytes: number; readonly freeBytes: number };

@@ -30,8 +30,8 @@ test('a chart draws no line across missing samples', () => {
 });
 
 test('the predicted quorum counts only reachable voters', () => {
-  const up = { role: 'voter', isReachable: true } as const;
-  const down = { ...up, isReachable: false };
+  const up = { role: 'voter', isVoting: true } as const;
+  const down = { ...up, isVoting: false };
   expect(predictQuorum([up, up, up, up]).text).toMatch(/need 3 .* tolerate 1 failure/);
   expect(predictQuorum([up, up, down]).text).toContain('one more failure will stop it');
   expect(predictQuorum([up, down, { ...up, role: 'observer' }]).text).toContain('no quorum');

@@ -7,7 +7,7 @@ import { silentLogger } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import * as memory from '@rsl/testing';
 import { type NodeOptions, startNode } from '@rsl/node';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 
 const counter = defineMachine({
   state: () => ({ count: 0 }),
@@ -33,6 +33,7 @@ export async function startSingleNode(options: Partial<NodeOptions<typeof counte
   const node = await startWithoutGroup(options);
   await node.createGroup();
   await node.commands.increment();
+  await expect.poll(() => node.status().health.kind).toBe('healthy');
   return node;
 }
 

@@ -1,6 +1,6 @@
 /** Tests the view of a group of three, whose replicas are scripted and whose time is simulated. */
 import { EventEmitter } from 'node:events';
-import { type ReplicaHistograms, type ReplicaStatus, silentLogger } from '@rsl/core';
+import { type GroupHealth, type ReplicaHistograms, type ReplicaStatus, silentLogger } from '@rsl/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AdminTarget } from '../src/api.ts';
 import { GroupMonitor } from '../src/monitor/group-monitor.ts';
@@ -8,6 +8,13 @@ import { computeMeasurements } from '../src/monitor/measurements.ts';
 
 const empty = { count: 0, sum: 0, buckets: [] };
 const noSamples = { appendUs: empty, batchCommands: empty, decideUs: empty };
+
+const verdictOf = (kind: GroupHealth['kind'], problem?: string): GroupHealth => ({
+  kind,
+  failuresTolerated: kind === 'healthy' ? 1 : 0,
+  message: 'Verdict.',
+  members: [{ id: 3, isVoting: problem === undefined, canStop: true, problem }],
+});
 
 let replicas: ScriptedReplica[];
 let [first, second, third] = [] as unknown as [ScriptedReplica, ScriptedReplica, ScriptedReplica];
@@ -23,6 +30,8 @@ class ScriptedReplica extends EventEmitter {
   metadata: string | undefined;
   alarms: ReplicaStatus['alarms'] = [];
   cutFrom: number[] = [];
+  health = verdictOf('healthy');
+  checkHealth = async () => this.health;
   barrier = async () => 0;
   histograms = () => noSamples;
   setMetadata = (text: string): void => void (this.metadata = text);
@@ -38,6 +47,8 @@ class ScriptedReplica extends EventEmitter {
     leader: 2,
     configuration: 1,
     alarms: this.alarms,
+    health: this.health,
+    timeouts: { voteMs: 300 },
     firstSlot: 1,
     executedThrough: this.executedThrough,
     dispatchedThrough: this.executedThrough,
@@ -48,7 +59,7 @@ class ScriptedReplica extends EventEmitter {
       id,
       role: 'voter',
       connected: !this.cutFrom.includes(id),
-      health: this.id === 2 ? { executedThrough } : undefined,
+      progress: this.id === 2 ? { executedThrough } : undefined,
     })),
   });
 }
@@ -80,58 +91,51 @@ test('a follower shows the reports of all members, and keeps five minutes of sam
   expect(Object.keys(monitor.samples.at(-1)?.members ?? {})).toEqual(['1', '2', '3']);
 });
 
-test('a silent member counts as unreachable, and two lost members as no quorum', async () => {
-  third.unansweredMs = 2_000;
-  expect((await overviewAfter(1)).health).toEqual({
-    kind: 'degraded',
-    message: 'The group has a quorum. Member 3 is unreachable: connected, but not replying.',
-  });
-  expect(messages()[0]).toBe('Member 3 became unreachable.');
-  expect(monitor.samples.at(-1)?.members[3]).toBeUndefined();
-  first.barrier = () => Promise.reject(new Error('no leader'));
-  expect((await overviewAfter(1)).health.kind).toBe('unavailable');
-  first.cutFrom = [2];
-  expect(await overviewAfter(1)).toMatchObject({
-    health: { kind: 'no-quorum' },
-    quorum: { voters: 3, needed: 2, reachable: 1 },
-  });
+test('the overview uses new evidence, and the dashboard the evidence at hand', async () => {
+  const problem = 'is behind the leader';
+  first.checkHealth = async () => verdictOf('degraded', problem);
+  const { health, members } = await overviewAfter(1);
+  expect(health).toEqual({ kind: 'degraded', failuresTolerated: 0, message: 'Verdict.' });
+  expect(members[2]).toMatchObject({ isVoting: false, problem });
+  expect((await monitor.recentOverview()).health.kind).toBe('healthy');
 });
 
-test('a member that has lost its log does not count itself towards a quorum', async () => {
-  const { status } = first;
-  first.status = () => ({ ...status(), state: 'non-voter' });
-  first.barrier = () => Promise.reject(new Error('no leader'));
+test('neither a successful read nor an alarm improves the verdict', async () => {
+  first.health = verdictOf('unavailable');
+  expect((await overviewAfter(1)).health.kind).toBe('unavailable');
+  third.alarms = [{ kind: 'log-full', message: 'free some space' }];
+  expect((await overviewAfter(2)).health.kind).toBe('unavailable');
+});
+
+test('a lost member appears in the timeline, and leaves the samples', async () => {
   first.cutFrom = [3];
-  expect(await overviewAfter(1)).toMatchObject({
-    health: { kind: 'no-quorum' },
-    quorum: { reachable: 1 },
-  });
+  await overviewAfter(1);
+  expect(messages()[0]).toBe('Member 3 became unreachable.');
+  expect(monitor.samples.at(-1)?.members[3]).toBeUndefined();
 });
 
 test("the health message omits the list of members in a read's error", async () => {
   first.barrier = () => Promise.reject(new Error('try again. The members are:\n  replica 1'));
-  const { message } = (await overviewAfter(1)).health;
-  expect(message).toBe('Member 1 cannot serve linearizable reads: try again.');
+  expect((await overviewAfter(1)).health).toEqual({
+    kind: 'unavailable',
+    failuresTolerated: 0,
+    message: 'Member 1 cannot serve linearizable reads: try again. Verdict.',
+  });
 });
 
-test('a member that has just restarted far behind does not blame the leader', async () => {
+test('a member that has just restarted far behind is catching up at once', async () => {
   second.executedThrough = third.executedThrough = 1_000;
-  first.barrier = () => Promise.reject(new Error('no leader'));
   monitor = startMonitor(first);
-  expect((await overviewAfter(0.5)).health.message).toMatch(/yet. Member 1 is catching up.$/);
+  expect((await overviewAfter(0.5)).members[0]?.catchUp).toEqual({ fromSlot: 10, targetSlot: 1_000 });
 });
 
 test('a report is stale if fresh replies repeat it, but not in a quiescent group', async () => {
   second.setMetadata = third.setMetadata = () => {};
   await overviewAfter(10);
   second.ageMs = 10_000;
-  const { members } = await overviewAfter(1);
+  const { health, members } = await overviewAfter(1);
   expect(members.map(({ isStale }) => isStale)).toEqual([false, false, true]);
-});
-
-test('reports a lost link between two other members', async () => {
-  [second.cutFrom, third.cutFrom] = [[3], [2]];
-  expect((await overviewAfter(2)).health.message).toContain('2 is not connected to member 3');
+  expect(health.kind).toBe('degraded');
 });
 
 test('a member is catching up only once it is seconds behind', async () => {
@@ -145,7 +149,7 @@ test('a member is catching up only once it is seconds behind', async () => {
     catchUp: { fromSlot: 10, targetSlot: 1_000 },
   });
   third.executedThrough = 1_000;
-  expect((await overviewAfter(1)).health.kind).toBe('healthy');
+  expect((await overviewAfter(1)).members[2]?.catchUp).toBeUndefined();
 });
 
 test("the timeline has a peer's alarm once, and elections and membership changes", async () => {

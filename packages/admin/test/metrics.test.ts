@@ -18,6 +18,22 @@ test('counts each call of a multicall, and the snapshots', async () => {
   expect(lines).toContain('# TYPE process_cpu_seconds_total counter');
 });
 
+test('exports the verdict, except while a quiescent group gathers no evidence', async () => {
+  const { replica } = await startSingleNode();
+  const { registry } = adminHandler({ replica });
+  const status = replica.status();
+  const members = [{ id: 1, isVoting: false, canStop: false, problem: 'has a full log' }];
+  const health = { kind: 'unavailable', failuresTolerated: 0, message: '', members } as const;
+  const timeouts = { ...status.timeouts, writeMs: 7_000 };
+  const spy = vi.spyOn(replica, 'status').mockReturnValue({ ...status, health, timeouts });
+  const lines = (await registry.metrics()).split('\n');
+  expect(lines).toContain(`rsl_health{${labels},kind="unavailable"} 1`);
+  expect(lines).toContain(`rsl_member_voting{${labels},member="1"} 0`);
+  expect(lines).toContain(`rsl_log_write_seconds{${labels}} 7`);
+  spy.mockReturnValue({ ...status, health, isQuiescent: true });
+  expect(await registry.metrics()).not.toMatch(/^rsl_(health|member_voting|failures)/m);
+});
+
 test('histograms are cumulative and in seconds', async () => {
   const node = await startSingleNode();
   const appendUs = {

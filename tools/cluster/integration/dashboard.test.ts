@@ -85,7 +85,7 @@ describe('npm start', () => {
     );
 
     await ui.button(`Kill member ${third}`).click();
-    await ui.waitForBanner('No quorum');
+    await ui.waitForBanner('Unavailable');
     await ui.expectToFitPhone();
     await ui.button(`Kill member ${second}`).click();
     await ui.waitForBanner('Stale data');
@@ -217,16 +217,12 @@ describe('the admin port of a server', () => {
   test('shows a read-only user the faults of 31 members, in both themes', async (context) => {
     const ui = await createPage(context);
     const data = (await (await fetch(`${url}api/dashboard`)).json()) as DashboardData;
-    const member = data.overview.members[0] as MemberOverview;
+    const member = { ...(data.overview.members[0] as MemberOverview), problem: undefined };
     const ids = Array.from({ length: 31 }, (_, i) => i + 1);
-    const report = {
-      ...(member.report as MemberReport),
-      state: 'follower' as const,
-      connectedTo: ids,
-    };
+    const report = { ...(member.report as MemberReport), state: 'follower' as const };
     const copy = { kind: 'copying', slot: 9, bytes: 1024, bytesTotal: 4096 } as const;
     const faults: Record<number, Partial<MemberOverview>> = {
-      2: { report: { ...report, connectedTo: ids.filter((id) => id !== 3) } },
+      2: { isVoting: false, problem: 'is behind the leader' },
       3: { report: undefined, reportAgeMs: undefined, address: `${'long'.repeat(15)}:7401` },
       4: { isStale: true, reportAgeMs: 90_000 },
       5: { report: { ...report, certificateExpiresAtMs: data.overview.atMs - 1 } },
@@ -247,7 +243,7 @@ describe('the admin port of a server', () => {
     await ui.page.emulateMedia({ colorScheme: 'dark' });
     await ui.page.goto(url);
 
-    expect(await ui.rows(2).innerText()).toContain('No link to 3');
+    expect(await ui.rows(2).innerText()).toMatch(/Not voting\s+It is behind the leader/);
     expect(await ui.rows(3).innerText()).toContain('No report');
     expect(await ui.rows(4).innerText()).toMatch(/Stale\s+Last report 1 min ago/);
     expect(await ui.rows(5).innerText()).toContain('Expired');

@@ -19,8 +19,8 @@ const sections = {
     guide/redis-pubsub
     guide/simulation guide/tls`,
   'Running in production': `guide/deployment guide/security security guide/monitoring
-    guide/dashboard guide/operations guide/backup guide/reconfiguration guide/leadership
-    guide/upgrades guide/performance guide/ deploy/`,
+    guide/health guide/dashboard guide/operations guide/backup guide/reconfiguration
+    guide/leadership guide/upgrades guide/performance guide/ deploy/`,
   'Stores and transports': 'guide/migration guide/custom-adapters guide/nvm guide/rdma',
   Packages: 'packages/node/index packages/core/index packages/ apps/server/index apps/',
   Examples: 'examples/index examples/quick-start/index examples/',

@@ -26,7 +26,7 @@ const checks = {
   'every series that an alert or a panel selects exists': checkSelectors,
   'every panel has data': checkPanels,
   'no availability alert is active while the group is healthy': checkHealthy,
-  'RslNoLeader fires after two servers are killed': checkNoLeader,
+  'RslUnavailable fires after two servers are killed': checkUnavailable,
 };
 
 const group = await DeployedGroup.create('systemd');
@@ -147,12 +147,12 @@ async function checkHealthy(): Promise<void> {
 }
 
 /** The leader survives, because it must notice by itself that it has lost its quorum. */
-async function checkNoLeader(): Promise<void> {
+async function checkUnavailable(): Promise<void> {
   const { leader = 1 } = JSON.parse((await group.get(1, '/status', 'prometheus')).body);
   await group.kill(memberIds.filter((id) => id !== leader));
   const isFiring = async (): Promise<boolean> =>
-    (await prometheus.query('ALERTS{alertname="RslNoLeader",alertstate="firing"}')).length === 1;
-  await pWaitFor(isFiring, waitOptions('RslNoLeader to fire', 200));
+    (await prometheus.query('ALERTS{alertname="RslUnavailable",alertstate="firing"}')).length === 1;
+  await pWaitFor(isFiring, waitOptions('RslUnavailable to fire', 200));
   assert.equal((await group.get(leader, '/livez')).status, 200);
   assert.equal((await group.get(leader, '/readyz')).status, 503);
 }

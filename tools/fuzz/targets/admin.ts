@@ -21,7 +21,7 @@ import type { AdminTarget } from '../../../packages/admin/src/api.ts';
 import { Actions } from '../../../packages/admin/src/http/actions.ts';
 import { HttpError } from '../../../packages/admin/src/http/reply.ts';
 import { Router } from '../../../packages/admin/src/http/router.ts';
-import { createRoutes } from '../../../packages/admin/src/http/routes.ts';
+import { createRoutes, type Route } from '../../../packages/admin/src/http/routes.ts';
 import { parseAnnouncement } from '../../../packages/admin/src/monitor/announcement.ts';
 import { createUsers } from '../../../packages/client/src/access/users.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
@@ -41,8 +41,9 @@ const replica = {
   ended: new AbortController().signal,
   status: () => ({ members, peers: [], configuration: 0 }),
   ...Object.fromEntries(
-    'bootstrap campaign setCanLead setElectionTimeout setPriority transferLeadership withholdVotes'
+    'bootstrap campaign canStop setCanLead setElectionTimeout setPriority transferLeadership'
       .split(' ')
+      .concat('withholdVotes')
       .map((name) => [name, resolving(1)]),
   ),
 };
@@ -63,11 +64,14 @@ const node = {
 const routes = createRoutes({
   replica: node.replica,
   actions: new Actions(node, silentLogger),
-  monitor: { tryRead: resolving(undefined), overview: resolving({}), samples: [], timeline: {} },
+  monitor: { overview: resolving({}), recentOverview: resolving({}), samples: [], timeline: {} },
 } as unknown as Parameters<typeof createRoutes>[0]);
 // These routes take no input, and their cost is that of their output.
 for (const [path, { kind }] of routes)
-  if (kind === 'scrape' || (kind === 'read' && !/^\/(status|api)/.test(path))) routes.delete(path);
+  if (kind === 'scrape' || (kind === 'read' && !/^\/(status|can-stop|api)/.test(path)))
+    routes.delete(path);
+// The real check takes no input either, and waits between its runs.
+routes.set('/readyz', routes.get('/livez') as Route);
 const router = new Router(routes, node, { hosts: ['rsl.example'] });
 
 /**
@@ -108,6 +112,7 @@ const httpRequests: Decoder = {
     bytesOf([
       'GET\n/livez\ncontent-length: 0',
       'HEAD\n/readyz',
+      'GET\n/can-stop?id=2\nhost: db1\nbasic: bob:pw',
       `GET\n/status\nhost: [::1]:9401\nauthorization: Basic ${btoa('bob:pw')}`,
       'GET\n/api/dashboard?after=17&x=%41\nhost: rsl.example.:80\nbasic: bob:pw',
       post('save-snapshot', {}).replace('origin: http://db1', 'sec-fetch-site: same-origin'),
@@ -184,7 +189,6 @@ const announcement = {
     state: 'leader',
     version: '1.0',
     startedAtMs: 1,
-    connectedTo: [2, 3],
     slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 8 },
     disk: { usedBytes: 1, freeBytes: 2 },
     newestSnapshot: { slot: 1, bytes: 2 },

@@ -67,7 +67,6 @@ const announcement: Announcement = {
   report: {
     state: 'leader',
     startedAtMs: 2,
-    connectedTo: [2, 3],
     slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 5 },
     disk: { usedBytes: 6, freeBytes: 7 },
     snapshotOperations: [{ kind: 'saving', slot: 2, bytes: 8 }],

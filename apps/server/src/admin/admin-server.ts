@@ -35,10 +35,9 @@ export const adminLimits = {
   headerBytesMax: 16 * 1024,
   /** The time allowed for the next request's headers to arrive. This is also the idle timeout. */
   requestTimeoutMs: 10_000,
-  /**
-   * The time allowed to produce and send a response to a user. Saving a large snapshot takes
-   * minutes. A connection that has not logged in gets only `requestTimeoutMs`.
-   */
+  /** The time allowed for a response to a guest. `/readyz` takes up to 20 s in a slow group. */
+  guestResponseTimeoutMs: 25_000,
+  /** The time allowed for a response to a user. Saving a large snapshot takes minutes. */
   responseTimeoutMs: 600_000,
 };
 
@@ -105,7 +104,7 @@ export class AdminServer {
         socket.destroy();
       },
     );
-    this.#guests = this.#createAllowance(requestTimeoutMs);
+    this.#guests = this.#createAllowance(limits.guestResponseTimeoutMs);
     this.#users = this.#createAllowance(responseTimeoutMs);
     this.#usersInReserve = this.#createPool(limits.reservedDescriptorsMax, responseTimeoutMs);
     // This class, rather than Node, refuses CONNECT and bad Host or Expect headers. Node's refusals

@@ -128,19 +128,25 @@ export class AdminClient {
 
 /**
  * Connects, authenticates, calls `use` and disconnects. `timeoutMs` limits the whole exchange,
- * including requests that have no timeout of their own.
+ * including requests that have no timeout of their own. `use` can add to that time.
  */
 export async function withAdminClient<T>(
   address: ServerAddress,
-  use: (client: AdminClient) => Promise<T>,
+  use: (client: AdminClient, extendTimeout: (ms: number) => void) => Promise<T>,
   { timeoutMs }: { readonly timeoutMs?: number } = {},
 ): Promise<T> {
   const startMs = performance.now();
   const socket = await openSocket(address, timeoutMs);
   const adminClient = new AdminClient(address, socket);
-  const expire = (): void => void socket.destroy(new Error(`no reply within ${timeoutMs} ms`));
-  const timer =
-    timeoutMs && setTimeout(expire, Math.max(1, startMs + timeoutMs - performance.now()));
+  let timer: NodeJS.Timeout | undefined;
+  const extendTimeout = (extraMs: number): void => {
+    if (!timeoutMs) return;
+    const limitMs = timeoutMs + extraMs;
+    const expire = (): void => void socket.destroy(new Error(`no reply within ${limitMs} ms`));
+    clearTimeout(timer);
+    timer = setTimeout(expire, Math.max(1, startMs + limitMs - performance.now()));
+  };
+  extendTimeout(0);
   try {
     const { credentials, isNonMember } = address;
     const { memberIds } = adminClient;
@@ -149,7 +155,7 @@ export async function withAdminClient<T>(
       throw new Error(`${problem}, so this server did not get the password; check --client`);
     }
     if (credentials) await adminClient.request('AUTH', credentials.username, credentials.password);
-    return await use(adminClient);
+    return await use(adminClient, extendTimeout);
   } finally {
     clearTimeout(timer);
     adminClient.close();
@@ -174,7 +180,7 @@ export async function waitForServer(address: ServerAddress, timeoutMs: number): 
   }
 }
 
-const mayBeStarting = (error: unknown): boolean =>
+export const mayBeStarting = (error: unknown): boolean =>
   error instanceof NoReplyError ||
   (error instanceof ConnectError &&
     ['refused', 'dns', 'unreachable', 'timeout', 'closed'].includes(error.reason));

@@ -26,7 +26,14 @@ export const numberOptions = {
     min: 100,
     max: 60_000,
     defaultValue: defaultTimings.electionTimeoutMsMin,
-    description: 'time without a leader before an election; use the same value on all replicas',
+    description: 'least time without a leader before an election; the same on all replicas',
+  },
+  diskStallMs: {
+    flags: '--disk-stall-ms <ms>',
+    min: 1_000,
+    max: 86_400_000,
+    defaultValue: defaultTimings.diskStallMsMax,
+    description: 'exit if a write to the log is pending for this long',
   },
   maxConnections: {
     flags: '--max-connections <n>',

@@ -26,6 +26,7 @@ import { addSecurityOptions, checkSecuritySettings } from '../security/security-
 import { ConfigurableProgram } from '../settings/configurable-program.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
+import { addCanStopCommand } from '../status/can-stop-command.ts';
 import { addStatusCommand, type StatusActions } from '../status/status-command.ts';
 import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
@@ -83,6 +84,7 @@ export function createProgram(actions: CliActions): Command {
     actions.join({ ...resolveSettings(flags), member }),
   );
   addStatusCommand(root, actions);
+  addCanStopCommand(root);
   addDoctorCommand(root, [start, join]);
   root
     .command('reset-time')
@@ -199,7 +201,7 @@ function addStorageOptions(command: Command): void {
     .optionsGroup('Log:')
     .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
     .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath);
-  addNumberOptions(command, 'logBytes', 'retainSlots', 'retainBytes');
+  addNumberOptions(command, 'diskStallMs', 'logBytes', 'retainSlots', 'retainBytes');
   command
     .optionsGroup('Snapshots:')
     .option('--snapshot-followers-only', 'only followers save snapshots; leaders copy them', false);

@@ -59,6 +59,7 @@ export interface StartSettings extends SecuritySettings {
   // Each numeric setting below is described, with its flag and range, in number-options.ts.
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
+  readonly diskStallMs: number;
   readonly maxConnections: number;
   readonly maxCommandBytes: number;
   readonly maxOutputBytes: number;

@@ -153,7 +153,7 @@ function openNode(
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
     limits: { slotsInFlightMax: settings.window },
-    timings: scaleTimings(settings.electionTimeoutMs),
+    timings: { ...scaleTimings(settings.electionTimeoutMs), diskStallMsMax: settings.diskStallMs },
     slow: scaleSlowThresholds(settings.electionTimeoutMs),
     priority: settings.priority ?? 0,
     canLead: settings.veto !== true,

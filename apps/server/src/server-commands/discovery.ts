@@ -1,9 +1,11 @@
 /**
  * SENTINEL and CLUSTER, which Redis clients use to find a working server. Every replica accepts
  * writes, so each server reports itself as the only master. It first checks that it can reach a
- * majority. If it cannot, it replies with an error, and the client tries the next server.
+ * majority, and has no fault that the others lack. Otherwise it replies with an error, and the
+ * client tries the next server.
  */
 import { createHash } from 'node:crypto';
+import type { GroupHealth } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import calculateSlot from 'cluster-key-slot';
 import type { Args } from '../args.ts';
@@ -12,7 +14,7 @@ import { CommandError } from '../state-commands/command.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
 
 /** How long to wait for a majority: enough for an election, without delaying failover much. */
-const majorityWaitMsMax = 2_000;
+const majorityWaitMsMin = 2_000;
 const hashSlotCount = 16_384;
 
 interface ServerInfo extends HostPort {
@@ -115,13 +117,23 @@ function createRunner(
   return async (server, args) => {
     const subcommand = findSubcommand(command, table, args);
     const argument = args.count > 1 ? args.text(1) : '';
-    if (!subcommand.skipsMajorityCheck) {
-      const timeoutMs = Math.min(majorityWaitMsMax, server.limits.timeoutMs);
-      await server.replica.barrier('linearizable', { timeoutMs });
-    }
+    if (!subcommand.skipsMajorityCheck) await checkCanServe(server);
     const value = subcommand.answer(describeSelf(server), argument);
     return (reply) => write(value, reply, subcommand.format);
   };
+}
+
+async function checkCanServe({ limits, replica }: ServerContext): Promise<void> {
+  const waitMs = Math.max(majorityWaitMsMin, replica.status().timeouts.voteMs);
+  await replica.barrier('linearizable', { timeoutMs: Math.min(waitMs, limits.timeoutMs) });
+  // If the whole group is unavailable, as with full logs, no other server is a better choice.
+  const problemIn = ({ kind, members }: GroupHealth): string | undefined =>
+    kind === 'degraded'
+      ? members.find(({ id, isVoting }) => id === replica.id && !isVoting)?.problem
+      : undefined;
+  // Confirm a problem with new evidence, because a server that has just started has little.
+  const problem = problemIn(replica.status().health) && problemIn(await replica.checkHealth());
+  if (problem) throw new CommandError(`ERR this server ${problem}; use another server`);
 }
 
 function findSubcommand(command: string, table: Map<string, Subcommand>, args: Args): Subcommand {

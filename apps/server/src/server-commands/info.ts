@@ -8,6 +8,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
 import { CommandError } from '../state-commands/command.ts';
 import { serverVersion } from '../version.ts';
+import { readAdminArguments } from './admin-arguments.ts';
 import type { AsyncCommand, ConnectionCommand, ServerContext } from './command-types.ts';
 import { isOutsider } from '../security/access-level.ts';
 import { jsonReply } from './json-reply.ts';
@@ -96,6 +97,20 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     async run({ admin }) {
       if (admin === undefined) throw new CommandError('ERR this server does not monitor its group');
       return jsonReply(await admin.overview());
+    },
+  },
+  {
+    ...commonSpec,
+    kind: 'async',
+    name: 'rsl.can-stop',
+    arity: -1,
+    role: 'member',
+    summary: 'Says as JSON whether the group stays writable without a member, by default this one.',
+    async run({ replica }, args) {
+      const [id = `${replica.id}`, ...rest] = readAdminArguments(args);
+      if (rest.length > 0 || !/^[1-9]\d{0,4}$/.test(id) || Number(id) > 65_535)
+        throw new CommandError('ERR RSL.CAN-STOP accepts only a member ID from 1 to 65535');
+      return jsonReply(await replica.canStop(Number(id)));
     },
   },
   {
@@ -193,6 +208,7 @@ const sections: Readonly<
     rsl_group_application_version: status.settings.applicationVersion,
     rsl_group_protocol_version: status.settings.protocolVersion,
     rsl_group_payload_bytes_max: status.settings.payloadBytesMax,
+    ...healthInfoFields(status),
     ...alarmInfoFields(status.alarms),
     ...Object.fromEntries(
       status.members.map(({ id, ...member }) => [
@@ -201,7 +217,7 @@ const sections: Readonly<
           `application_version=${member.applicationVersion ?? 'unknown'}`,
       ]),
     ),
-    ...Object.fromEntries(status.members.flatMap(healthInfoField)),
+    ...Object.fromEntries(status.members.flatMap(progressInfoField)),
   }),
   Members: ({ members }): InfoFields =>
     members === undefined ? {} : membersInfoFields(members.state),
@@ -211,23 +227,36 @@ const sections: Readonly<
   },
 };
 
-/** Formats a member's health, which only the leader knows. -1 means never or unknown. */
-function healthInfoField({ health, id }: MemberStatus): [string, string][] {
-  if (health === undefined) return [];
+function healthInfoFields({ health, timeouts }: ReplicaStatus): InfoFields {
+  const voting = health.members.filter(({ isVoting }) => isVoting).map(({ id }) => id);
+  return {
+    rsl_health: health.kind,
+    rsl_failures_tolerated: health.failuresTolerated,
+    rsl_voting: voting.join() || 'none',
+    rsl_election_timeout_ms: timeouts.electionMs,
+    rsl_vote_timeout_ms: timeouts.voteMs,
+    rsl_round_trip_ms: timeouts.roundTripMs,
+    rsl_write_ms: timeouts.writeMs,
+  };
+}
+
+/** Formats a member's progress, which only the leader knows. -1 means never or unknown. */
+function progressInfoField({ id, progress }: MemberStatus): [string, string][] {
+  if (progress === undefined) return [];
   const fields = {
-    connection_failures: health.connectionFailures,
-    last_failure_ms: health.lastFailureAgeMs,
-    queued_bytes: health.queuedBytes,
-    slots_outstanding: health.slotsOutstanding,
-    last_send_slot: health.lastSend?.slot,
-    last_send_ms: health.lastSend?.ageMs,
-    last_vote_slot: health.lastVote?.slot,
-    last_vote_ms: health.lastVote?.ageMs,
-    executed_through: health.executedThrough,
-    vote_payload: health.votePayload, // An application-defined number sent with each vote.
+    connection_failures: progress.connectionFailures,
+    last_failure_ms: progress.lastFailureAgeMs,
+    queued_bytes: progress.queuedBytes,
+    slots_outstanding: progress.slotsOutstanding,
+    last_send_slot: progress.lastSend?.slot,
+    last_send_ms: progress.lastSend?.ageMs,
+    last_vote_slot: progress.lastVote?.slot,
+    last_vote_ms: progress.lastVote?.ageMs,
+    executed_through: progress.executedThrough,
+    vote_payload: progress.votePayload, // An application-defined number sent with each vote.
   };
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value ?? -1}`);
-  return [[`rsl_health_${id}`, pairs.join(',')]];
+  return [[`rsl_progress_${id}`, pairs.join(',')]];
 }
 
 function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext): InfoFields {

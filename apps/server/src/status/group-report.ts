@@ -31,17 +31,24 @@ export interface GroupReport {
   readonly exitCode: 0 | 1 | 3;
 }
 
+const groupReplyVoteTimeouts = 5;
+const groupReplyMsMax = 40_000;
+
 /** Fetches one server's status. Errors are returned as text, except for RSL_INVALID_OPTION. */
 export async function askEndpoint(
   address: ServerAddress,
   timeoutMs: number,
 ): Promise<EndpointResult> {
   const endpoint = formatAddress(address);
-  const ask = async (server: AdminClient): Promise<Answer> => ({
-    endpoint,
-    overview: await requestDocument<GroupOverview>(server, 'RSL.GROUP'),
-    status: await requestDocument<ReplicaStatus>(server, 'RSL.STATUS'),
-  });
+  const ask = async (server: AdminClient, extendTimeout: (ms: number) => void): Promise<Answer> => {
+    // RSL.GROUP waits for a read and for new evidence, which takes longer in a slow group.
+    const { timeouts } = await requestDocument<ReplicaStatus>(server, 'RSL.STATUS');
+    const extraMs = groupReplyVoteTimeouts * timeouts?.voteMs;
+    if (extraMs > 0) extendTimeout(Math.min(groupReplyMsMax, extraMs));
+    const overview = await requestDocument<GroupOverview>(server, 'RSL.GROUP');
+    const status = await requestDocument<ReplicaStatus>(server, 'RSL.STATUS');
+    return { endpoint, overview, status };
+  };
   return withAdminClient(address, ask, { timeoutMs }).catch((error: unknown) => {
     if (error instanceof InvalidOptionError) throw error;
     const reason = describeError(error).replace(/^Error: /, '');

@@ -13,7 +13,9 @@ export async function printStatus(options: StatusOptions): Promise<void> {
   const { disagreements, endpoints, exitCode, shown } = report;
   process.exitCode = exitCode;
   if (json) {
-    const document = { ...shown?.status, overview: shown?.overview, endpoints, disagreements };
+    // Replace the status's verdict by the one from new evidence, which the exit code reflects.
+    const { overview, status } = shown ?? {};
+    const document = { ...status, health: overview?.health, overview, endpoints, disagreements };
     printLine(JSON.stringify(document, null, 2));
   } else if (shown !== undefined) printLine(formatStatus(shown.overview, report));
   if (shown !== undefined) return;

@@ -7,10 +7,10 @@ const headings = [
   'id',
   'role',
   'state',
+  'voting',
   'address',
   'executed',
   'lag',
-  'peers',
   'version',
   'log',
   'free',
@@ -18,17 +18,17 @@ const headings = [
 ];
 
 export function formatStatus(overview: GroupOverview, report: GroupReport): string {
-  const { configuration, group, health, leader, members, quorum, self } = overview;
+  const { configuration, group, health, leader, members, self, timeouts } = overview;
   const { disagreements, endpoints } = report;
   const endpointRows = [['endpoint', 'id', 'health'], ...endpoints.map(toEndpointRow)];
   const summary =
     `leader ${leader ?? 'none'}, configuration ${configuration}, ` +
-    `${quorum.reachable} of ${quorum.voters} voters reachable (${quorum.needed} needed)`;
+    `election timeout ${timeouts.electionMs} ms, vote timeout ${timeouts.voteMs} ms`;
   const paragraphs = [
     [
       `group ${group}, as member ${self} sees it: ${health.kind}`,
       health.message,
-      ...(quorum.voters === 0 ? [] : [summary]),
+      ...(configuration === 0 ? [] : [summary]),
     ],
     formatTable([headings, ...members.map((member) => toMemberRow(member, overview))]),
     members.flatMap((member) => [...notesOf(member)].map((note) => `member ${member.id}: ${note}`)),
@@ -41,17 +41,17 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
     .join('\n\n');
 }
 
-function toMemberRow(member: MemberOverview, { atMs, members }: GroupOverview): readonly string[] {
+function toMemberRow(member: MemberOverview, { atMs }: GroupOverview): readonly string[] {
   const report = currentReportOf(member);
   const expiresAtMs = member.report?.certificateExpiresAtMs;
   return [
     member.id,
     member.role,
     member.isReachable ? (report?.state ?? 'unknown') : 'unreachable',
+    member.isVoting ? 'yes' : 'no',
     member.address,
     member.executedThrough,
     member.lagSlots,
-    report && `${report.connectedTo.length}/${members.length - 1}`,
     member.report?.version,
     report && formatBytes(report.disk.usedBytes),
     report && formatBytes(report.disk.freeBytes),

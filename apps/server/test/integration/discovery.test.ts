@@ -16,6 +16,7 @@ test('a server names itself as the master only while it can reach a majority', a
   };
   for (const id of cluster.ids) {
     await call(id, 'SET a 1');
+    await expect.poll(() => call(id, 'INFO rsl')).toContain('rsl_health:healthy');
     const { address } = cluster.node(id).server;
     const [host, port] = address.split(':');
     const node = [host, Number(port), await call(id, 'CLUSTER MYID'), []];

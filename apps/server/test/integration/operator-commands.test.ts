@@ -44,6 +44,14 @@ test('one config file serves `status` and `doctor` beside a running server', asy
   expect(status).toMatchObject({ stderr: '', output: expect.stringMatching(/^2 +voter /m) });
 });
 
+test('`can-stop` exits with 3 for a voter that is needed, and otherwise with 0', async () => {
+  expect(await group.runCli(1, 'can-stop')).toMatchObject({
+    exitCode: 3,
+    output: expect.stringContaining('Member 1 must not be stopped'),
+  });
+  expect(await group.runCli(1, 'can-stop', '3', '--wait', '600')).toMatchObject({ exitCode: 0 });
+});
+
 test('long operations draw a bar on a terminal, and nowhere else', async ({ skip }) => {
   if (spawnSync('script', ['--version']).status !== 0) skip('needs `script` from util-linux');
   const [backup, data] = [join(group.folder, 'backup'), join(group.folder, 'restored')];

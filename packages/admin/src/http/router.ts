@@ -29,8 +29,9 @@ export class Router {
     const routePath = path.startsWith(base) ? path.slice(base.length) || '/' : '';
     const route = this.#routes.get(routePath);
     if (route === undefined) {
-      const paths = ['/', '/status', '/metrics', '/livez', '/readyz'].map((each) => base + each);
-      throw new HttpError(404, `There is no such path. Try ${paths.join(', ')}.`);
+      const paths = ['/', '/status', '/can-stop', '/metrics', '/livez', '/readyz'];
+      const list = paths.map((each) => base + each).join(', ');
+      throw new HttpError(404, `There is no such path. Try ${list}.`);
     }
     const methods = route.kind === 'action' ? ['POST'] : ['GET', 'HEAD'];
     if (!methods.includes(request.method ?? ''))

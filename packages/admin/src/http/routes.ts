@@ -1,10 +1,10 @@
 /** The paths that the handler serves, and who may request each. */
 import type { IncomingMessage } from 'node:http';
-import { RslError } from '@rsl/core';
 import type { Registry } from 'prom-client';
 import type { AdminTarget, AdminUser } from '../api.ts';
 import { coalesce } from '../coalesce.ts';
 import type { GroupMonitor } from '../monitor/group-monitor.ts';
+import { createReadinessCheck } from '../monitor/readiness.ts';
 import type { DashboardData } from '../overview.ts';
 import { scrape } from '../prometheus/registry.ts';
 import type { Actions } from './actions.ts';
@@ -47,16 +47,11 @@ export function createRoutes({
     if (replica.ended.aborted) throw new HttpError(503, 'The replica has stopped.');
     return json({ message: 'ok' });
   };
+  const findUnreadiness = createReadinessCheck(replica);
   const readyz = async (): Promise<Reply> => {
-    const readError = await monitor.tryRead();
-    const isMember = replica.status().members.some(({ id }) => id === replica.id);
-    // A removed member can still read, so check the membership too.
-    if (readError === undefined && !isMember)
-      throw new HttpError(503, 'The replica is not a member of the group.');
-    if (readError === undefined) return json({ message: 'ok' });
-    // Reveal only the code: the message lists member addresses, and this route is open to anyone.
-    const code = readError instanceof RslError ? readError.code : readError.name;
-    throw new HttpError(503, `A linearizable read failed (${code}). See /status for the cause.`);
+    const reason = await findUnreadiness();
+    if (reason !== undefined) throw new HttpError(503, `${reason} See /status for details.`);
+    return json({ message: 'ok' });
   };
   const metrics = coalesce(async () => ({
     contentType: registry.contentType,
@@ -66,7 +61,7 @@ export function createRoutes({
     const afterMs = Number(query.get('after'));
     if (Number.isNaN(afterMs)) throw new HttpError(400, '`after` must be a time in milliseconds.');
     return json({
-      overview: await monitor.overview(),
+      overview: await monitor.recentOverview(),
       samples: monitor.samples.filter(({ atMs }) => atMs > afterMs),
       events: monitor.timeline.events,
       user,
@@ -78,6 +73,7 @@ export function createRoutes({
     ['/readyz', { kind: 'probe', run: readyz }],
     ['/metrics', { kind: 'scrape', run: metrics }],
     ['/status', { kind: 'read', run: async () => json(await monitor.overview()) }],
+    ['/can-stop', { kind: 'read', run: ({ query }) => answerCanStop(replica, query.get('id')) }],
     ['/api/dashboard', { kind: 'read', run: dashboard }],
   ]);
   for (const path of assetPaths) routes.set(path, { kind: 'read', run: () => loadAsset(path) });
@@ -87,4 +83,13 @@ export function createRoutes({
     routes.set(`/api/${name}`, { kind: 'action', run });
   }
   return routes;
+}
+
+/** A refusal has the status 503, so that `curl --fail` is enough to act on the answer. */
+async function answerCanStop(replica: AdminTarget['replica'], id: string | null): Promise<Reply> {
+  if (id !== null && !(/^[1-9]\d{0,4}$/.test(id) && Number(id) <= 65_535))
+    throw new HttpError(400, '`id` must be a member ID from 1 to 65535.');
+  if (replica.ended.aborted) throw new HttpError(503, 'The replica has stopped. Ask another.');
+  const verdict = await replica.canStop(id === null ? undefined : Number(id));
+  return { ...json(verdict), status: verdict.canStop ? 200 : 503 };
 }

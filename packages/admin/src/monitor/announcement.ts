@@ -70,7 +70,6 @@ const report = v.object({
   state: v.picklist(replicaStates),
   version: v.optional(text),
   startedAtMs: time,
-  connectedTo: list(amount, /* lengthMax */ 255),
   slots: v.object({
     first: amount,
     executedThrough: amount,

@@ -4,6 +4,7 @@
  * attached to the replicas' status replies, so they need no quorum and no extra connections.
  */
 import type {
+  GroupHealth,
   Logger,
   MemberStatus,
   PeerReport,
@@ -15,20 +16,13 @@ import type { AdminTarget } from '../api.ts';
 import { coalesce } from '../coalesce.ts';
 import type { GroupOverview, Measurements, MemberOverview, Sample } from '../overview.ts';
 import { type Announcement, parseAnnouncement } from './announcement.ts';
-import { judgeHealth, quorumOf } from './health.ts';
+import { checkHealth, recentHealth, tryRead, worsenHealth } from './health.ts';
 import { computeMeasurements } from './measurements.ts';
 import { lagSlotsOf, ownReportOf } from './own-report.ts';
 import { Timeline } from './timeline.ts';
 
 const sampleIntervalMs = 1_000;
 const samplesMax = 300;
-/**
- * The timeout of the health check's read. It is longer than an election with default timings, so
- * that a failover does not fail `/readyz` on every member.
- */
-const readTimeoutMs = 900;
-/** A connected peer counts as unreachable once a status request has waited this long. */
-const unansweredMsMax = 2_000;
 /** A healthy peer renews its announcement every second. One unchanged for this long is stale. */
 const unchangedMsMax = 4_000;
 /** A member is catching up if it has not yet executed a slot decided this many samples ago. */
@@ -75,21 +69,30 @@ export class GroupMonitor {
     sample();
   }
 
-  /** Tries a linearizable read. Resolves with its error, or with undefined if it succeeded. */
-  readonly tryRead: () => Promise<Error | undefined> = coalesce(() =>
-    this.#target.replica.barrier('linearizable', { timeoutMs: readTimeoutMs }).then(
-      () => undefined,
-      (error: Error) => error,
-    ),
+  /** The group according to a read and to new evidence. */
+  readonly overview: () => Promise<GroupOverview> = coalesce(async () => {
+    const { replica } = this.#target;
+    // Read first, because a read waits for an election to end.
+    const readError = await tryRead(replica);
+    return this.#createOverview(readError ? undefined : await checkHealth(replica), readError);
+  });
+
+  /** The group according to the evidence of the last few seconds. It waits for no slow member. */
+  readonly recentOverview: () => Promise<GroupOverview> = coalesce(async () =>
+    this.#createOverview(await recentHealth(this.#target.replica)),
   );
 
-  readonly overview: () => Promise<GroupOverview> = coalesce(async () => {
-    const readError = await this.tryRead();
-    const { members, status } = await this.#refresh();
-    const { configuration, group, leader, self, state } = status;
-    const [health, quorum] = [judgeHealth(status, members, readError), quorumOf(members)];
-    return { group, self, state, atMs: Date.now(), health, leader, configuration, quorum, members };
-  });
+  /** The verdict in `status`, combined with the members' latest reports. */
+  healthOf(status: ReplicaStatus): GroupOverview['health'] {
+    return worsenHealth(status, this.#members);
+  }
+
+  async #createOverview(verdict?: GroupHealth, readError?: Error): Promise<GroupOverview> {
+    const { members, status } = await this.#refresh(verdict);
+    const { configuration, group, leader, self, state, timeouts } = status;
+    const [atMs, health] = [Date.now(), worsenHealth(status, members, readError)];
+    return { group, self, state, atMs, health, timeouts, leader, configuration, members };
+  }
 
   async #sample(): Promise<void> {
     const { replica } = this.#target;
@@ -116,11 +119,12 @@ export class GroupMonitor {
     if (this.samples.length > samplesMax) this.samples.shift();
   }
 
-  async #refresh() {
+  /** `health` replaces the verdict in the replica's status. */
+  async #refresh(health?: GroupHealth) {
     const { replica } = this.#target;
     // Ignore a failure. It only means that the replica is closing, which `status` also shows.
     const reports = await replica.peerReports().catch(() => []);
-    const status = replica.status();
+    const status = { ...replica.status(), ...(health && { health }) };
     this.timeline.onAlarms(status.alarms);
     const records = [this.#ownRecord(status), ...reports.map((report) => this.#peerRecord(report))];
     this.#records = new Map(records.map((record) => [record.id, record]));
@@ -132,7 +136,7 @@ export class GroupMonitor {
     const members = [...listed.values()]
       .toSorted((a, b) => a.id - b.id)
       .map((member) => ({
-        ...this.#describe(member),
+        ...this.#describe(member, status.health),
         ...this.#progressOf(member, status, decidedThrough),
       }));
     this.#members = members;
@@ -165,14 +169,10 @@ export class GroupMonitor {
     return { ...report, announcement, announcedAtMs: performance.now() - report.ageMs };
   }
 
-  #isReachable({ connected, id }: ListedReplica): boolean {
-    return connected && (this.#records.get(id)?.unansweredMs ?? 0) < unansweredMsMax;
-  }
-
-  #describe(member: ListedReplica): MemberOverview {
+  #describe(member: ListedReplica, health: GroupHealth): MemberOverview {
     const { addresses = {}, applicationVersion, connected, id, role = 'non-member' } = member;
     const record = this.#records.get(id);
-    const isReachable = this.#isReachable(member);
+    const { isVoting = false, problem } = health.members.find((other) => other.id === id) ?? {};
     const reportAgeMs =
       record?.announcement && Math.round(performance.now() - record.announcedAtMs);
     // How long the member has repeated the same announcement: the age of the announcement, minus
@@ -182,12 +182,14 @@ export class GroupMonitor {
       id,
       role,
       address: addresses.tcp ?? addresses.rdma ?? Object.values(addresses)[0],
-      isReachable,
-      lastError: connected && !isReachable ? 'connected, but not replying' : member.lastError,
+      isVoting,
+      problem,
+      isReachable: connected,
+      lastError: member.lastError,
       applicationVersion,
       report: record?.announcement?.report,
       reportAgeMs,
-      isStale: !isReachable || unchangedMs > unchangedMsMax,
+      isStale: !connected || Math.max(unchangedMs, record?.unansweredMs ?? 0) > unchangedMsMax,
     };
   }
 
@@ -200,7 +202,7 @@ export class GroupMonitor {
     if (record === undefined) return {};
     const { ageMs, executedThrough, id } = record;
     const gap = Math.max(0, decidedThrough - executedThrough);
-    if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
+    if (!member.connected) return { executedThrough, lagSlots: gap };
     const previousCatchUp = this.#members.find((other) => other.id === id)?.catchUp;
     // An old reply makes any member seem to lag, so require a recent reply before first reporting a
     // member as catching up.

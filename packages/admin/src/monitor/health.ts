@@ -1,68 +1,69 @@
-/** Judges the health of the group, and explains the verdict to an operator. */
-import type { ReplicaStatus } from '@rsl/core';
-import type { GroupHealth, GroupOverview, MemberOverview } from '../overview.ts';
+/**
+ * Adds to the replica's verdict on its group what only the admin handler knows: the members'
+ * alarms, their blocked threads, and the outcome of a read. These can only make the verdict worse.
+ */
+import type { GroupHealth, ReplicaStatus } from '@rsl/core';
+import type { AdminTarget } from '../api.ts';
+import type { GroupOverview, MemberOverview } from '../overview.ts';
 
-export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quorum'] {
-  const voters = members.filter(({ role }) => role === 'voter');
-  // Exclude configured voters that report being unable to vote, as after the loss of their log.
-  const reachable = voters.filter(
-    (voter) => voter.isReachable && voter.report?.state !== 'non-voter',
-  ).length;
-  return { voters: voters.length, needed: Math.floor(voters.length / 2) + 1, reachable };
+type Replica = AdminTarget['replica'];
+
+/** Covers the status replies that bring the evidence about a new leader. */
+const evidenceDelayMs = 1_500;
+const failoverMsMax = 20_000;
+
+/** How long a failover may take to complete and to show in the verdict. 2.4 s by default. */
+export const failoverMsOf = ({ timeouts }: ReplicaStatus): number =>
+  Math.min(failoverMsMax, evidenceDelayMs + 3 * timeouts.voteMs);
+
+/** Tries a linearizable read. Resolves with its error, or with undefined if it succeeded. */
+export const tryRead = (replica: Replica): Promise<Error | undefined> =>
+  replica.barrier('linearizable', { timeoutMs: failoverMsOf(replica.status()) }).then(
+    () => undefined,
+    (error: Error) => error,
+  );
+
+/** Judges from new evidence. The check fails only if the replica stops, which its status shows. */
+export const checkHealth = (replica: Replica): Promise<GroupHealth> =>
+  replica.checkHealth().catch(() => replica.status().health);
+
+/** Judges from the evidence at hand, unless the group is quiescent and so has gathered none. */
+export async function recentHealth(replica: Replica): Promise<GroupHealth> {
+  const { health, isQuiescent } = replica.status();
+  return isQuiescent ? checkHealth(replica) : health;
 }
 
-/** Returns the group's health. `readError` is set if a linearizable read has just failed. */
-export function judgeHealth(
-  status: ReplicaStatus,
+/** Returns `health`, or something worse. `readError` is set if a read has just failed. */
+export function worsenHealth(
+  { health, noLeaderReason, reason, self, state }: ReplicaStatus,
   members: readonly MemberOverview[],
-  readError: Error | undefined,
-): GroupHealth {
-  const { configuration, reason, self, state } = status;
-  const { needed, reachable, voters } = quorumOf(members);
-  const problems = members.flatMap((member) => describeProblems(member, members));
-  const verdict = (kind: GroupHealth['kind'], summary: string): GroupHealth => ({
-    kind,
-    message: [summary, ...problems].join(' '),
-  });
-  if (state === 'stopped') {
-    const cause = reason === undefined ? '' : `: ${reason.message}`;
-    return { kind: 'unavailable', message: `Member ${self} has stopped${cause}.` };
-  }
-  const hasJoined = configuration !== 0;
-  if (!hasJoined)
-    return verdict('unavailable', `Replica ${self} is waiting to create or join the group.`);
+  readError?: Error,
+): GroupOverview['health'] {
+  const { failuresTolerated, kind } = health;
+  const problems = members.flatMap(describeProblems);
+  const message = [health.message, ...problems].join(' ');
+  const unavailable = (text: string) =>
+    ({ kind: 'unavailable', failuresTolerated: 0, message: text }) as const;
+  if (state === 'stopped')
+    return unavailable(`Member ${self} has stopped${reason ? `: ${reason.message}` : ''}.`);
+  if (kind === 'unavailable')
+    return unavailable(noLeaderReason ? `${message} Nobody leads: ${noLeaderReason}.` : message);
   if (readError === undefined)
-    return verdict(problems.length > 0 ? 'degraded' : 'healthy', 'The group has a quorum.');
-  if (reachable < needed) {
-    const count = `Member ${self} reaches ${reachable} of ${voters} voters and needs ${needed}`;
-    return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
-  }
-  const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
-  const cannotRead = `Member ${self} cannot serve linearizable reads`;
-  if (isBehind) return verdict('unavailable', `${cannotRead} yet.`);
-  // The error may end with a heading and a list of connections. Remove both, because `problems`
+    return { kind: problems.length > 0 ? 'degraded' : kind, failuresTolerated, message };
+  // The error may end with a heading and a list of connections. Remove both, because `message`
   // already describes the connections.
   const failure = readError.message.replace(/\. [^.]*:\n.*/s, '');
-  return verdict('unavailable', `${cannotRead}: ${status.noLeaderReason ?? failure}.`);
+  return unavailable(`Member ${self} cannot serve linearizable reads: ${failure}. ${message}`);
 }
 
-function describeProblems(member: MemberOverview, all: readonly MemberOverview[]) {
-  const { catchUp, id, isReachable, isStale, lastError, report, role } = member;
-  if (!isReachable) return [`Member ${id} is unreachable${lastError ? `: ${lastError}` : ''}.`];
-  if (isStale) return [`Member ${id} has stopped reporting; its main thread may be blocked.`];
+function describeProblems(member: MemberOverview): string[] {
+  const { catchUp, id, isStale, problem, report, role } = member;
+  const subject = `${role === 'non-member' ? 'Replica' : 'Member'} ${id}`;
+  if (!member.isReachable) return [];
+  if (isStale)
+    return problem ? [] : [`${subject} has stopped reporting; its main thread may be blocked.`];
   const problems = [...new Set(report?.alarms.map(({ kind }) => `has the alarm ${kind}`))];
-  if (role === 'non-member') return problems.map((problem) => `Replica ${id} ${problem}.`);
-  if (catchUp !== undefined) problems.push('is catching up');
-  if (role === 'voter' && (report?.state === 'non-voter' || report?.state === 'waiting'))
-    problems.push('is not voting');
-  for (const other of all) {
-    // Compare the IDs so that each pair is reported only once.
-    const isDisconnected =
-      other.id > id && lacksConnection(member, other) && lacksConnection(other, member);
-    if (isDisconnected) problems.push(`is not connected to member ${other.id}`);
-  }
-  return problems.map((problem) => `Member ${id} ${problem}.`);
+  // The replica's verdict covers only the lag of voters.
+  if (role === 'observer' && catchUp !== undefined) problems.push('is catching up');
+  return problems.map((phrase) => `${subject} ${phrase}.`);
 }
-
-const lacksConnection = (from: MemberOverview, to: MemberOverview): boolean =>
-  from.role !== 'non-member' && !from.isStale && from.report?.connectedTo.includes(to.id) === false;

@@ -9,15 +9,12 @@ export function ownReportOf(
   status: ReplicaStatus,
 ): Omit<MemberReport, 'startedAtMs' | 'version'> {
   const { replica, snapshots } = target;
-  const { alarms, log, members, self } = status;
+  const { alarms, log } = status;
   const tls = target.tlsStatus?.();
   const expiries = [tls?.expiresAt, tls?.caExpiresAt].flatMap((date) => date?.getTime() ?? []);
   const newest = snapshots?.list[0];
   return {
     state: status.state,
-    connectedTo: members
-      .filter(({ connected, id }) => connected && id !== self)
-      .map(({ id }) => id),
     slots: {
       first: status.firstSlot,
       executedThrough: status.executedThrough,

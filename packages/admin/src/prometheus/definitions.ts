@@ -32,6 +32,8 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'not-admitted': 0,
   'unknown-members': 0,
   'log-full': 0,
+  'disk-stalled': 0,
+  'timeouts-grown': 0,
   'heap-full': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,
@@ -62,9 +64,44 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     read: ({ monitor }) => monitor.timeline.leaderChanges,
   },
   rsl_voters: { help: 'Voters in the configuration.', read: (reading) => votersOf(reading).length },
-  rsl_voters_connected: {
-    help: 'Voters that the replica is connected to, including itself.',
-    read: (reading) => votersOf(reading).filter(({ connected }) => connected).length,
+  // A quiescent group gathers no evidence, so the next three metrics are then omitted.
+  rsl_health: {
+    help: '1 for the health of the group as the replica judges it, and 0 for the other kinds.',
+    label: 'kind',
+    read: (reading) => {
+      if (reading.isQuiescent) return [];
+      const { kind } = reading.monitor.healthOf(reading);
+      return ['healthy', 'degraded', 'unavailable'].map((name) => [name, name === kind]);
+    },
+  },
+  rsl_failures_tolerated: {
+    help: 'How many more voters may fail before the group stops.',
+    read: ({ health, isQuiescent }) => (isQuiescent ? undefined : health.failuresTolerated),
+  },
+  rsl_member_voting: {
+    help: '1 if the replica has recent evidence that the voter votes.',
+    label: 'member',
+    read: (reading) =>
+      (reading.isQuiescent ? [] : votersOf(reading)).map(({ id }) => [
+        id,
+        reading.health.members.some((member) => member.id === id && member.isVoting),
+      ]),
+  },
+  rsl_election_timeout_seconds: {
+    help: 'The election timeout in effect, which grows with the round trip.',
+    read: ({ timeouts }) => timeouts.electionMs / 1_000,
+  },
+  rsl_vote_timeout_seconds: {
+    help: 'The time allowed for a round of votes, which also grows with the time of a write.',
+    read: ({ timeouts }) => timeouts.voteMs / 1_000,
+  },
+  rsl_round_trip_seconds: {
+    help: 'The round trip to the voters that a quorum needs if the nearest one fails.',
+    read: ({ timeouts }) => timeouts.roundTripMs / 1_000,
+  },
+  rsl_log_write_seconds: {
+    help: 'The usual time to a durable write, or the age of a pending write if that is more.',
+    read: ({ timeouts }) => timeouts.writeMs / 1_000,
   },
   rsl_configuration: {
     help: 'The number of the configuration, which grows with each membership change.',

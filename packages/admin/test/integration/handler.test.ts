@@ -20,14 +20,27 @@ const statuses = async (...responses: Promise<{ status: number | undefined }>[])
 test('without options, anyone may read and nobody may act', async () => {
   const node = await startSingleNode();
   const { get, post } = await serve(adminHandler(node));
-  const { body } = await get('/status');
-  expect(JSON.parse(body)).toMatchObject({ state: 'leader', health: { kind: 'healthy' } });
-  expect(body).not.toContain(node.status().store);
+  await expect
+    .poll(async () => JSON.parse((await get('/status')).body))
+    .toMatchObject({ state: 'leader', health: { kind: 'healthy' } });
+  expect((await get('/status')).body).not.toContain(node.status().store);
   expect(JSON.parse((await get('/api/dashboard')).body).actions).toEqual([]);
   expect(await statuses(get('/livez'), get('/readyz'), post(save))).toEqual([200, 200, 403]);
   await node.close();
   await expect.poll(() => statuses(get('/livez'), get('/readyz'))).toEqual([503, 503]);
   expect((await get('/status')).body).toContain('Member 1 has stopped');
+});
+
+test('/can-stop refuses to stop the only voter, and passes on a positive answer', async () => {
+  const node = await startSingleNode();
+  const { get } = await serve(adminHandler(node));
+  const refusal = await get('/can-stop');
+  expect([refusal.status, JSON.parse(refusal.body).canStop]).toEqual([503, false]);
+  const canStop = vi.spyOn(node.replica, 'canStop');
+  canStop.mockResolvedValue({ canStop: true, message: '' });
+  const requests = ['2', '0', '65536', ''].map((id) => get(`/can-stop?id=${id}`));
+  expect(await statuses(...requests)).toEqual([200, 400, 400, 400]);
+  expect(canStop.mock.calls).toEqual([[2]]);
 });
 
 test('a node without a group is live but not ready, and reveals no address', async () => {

@@ -1,0 +1,65 @@
+/**
+ * Answers `/readyz`. A member is ready if it serves a linearizable read, and counts as voting in a
+ * group that is available. An observer must have no problem instead. Orchestrators restart the next
+ * member as soon as this one is ready, so a member that can only read must not be ready.
+ */
+import { type GroupHealth, type ReplicaStatus, RslError } from '@rsl/core';
+import type { AdminTarget } from '../api.ts';
+import { coalesce } from '../coalesce.ts';
+import { checkHealth, failoverMsOf, recentHealth, tryRead } from './health.ts';
+
+const pollIntervalMs = 100;
+
+/**
+ * Returns a function that resolves with the reason why the replica is not ready, if there is one.
+ * Anyone may call it, so callers share a running check, and a reason never includes an address.
+ */
+export function createReadinessCheck(
+  replica: AdminTarget['replica'],
+): () => Promise<string | undefined> {
+  const check = coalesce(() => findUnreadiness(replica));
+  let running: Promise<string | undefined> | undefined;
+  return () => (running ??= check().finally(() => (running = undefined)));
+}
+
+async function findUnreadiness(replica: AdminTarget['replica']): Promise<string | undefined> {
+  const status = replica.status();
+  const obstacle = findOwnObstacle(status);
+  if (obstacle !== undefined) return obstacle;
+  // Wait out a failover, which would otherwise make every member unready at once.
+  const deadlineMs = performance.now() + failoverMsOf(status);
+  const readError = await tryRead(replica);
+  if (readError !== undefined) {
+    const code = readError instanceof RslError ? readError.code : readError.name;
+    return `A linearizable read failed (${code}).`;
+  }
+  // The read has woken a quiescent group, but its evidence is still old.
+  let health = await (status.isQuiescent ? checkHealth(replica) : recentHealth(replica));
+  while (true) {
+    const reason = findProblem(health, status);
+    if (reason === undefined || performance.now() >= deadlineMs) return reason;
+    await new Promise((resolve) => setTimeout(resolve, pollIntervalMs).unref());
+    health = await recentHealth(replica);
+  }
+}
+
+/** The reasons that no failover explains, and that are therefore reported without waiting. */
+function findOwnObstacle({ alarms, members, self, state }: ReplicaStatus): string | undefined {
+  const role = members.find(({ id }) => id === self)?.role;
+  if (state === 'stopped') return 'The replica has stopped.';
+  if (role === undefined) return 'The replica is not a member of a group.';
+  if (state === 'waiting' || (state === 'non-voter' && role === 'voter'))
+    return `The member is in the state ${state}.`;
+  const alarm = alarms.find(({ kind }) => kind === 'disk-stalled' || kind === 'log-full');
+  return alarm && `The member has the alarm ${alarm.kind}.`;
+}
+
+function findProblem(health: GroupHealth, { members, self }: ReplicaStatus): string | undefined {
+  const own = health.members.find(({ id }) => id === self);
+  if (own === undefined) return 'The replica is not a member of a group.';
+  const isObserver = members.some(({ id, role }) => id === self && role === 'observer');
+  // A voter whose only problem is the link to another follower still counts as voting.
+  if (!own.isVoting && (own.problem !== undefined || !isObserver))
+    return `The member ${own.problem ?? 'is not voting'}.`;
+  return health.kind === 'unavailable' ? 'The group is unavailable.' : undefined;
+}
