@@ -176,6 +176,7 @@ function addClientOptions(command: Command): void {
       parseMaxMemory,
     );
   addNumberOptions(command, 'timeoutMs', 'maxConnections', 'maxCommandBytes', 'maxOutputBytes');
+  addNumberOptions(command, 'tcpKeepalive');
 }
 
 function addConsensusOptions(command: Command): void {
