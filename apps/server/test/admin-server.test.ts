@@ -79,7 +79,11 @@ test('answers 408 to a slow request', async () => {
 });
 
 test('idle connections do not keep a new client out', async () => {
-  const { exchange, open } = await start({ connectionsMax: 2, requestTimeoutMs: 600_000, guestResponseTimeoutMs: 600_000 });
+  const { exchange, open } = await start({
+    connectionsMax: 2,
+    requestTimeoutMs: 600_000,
+    guestResponseTimeoutMs: 600_000,
+  });
   const oldest = open('');
   await once(oldest, 'connect');
   await once(open(''), 'connect');

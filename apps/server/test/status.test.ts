@@ -71,7 +71,14 @@ test('shows alarms and progress, but does not present a stale report as current'
   const answer = answerOf(1, {
     members: [
       { ...common, id: 1, isVoting: true, isReachable: true, isStale: false, catchUp },
-      { ...common, id: 2, isVoting: false, isReachable: false, isStale: true, lastError: 'timed out' },
+      {
+        ...common,
+        id: 2,
+        isVoting: false,
+        isReachable: false,
+        isStale: true,
+        lastError: 'timed out',
+      },
     ],
   });
   const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');

@@ -1,4 +1,4 @@
-/** Derives facts about members from the overview: current reports, and the quorum after a change. */
+/** Derives facts from the overview: which reports are current, and the quorum after a change. */
 import type { MemberOverview, MemberReport } from '../src/overview.ts';
 import { formatCount } from './format.ts';
 

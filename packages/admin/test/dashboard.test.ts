@@ -29,7 +29,7 @@ test('a chart draws no line across missing samples', () => {
   ]);
 });
 
-test('the predicted quorum counts only reachable voters', () => {
+test('the predicted quorum counts only voters that are voting', () => {
   const up = { role: 'voter', isVoting: true } as const;
   const down = { ...up, isVoting: false };
   expect(predictQuorum([up, up, up, up]).text).toMatch(/need 3 .* tolerate 1 failure/);

@@ -1,6 +1,11 @@
 /** Tests the view of a group of three, whose replicas are scripted and whose time is simulated. */
 import { EventEmitter } from 'node:events';
-import { type GroupHealth, type ReplicaHistograms, type ReplicaStatus, silentLogger } from '@rsl/core';
+import {
+  type GroupHealth,
+  type ReplicaHistograms,
+  type ReplicaStatus,
+  silentLogger,
+} from '@rsl/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AdminTarget } from '../src/api.ts';
 import { GroupMonitor } from '../src/monitor/group-monitor.ts';
@@ -126,7 +131,10 @@ test("the health message omits the list of members in a read's error", async () 
 test('a member that has just restarted far behind is catching up at once', async () => {
   second.executedThrough = third.executedThrough = 1_000;
   monitor = startMonitor(first);
-  expect((await overviewAfter(0.5)).members[0]?.catchUp).toEqual({ fromSlot: 10, targetSlot: 1_000 });
+  expect((await overviewAfter(0.5)).members[0]?.catchUp).toEqual({
+    fromSlot: 10,
+    targetSlot: 1_000,
+  });
 });
 
 test('a report is stale if fresh replies repeat it, but not in a quiescent group', async () => {

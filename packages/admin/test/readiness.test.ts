@@ -68,8 +68,10 @@ test('a check waits out a failover', async () => {
   expect(await settle(check())).toBeUndefined();
 });
 
-test('a slow read fails, without revealing an address, unless the timeouts have grown', async () => {
-  expect(await settle(createReplica({}, 9_000).check())).toBe('A linearizable read failed (Error).');
+test('a slow read fails, and reveals no address, unless the timeouts have grown', async () => {
+  expect(await settle(createReplica({}, 9_000).check())).toBe(
+    'A linearizable read failed (Error).',
+  );
   const slow = createReplica({ timeouts: { voteMs: 20_000 } }, 9_000);
   expect(await settle(slow.check())).toBeUndefined();
 });

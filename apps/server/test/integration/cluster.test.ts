@@ -54,7 +54,8 @@ test('INFO shows the progress of every member, on the leader only', async () => 
     clients.map(async (client) => textOf(await client.call('INFO', 'rsl'))),
   );
   for (const info of infos) {
-    const lines = info.match(/^rsl_progress_\d:connection_failures=0,.*,vote_payload=-?\d+/gm) ?? [];
+    const lines =
+      info.match(/^rsl_progress_\d:connection_failures=0,.*,vote_payload=-?\d+/gm) ?? [];
     expect(lines).toHaveLength(info.includes('rsl_state:leader') ? 3 : 0);
   }
   expect(infos.join()).toContain('rsl_progress_1');
