@@ -171,7 +171,8 @@ export class GrayFailures {
     const { environment } = this.#group;
     const { diskStallMsMax, probeIntervalMs } = environment.plan.timings;
     const replicas = [...this.#hung].flatMap(({ replica }) => replica ?? []);
-    for (const process of this.#hung) void process.call((n) => n.replica.checkHealth()).catch(rethrowUnlessRslError);
+    for (const process of this.#hung)
+      void process.call((n) => n.replica.checkHealth()).catch(rethrowUnlessRslError);
     const haveStopped = (): boolean => replicas.every(({ ended }) => ended.aborted);
     // A clock may run 20% slow.
     const boundMs = 1.25 * (diskStallMsMax + 2 * probeIntervalMs);

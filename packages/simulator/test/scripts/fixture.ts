@@ -269,9 +269,16 @@ export class ScriptFixture {
   }
 
   #createProcess(id: number, ids: readonly number[], settings: GroupSettings): SimProcess {
-    const host = new Host(this.#network, ipOf(id), new SeededRandom(id + 100 * (settings.seed ?? 0)));
+    const host = new Host(
+      this.#network,
+      ipOf(id),
+      new SeededRandom(id + 100 * (settings.seed ?? 0)),
+    );
     host.disk.hooks.latencyMs = (access) =>
-      Math.max(access === 'durable-write' ? this.#writeMs : diskLatencyMs, (this.#stallEndsMs.get(id) ?? 0) - this.world.nowMs);
+      Math.max(
+        access === 'durable-write' ? this.#writeMs : diskLatencyMs,
+        (this.#stallEndsMs.get(id) ?? 0) - this.world.nowMs,
+      );
     host.disk.hooks.beforeAccess = (access) =>
       this.failingDisks.has(id) && (access === 'write' || access === 'sync') ? 'EIO' : undefined;
     const peers = ids.filter((other) => other !== id);
