@@ -60,7 +60,7 @@ describe.each([
     });
     await group.layer(leader).change({ remove: [broken] });
     await group.proposeCommands(leader, 1);
-    expect(idsOf(leader)).toEqual([leader, healthy].sort());
+    expect(idsOf(leader)).toEqual([leader, healthy].sort((a, b) => a - b));
   });
 
   test('is not promoted, unless the change is forced', async () => {
@@ -85,7 +85,7 @@ test('a leader that loses large packets can be removed', async () => {
   loseLargePackets(leader);
   await wait(5_000);
   await group.layer(others[0]).change({ remove: [leader] });
-  expect(idsOf(others[0])).toEqual(others.sort());
+  expect(idsOf(others[0])).toEqual(others.toSorted((a, b) => a - b));
 });
 
 test('a change that removes nobody does not wait for a member whose disk hangs', async () => {

@@ -310,6 +310,12 @@ export function readEngineMessage(frame: Frame): EngineMessage | undefined {
   return message;
 }
 
+function readProbe(kind: LinkProbe['kind'], { fields }: Frame): LinkProbe {
+  const probe = { kind, route: readRoute(fields), sentAtMs: fields.u64() };
+  if (isPadded(probe)) fields.skip(deliveryPadding.length);
+  return probe;
+}
+
 function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
   const { fields, values } = frame;
   switch (kind) {
@@ -335,11 +341,8 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     case 'status-reply':
       return readStatusReply(fields);
     case 'link-probe':
-    case 'link-echo': {
-      const probe = { kind, route: readRoute(fields), sentAtMs: fields.u64() };
-      if (isPadded(probe)) fields.skip(deliveryPadding.length);
-      return probe;
-    }
+    case 'link-echo':
+      return readProbe(kind, frame);
     case 'link-progress':
     case 'discover':
       return { kind };

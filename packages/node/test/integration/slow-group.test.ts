@@ -34,7 +34,7 @@ async function start(id: number) {
     stateMachine: machine,
     clock,
     random,
-    log: memoryLog({ disk, scheduleWrite: (run) => void clock.schedule(3_000, run) }),
+    log: memoryLog({ disk, scheduleWrite: (run) => clock.schedule(3_000, run) }),
     transport: memoryTransport(network, `memory:${id}`),
     peers: [1, 2, 3].map(memberAt),
     logger: silentLogger,

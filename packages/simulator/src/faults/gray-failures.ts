@@ -45,10 +45,11 @@ export class GrayFailures {
     for (const kind of chosen) this.#inject(kind, victim);
     const stoppable = await (random.chance(50) ? this.#ask(victim()) : this.#watchStatuses());
     if (stoppable !== undefined) await this.#checkStop(stoppable);
-    else if (this.#hung.size > 0 && random.chance(20)) await this.#checkHungNodesExit();
+    if (this.#hung.size > 0 && random.chance(15)) await this.#checkHungNodesExit();
     // A disk's latency is fixed when an access starts, so only a restart ends a hang.
     faults.disk.heal();
     for (const process of this.#hung) process.kill();
+    if (stoppable !== undefined) stoppable.isDisabled = false;
     for (const client of clients) Object.assign(client, { isPaused: false, loadDivisor: 1 });
     return true;
   }
@@ -159,11 +160,10 @@ export class GrayFailures {
       return isAcknowledged;
     };
     await timeline.runUntil('a command', isWritable, 20_000 + 40 * this.#voteMs);
-    const problem = `member ${stopped.id} was said to be safe to stop, but the group is not writable`;
+    const problem = `member ${stopped.id} was called safe to stop, but the group is not writable`;
     if (!isAcknowledged)
       throw new CheckFailedError('liveness', [problem, ...timeline.describeNodes()].join('\n  '));
     await timeline.runUntil('a stop to end', () => operator.context.isIdle);
-    stopped.isDisabled = false;
   }
 
   /** A quiescent node does not touch its disk, so first wake each node with a health check. */

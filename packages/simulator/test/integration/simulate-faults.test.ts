@@ -57,6 +57,19 @@ test('nodes close the connections of clients that vanish', async () => {
   await simulateUntil({ vanishedClient: 3 }, [goal], { durationMs: 12_000 });
 });
 
+test.for(['longRoundTrips', 'slowWrites', 'hungDisk', 'brokenLink'] as const)(
+  'a member that the verdict calls stoppable can be stopped despite %s',
+  async (kind) => {
+    const goal = ({ operator }: SimulationReport): boolean => operator.checkedStops === 1;
+    await simulateUntil({ [kind]: 3 }, [goal], { faultPhaseMs: 500 });
+  },
+);
+
+test('a node whose disk hangs stops by itself', async () => {
+  const goal = ({ operator }: SimulationReport): boolean => operator.exitsOnHungDisks === 1;
+  await simulateUntil({ hungDisk: 3 }, [goal], { faultPhaseMs: 500 });
+});
+
 test('transfers keep leases and commands safe', async () => {
   const lease = { durationMs: 350, drift: 0.001 };
   await simulateUntil(
