@@ -7,7 +7,7 @@ import { mergeSamples } from './samples.ts';
 const intervalMs = 1_000;
 /** Drawing the page costs far more than answering it, and a healthy group needs less attention. */
 const healthyIntervalMs = 2_000;
-/** A response takes up to a second if the group was quiescent. */
+/** A response takes up to two seconds if the group was quiescent. */
 const staleAfterMs = 3_000;
 
 /** Only the proxy of the local demo (`npm start`) adds this to its responses. */

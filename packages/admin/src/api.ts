@@ -72,7 +72,7 @@ export interface AdminHandler {
   readonly registry: Registry;
   /**
    * Resolves with the document that `/status` serves. It tries a read and gathers new evidence,
-   * which can take 4 s if a member has a problem, and up to 40 s if the timeouts have grown.
+   * which can take 5 s if a member has a problem, and up to 40 s if the timeouts have grown.
    */
   overview(): Promise<GroupOverview>;
 }
