@@ -64,11 +64,15 @@ export const unavailableHealth = (message: string): GroupHealth => ({
 /** Answers whether member `id` can be stopped, given the group's health. */
 export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
   const member = health.members.find((other) => other.id === id);
-  // A replica that is not a member plays no part, but this replica's list may be out of date.
-  const canStop = member?.canStop ?? health.kind !== 'unavailable';
-  const subject = member === undefined ? `Replica ${id}, which is not a member,` : `Member ${id}`;
+  // The ID may be mistyped, or belong to a removed member that still has the only copy of the data.
+  if (member === undefined && health.members.length > 0) {
+    const ids = health.members.map((other) => other.id).join(', ');
+    const advice = 'a removed member stops by itself once it is no longer needed';
+    return { canStop: false, message: `Replica ${id} is not one of the members ${ids}; ${advice}.` };
+  }
+  const canStop = member?.canStop === true;
   const answer = canStop
-    ? `${subject} can be stopped.`
-    : `${subject} must not be stopped: the others are not known to work without it.`;
+    ? `Member ${id} can be stopped.`
+    : `Member ${id} must not be stopped: the others are not known to work without it.`;
   return { canStop, message: `${answer} ${health.message}` };
 }

@@ -46,6 +46,9 @@ export interface StatusRequest {
   readonly wantsNewEvidence: boolean;
 }
 
+/** Far more than a replica has members and joining peers. */
+const evidencePeersMax = 2_048;
+
 /** The wire code of an obstacle is its index plus one. */
 const obstacles = ['waiting', 'non-voter', 'log-full', 'disk-stalled'] as const;
 /** Why a replica cannot vote. */
@@ -169,6 +172,11 @@ function writeEvidence(evidence: Evidence, out: ByteWriter): void {
 }
 
 function readEvidence(reader: ByteReader): Evidence {
+  const readCount = (): number => {
+    const count = reader.u16();
+    if (count > evidencePeersMax) throw frameError(`a peer's evidence lists ${count} replicas`);
+    return count;
+  };
   const [configuration, obstacleCode] = [reader.u32(), reader.u8()];
   return {
     configuration,
@@ -176,8 +184,8 @@ function readEvidence(reader: ByteReader): Evidence {
     obstacle: obstacleCode === 0 ? undefined : (obstacles[obstacleCode - 1] ?? 'non-voter'),
     writeMs: reader.u32(),
     writeAgeMs: reader.u32(),
-    deliveryAges: reader.list(reader.u16(), () => [reader.u16(), reader.u32()] as const),
-    lateVoters: reader.u8() === 1 ? reader.list(reader.u16(), () => reader.u16()) : undefined,
+    deliveryAges: reader.list(readCount(), () => [reader.u16(), reader.u32()] as const),
+    lateVoters: reader.u8() === 1 ? reader.list(readCount(), () => reader.u16()) : undefined,
   };
 }
 

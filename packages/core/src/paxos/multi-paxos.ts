@@ -121,6 +121,7 @@ export class MultiPaxos implements Protocol {
       membership: this.membership,
       firstSlot: acceptor.firstSlot,
       dispatchedThrough: executor.dispatchedThrough,
+      knownThrough: this.learner.knownThrough,
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),

@@ -42,6 +42,8 @@ export interface ReplicaView {
   readonly firstSlot: Slot;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
+  /** The last slot known to be decided, even if this replica lacks its value or earlier ones. */
+  readonly knownThrough?: Slot;
   /** The last slot that the state machine has reported as executed. */
   readonly executedThrough: Slot;
   /** The last slot that this leader proposed; 0 if the replica is not the leader. */

@@ -117,10 +117,11 @@ export class DelayMonitor {
       causes.push(
         `a durable write on member ${slowest.id} takes ${Math.round(slowest.writeMs)} ms`,
       );
+    const election = electionMs > timings.electionTimeoutMsMin ? `${electionMs} ms` : 'unchanged';
     const message =
-      `the election timeout has grown from ${timings.electionTimeoutMsMin} to ${electionMs} ms ` +
-      `and the vote timeout to ${voteMs} ms, because ${causes.join(', and ')}; a failover is ` +
-      'that much slower. If these delays are normal here, raise the configured election timeout';
+      `the vote timeout has grown from ${timings.electionTimeoutMsMin} to ${voteMs} ms and the ` +
+      `election timeout is ${election}, because ${causes.join(', and ')}; a failover is that ` +
+      'much slower. If these delays are normal here, raise the configured election timeout';
     return { kind: 'timeouts-grown', member: self, message };
   }
 }

@@ -230,17 +230,24 @@ export class HealthMonitor {
     return view.isVoter ? undefined : 'non-voter';
   }
 
-  /** The voters that have not voted in this ballot, or lack slots that are overdue. */
-  #lateVoters({ followers, membership, proposedThrough }: ReplicaView): ReplicaId[] {
+  /**
+   * The voters that have not voted in this ballot, or lack slots that are overdue. That includes
+   * the leader while it fetches decided slots, because they may exist on a single other replica.
+   */
+  #lateVoters(view: ReplicaView): ReplicaId[] {
+    const { dispatchedThrough, followers, knownThrough = 0, membership, proposedThrough } = view;
     const mark = this.#olderMark;
     // The mark may be from an earlier ballot, whose last proposals were never decided.
     const votedThroughMin = Math.min(mark.proposedThrough, proposedThrough);
+    // After a forced change, no quorum of this configuration need have the earlier slots.
+    const executedThroughMin = Math.max(mark.dispatchedThrough, membership.firstSlot - 1);
     const isLate = ({ id, role }: Member): boolean => {
+      if (id === this.#deps.self) return dispatchedThrough < knownThrough;
       const follower = followers?.get(id);
       if (follower === undefined || role !== 'voter') return false;
       const { acceptedThrough, executedThrough, payload } = follower;
       const hasVoted = payload !== undefined && acceptedThrough >= votedThroughMin;
-      return !hasVoted || executedThrough < mark.dispatchedThrough;
+      return !hasVoted || executedThrough < executedThroughMin;
     };
     return membership.members.filter(isLate).map(({ id }) => id);
   }

@@ -60,10 +60,12 @@ export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
   const obstacleOf = (member: MemberFacts): string | undefined => {
     if (member.obstacle !== undefined || leaderFacts === undefined) return member.obstacle;
     const isLate = leader?.lateVoters.includes(member.id) === true;
-    return linkProblemOf(member, leaderFacts) ?? (isLate ? 'is behind the leader' : undefined);
+    const lag = member === leaderFacts ? 'is still fetching decided slots' : 'is behind the leader';
+    return linkProblemOf(member, leaderFacts) ?? (isLate ? lag : undefined);
   };
   const voting = voters.filter((member) => obstacleOf(member) === undefined);
-  const isAvailable = leader !== undefined && voting.length >= quorumSize;
+  const canLeaderExecute = leader !== undefined && !leader.lateVoters.includes(leader.id);
+  const isAvailable = canLeaderExecute && voting.length >= quorumSize;
   const margin = marginOf(voting, quorumSize);
   const judged = members.map((member): MemberHealth => {
     const isVoting = voting.includes(member);
