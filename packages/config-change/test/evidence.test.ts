@@ -128,3 +128,20 @@ test('changes do not wait for periodic evidence, after an idle period or each ot
   }
   expect(clock.nowMs() - startMs).toBeLessThan(1_000);
 });
+
+test('new members are not healthy while only removed members have the earlier slots', async () => {
+  const [leader] = await createGroup();
+  await group.replica(leader).propose(new Uint8Array(20_000));
+  group.shouldDeliver = (from, to, bytes) => bytes < 20_000 || from > 3 || to <= 3;
+  for (const id of [4, 5, 6]) await group.start(id, [1, 2, 3]);
+  const edit = { add: [4, 5, 6].map(memberAt), remove: [1, 2, 3] };
+  const change = group.layer(leader).change(edit, { force: true, timeoutMs: 60_000 });
+  const newLeader = group.replica(await group.leader([4, 5, 6]));
+  expect((await newLeader.checkHealth()).kind).toBe('unavailable');
+  for (const id of [1, 4]) expect((await newLeader.canStop(id)).canStop).toBe(false);
+  group.shouldDeliver = () => true;
+  await change;
+  await group.waitForConvergence([4, 5, 6]);
+  await group.proposeCommands(await group.leader([4, 5, 6]), 1);
+  expect((await newLeader.checkHealth()).kind).toBe('healthy');
+});

@@ -158,8 +158,9 @@ test('a check that is running when the replica closes fails', async () => {
   expect(await outcome).toMatchObject({ code: 'RSL_CLOSED' });
 });
 
-test('canStop allows a replica that is not a member, and rejects an invalid ID', async () => {
+test('canStop refuses a replica that is not a member, and rejects an invalid ID', async () => {
   const { leader } = await start();
-  expect((await leader.canStop(9)).message).toMatch(/not a member, can be stopped/);
+  const message = expect.stringContaining('not one of the members 1, 2, 3') as string;
+  expect(await leader.canStop(9)).toEqual({ canStop: false, message });
   await expect(leader.canStop(0)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
