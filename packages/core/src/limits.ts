@@ -193,7 +193,7 @@ export const defaultPrimaryTimings = {
    */
   leaderStallMs: 1_000,
   /**
-   * A replica stops with RSL_STORAGE_STALLED if a write to its log is pending for this long. At
+   * A replica stops with RSL_STORAGE_STALLED if a log write makes no progress for this long. At
    * least 1,000.
    */
   diskStallMsMax: 30_000,

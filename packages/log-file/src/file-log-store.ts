@@ -7,6 +7,8 @@ import { LogState } from './read/log-state.ts';
 import { closedError } from './write/errors.ts';
 import type { LogComponents, TestOverrides } from './write/log-components.ts';
 import { closeLogComponents, openLogComponents, lockAndOpen } from './write/log-components.ts';
+import { ioProgressOf } from './write/log-components.ts';
+import type { IoProgress } from './write/writer.ts';
 import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planStoreIdChange } from './write/store-id-change.ts';
@@ -75,6 +77,10 @@ export class FileLogStore implements LogStore {
   probe(done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#components.appender.probe(done);
     else queueMicrotask(() => done(closedError()));
+  }
+
+  ioProgress(): IoProgress {
+    return ioProgressOf(this.#components);
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {

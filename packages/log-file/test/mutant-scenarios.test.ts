@@ -34,6 +34,10 @@ class HeldWriter implements Writer {
 
   setTarget(): void {}
 
+  progress() {
+    return { steps: this.writes, isPending: this.held.length > 0 };
+  }
+
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
     this.#memory[buffer] = new Uint8Array(memory);
   }

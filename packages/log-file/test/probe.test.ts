@@ -21,8 +21,8 @@ import { recoverGroup } from './shared/fixture.ts';
 
 const blockBytes = 4096;
 
-const probe = (log: LogStore) =>
-  new Promise<RslError | undefined>((resolve) => log.probe?.(resolve));
+const probe = (log: LogStore, mayReuseWrite = false) =>
+  new Promise<RslError | undefined>((resolve) => log.probe?.(resolve, mayReuseWrite));
 
 /** A file system that counts its writes. With `code` set, a write leaves garbage and fails. */
 function createDisk() {
@@ -117,9 +117,34 @@ test('the groups of a shared log share one write for their probes', async () => 
   nowMs += 2_000;
   const { writeCount } = disk;
   for (const log of logs) {
-    expect(await probe(log)).toBeUndefined();
+    expect(await probe(log, /* mayReuseWrite */ true)).toBeUndefined();
     nowMs += 100;
   }
   expect(disk.writeCount).toBe(writeCount + 1);
+  // A probe that needs new evidence writes, and its outcome also answers a probe made meanwhile.
+  const [first, second] = logs as [LogStore, LogStore];
+  disk.code = 'ENOSPC';
+  const fresh = probe(first);
+  await Promise.resolve();
+  const outcomes = await Promise.all([fresh, probe(second, /* mayReuseWrite */ true)]);
+  expect(outcomes.map((error) => error?.code)).toEqual(['RSL_STORAGE_FULL', 'RSL_STORAGE_FULL']);
+  disk.code = undefined;
   await Promise.all(logs.map((log) => log.close()));
+});
+
+test('each retry of a rotation that lacks a file descriptor counts as progress', async () => {
+  const real = createFileSystem('durable');
+  let failuresLeft = 0;
+  const steps: (number | undefined)[] = [];
+  const open: FileSystem['open'] = (file, ...rest) => {
+    if (failuresLeft === 0 || !file.endsWith('.log')) return real.open(file, ...rest);
+    failuresLeft -= 1;
+    steps.push(log.ioProgress?.().steps);
+    throw Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
+  };
+  const { log } = await openAndRecover(createTempDirectory(), smallOptions, { ...real, open });
+  failuresLeft = 4;
+  for (const slot of range(1, 20)) await append(log, [vote(slot)]);
+  expect(new Set(steps).size).toBe(4);
+  await log.close();
 });

@@ -40,7 +40,7 @@ export const healthMutants: readonly Mutant[] = [
   {
     name: 'H3: keeps running with a hung disk',
     file: 'packages/core/src/engine/health/write-monitor.ts',
-    find: 'this.pendingMs >= timings.diskStallMsMax',
+    find: 'this.#withoutProgressMs >= this.#deps.timings.diskStallMsMax',
     replace: 'false',
     killer: 'packages/core/src/engine/health/write-monitor.test.ts',
   },

@@ -35,6 +35,7 @@ function wrapStore(log: LogStore, tracer: Tracer): LogStore {
       });
     },
     ...(log.probe && { probe: log.probe.bind(log) }),
+    ...(log.ioProgress && { ioProgress: log.ioProgress.bind(log) }),
     recover: (visit) => log.recover(visit),
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
     changeStoreId: () => log.changeStoreId(),

@@ -679,10 +679,11 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * pending calls, flushes the log, and closes the log and transport. Idempotent, but a second call
    * with `transfer: false` stops waiting for the transfer.
    *
-   * If the disk hangs, closes the transport and rejects with RSL_STORAGE_STALLED once a store has
-   * taken `timings.diskStallMsMax` to close. If the replica has already failed with that error,
-   * resolves within 2 s instead. Until the write returns, the directory stays locked, and any exit
-   * of the process becomes a SIGKILL, because Node would wait for the stuck thread forever.
+   * If the disk hangs, closes the transport and rejects with RSL_STORAGE_STALLED once a write to
+   * the log has made no progress for `timings.diskStallMsMax`. Other slow work, such as a save, has
+   * no time limit. If the replica has already failed with that error, resolves within 2 s instead.
+   * Until the write returns, the directory stays locked, and any exit of the process becomes a
+   * SIGKILL, because Node would wait for the stuck thread forever.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */

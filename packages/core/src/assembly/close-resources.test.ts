@@ -9,7 +9,7 @@ const stalled = new RslError('RSL_STORAGE_STALLED', 'the disk hangs');
 const hang = () => new Promise<void>(() => {});
 
 /** Returns a context in which every timer fires as soon as nothing else is left to run. */
-function createContext(failure: RslError | undefined) {
+function createContext(failure: RslError | undefined, isLogHung = false) {
   const periodsMs: number[] = [];
   const everyMs = (periodMs: number, tick: () => void) => {
     periodsMs.push(periodMs);
@@ -17,12 +17,13 @@ function createContext(failure: RslError | undefined) {
     return () => clearImmediate(immediate);
   };
   const clock = { ...systemClock, everyMs };
-  return { clock, failure, logger: silentLogger, periodsMs, waitMsMax: 30_000 };
+  const watchLog = (onStalled: () => void) => void (isLogHung && setImmediate(onStalled));
+  return { clock, failure, logger: silentLogger, periodsMs, watchLog };
 }
 
-test('runs the remaining steps after one that hangs, and then rejects', async () => {
+test('runs the remaining steps once the log hangs, and then rejects', async () => {
   const next = vi.fn(async () => {});
-  const closing = closeResources([hang, next], createContext(undefined));
+  const closing = closeResources([hang, next], createContext(undefined, /* isLogHung */ true));
   await expect(closing).rejects.toMatchObject({ code: 'RSL_STORAGE_STALLED' });
   expect(next).toHaveBeenCalledOnce();
 });
@@ -43,4 +44,25 @@ test('guards the exit of the process only while the write is stuck', async () =>
   await closing;
   await new Promise(setImmediate);
   expect(process.listenerCount('exit')).toBe(listenerCount);
+});
+
+test('waits for a slow step for as long as the log does not hang', async () => {
+  const events: string[] = [];
+  const slow = async () => {
+    for (let i = 0; i < 10; i += 1) await new Promise(setImmediate);
+    events.push('slow');
+  };
+  await closeResources([slow, async () => void events.push('next')], createContext(undefined));
+  expect(events).toEqual(['slow', 'next']);
+});
+
+test('runs the steps after one that rejects, and stops guarding the exit', async () => {
+  const listenerCount = process.listenerCount('exit');
+  const error = new Error('injected');
+  const next = vi.fn(async () => {});
+  const context = { ...createContext(stalled), clock: systemClock };
+  await expect(closeResources([() => Promise.reject(error), next], context)).rejects.toBe(error);
+  await new Promise(setImmediate);
+  expect(process.listenerCount('exit')).toBe(listenerCount);
+  expect(next).toHaveBeenCalledOnce();
 });

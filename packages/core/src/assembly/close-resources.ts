@@ -11,50 +11,57 @@ import { systemClock } from '../system/system-clock.ts';
 const stalledWaitMs = 1_000;
 
 export interface CloseContext extends Pick<OpenContext, 'clock' | 'logger'> {
-  /** How long each step may take. */
-  readonly waitMsMax: number;
+  /** Calls `onStalled` once if a write to the log makes no progress for `diskStallMsMax`. */
+  readonly watchLog: (onStalled: () => void) => void;
   /** The error that stopped the replica, if any. */
   readonly failure: RslError | undefined;
 }
 
 /**
- * Runs `steps` in order, and moves on if one takes too long. Then rejects with RSL_STORAGE_STALLED,
- * unless the replica has already failed with that error.
+ * Runs all `steps` in order, however slow they are. Once a write to the log hangs, waits only
+ * briefly for each. If a step was left running, rejects with RSL_STORAGE_STALLED, unless the
+ * replica has already failed with that error. Otherwise rejects with the first error of a step.
  */
 export async function closeResources(
   steps: readonly (() => Promise<void>)[],
-  { clock, failure, logger, waitMsMax }: CloseContext,
+  { clock, failure, logger, watchLog }: CloseContext,
 ): Promise<void> {
   const hasStalled = failure?.code === 'RSL_STORAGE_STALLED';
-  const waitMs = hasStalled ? stalledWaitMs : waitMsMax;
-  const started: Promise<void>[] = [];
+  const started: Promise<unknown>[] = [];
+  const errors: unknown[] = [];
   const allStarted = withResolver();
-  const guardExit = (): void => {
+  const stall = withResolver();
+  const onStalled = (): void => {
+    stall.resolve();
     // Time on another clock is no evidence that a real thread is stuck.
-    if (clock !== systemClock) return;
-    killAtExitUntil(allStarted.promise.then(() => Promise.allSettled(started)));
+    if (clock === systemClock) killAtExitUntil(allStarted.promise.then(() => Promise.all(started)));
   };
   // Guard the exit at once, because a listener for the failure may end the process.
-  if (hasStalled) guardExit();
+  if (hasStalled) onStalled();
+  else watchLog(onStalled);
   let isStuck = false;
   for (const step of steps) {
-    const timeout = withResolver();
-    const stopTimer = clock.everyMs(waitMs, timeout.resolve);
-    const closing = step();
+    const closing = (async () => step())().catch((error: unknown) => errors.push(error));
     started.push(closing);
-    const outcomes = [closing.then(() => false), timeout.promise.then(() => true)];
-    if (await Promise.race(outcomes).finally(stopTimer)) isStuck = true;
+    if (await settlesBefore(closing, stall.promise)) continue;
+    const timeout = withResolver();
+    const stopTimer = clock.everyMs(stalledWaitMs, timeout.resolve);
+    if (!(await settlesBefore(closing, timeout.promise))) isStuck = true;
+    stopTimer();
   }
   allStarted.resolve();
-  if (!isStuck) return;
-  const message =
-    `the replica's storage did not close within ${waitMs} ms; its directory stays locked, and ` +
-    'the process can end only by SIGKILL, until the disk responds';
-  logger.error({ code: 'RSL_STORAGE_STALLED' }, message);
-  if (hasStalled) return;
-  guardExit();
-  throw new RslError('RSL_STORAGE_STALLED', message, { cause: failure });
+  if (isStuck) {
+    const message =
+      "the replica's storage did not close, because a write to its log hangs; its directory " +
+      'stays locked, and the process can end only by SIGKILL, until the disk responds';
+    logger.error({ code: 'RSL_STORAGE_STALLED' }, message);
+    if (!hasStalled) throw new RslError('RSL_STORAGE_STALLED', message, { cause: failure });
+  }
+  if (errors.length > 0) throw errors[0];
 }
+
+const settlesBefore = (work: Promise<unknown>, limit: Promise<void>): Promise<boolean> =>
+  Promise.race([work.then(() => true), limit.then(() => false)]);
 
 function withResolver(): { readonly promise: Promise<void>; readonly resolve: () => void } {
   let resolve = (): void => {};

@@ -10,6 +10,7 @@ import type {
 import type { LocalApplication } from '../application/local-application.ts';
 import { replayLog } from '../application/restore.ts';
 import type { Engine } from '../boundary.ts';
+import type { WriteMonitor } from '../engine/health/write-monitor.ts';
 import {
   checksumAt,
   createEngine,
@@ -39,6 +40,8 @@ export interface EngineHost {
   /** Resolves with the checksum of the slot's newest value, or undefined if the log has none. */
   readonly checksumAt: (slot: Slot) => Promise<number | undefined>;
   connect(application: LocalApplication, instrumentation: Instrumentation): StartingEngine;
+  /** Calls `onStalled` if a write to the log hangs before `close` ends. */
+  watchLog(onStalled: () => void): void;
   /** Closes the log and the transport. */
   close(): Promise<void>;
 }
@@ -64,6 +67,7 @@ export async function openInlineHost(
   const resources = await openEngineResources(factories, context, settings.skips);
   const { log, recovered, skipPlan } = resources;
   const runId = drawRunId(context);
+  let writes: WriteMonitor | undefined;
   /** Resolves with the last slot that the state included before the replay. */
   const replay = async ({ metrics, progress }: LocalApplication, layers: ApplicationLayers) => {
     await skipPlan.record();
@@ -77,6 +81,7 @@ export async function openInlineHost(
     const deps = { ...instrumentation, application };
     const engine = createEngine({ ...settings, runId }, context, resources, deps);
     application.engine = engine;
+    writes = engine.writes;
     return {
       layerServices: {
         setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
@@ -97,7 +102,8 @@ export async function openInlineHost(
     log: describeLog(resources),
     checksumAt: (slot) => checksumAt(resources, slot),
     connect,
-    close: () => resources.close(),
+    watchLog: (onStalled) => writes?.watchUntilClosed(onStalled),
+    close: () => writes?.closeLog(() => resources.close()) ?? resources.close(),
   };
 }
 
@@ -149,6 +155,7 @@ export async function openWorkerHost(
     log,
     checksumAt: (slot) => handle.checksumAt(slot),
     connect,
+    watchLog: (onStalled) => handle.watchLog(onStalled),
     close: () => handle.close(),
   };
 }

@@ -151,7 +151,7 @@ async function assemble<C, R>(
   let applicationLayers: ApplicationLayers | undefined;
   const steps = [async () => applicationLayers?.close(), () => host.close()];
   const close = (failure: RslError | undefined): Promise<void> =>
-    closeResources(steps, { clock, logger, failure, waitMsMax: resolved.timings.diskStallMsMax });
+    closeResources(steps, { clock, logger, failure, watchLog: host.watchLog });
   try {
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application = new LocalApplication({

@@ -85,7 +85,7 @@ function createIo(options: LocalEngineOptions) {
     disk: new DiskSpaceMonitor(limits.logReserveBytes),
     groupCommit: new GroupCommit(appends, limits, outbound.deliver, lifecycle.fail, metrics),
     links,
-    writes: new WriteMonitor({ log, timings, appends, lifecycle }),
+    writes: new WriteMonitor({ log, clock, timings, appends, lifecycle, quiescence }),
     catchUpServer: new CatchUpServer({ clock, logger, log, counters, metrics, outbound }),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
   };

@@ -26,6 +26,7 @@ import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport
 import type { BootstrapAction, Bootstrapper } from './bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
+import type { WriteMonitor } from './health/write-monitor.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
@@ -324,6 +325,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (quiescence.isAboutToPause(protocol, isIdle)) rollbackDetector.flush(this.#clock.nowMs());
     if (!quiescence.advance(protocol, isIdle)) return;
     ticker.onQuiesce();
+    this.writes.onQuiesce();
     // Poll the members once more, so that the latest slots are checked for divergence.
     memberMonitor.requestAllStatuses();
   }
@@ -628,6 +630,10 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   /** Stops the engine and rejects all pending calls. Does not close the log or the transport. */
+  get writes(): WriteMonitor {
+    return this.#components.writes;
+  }
+
   stop(): void {
     this.#lifecycle.stop();
   }

@@ -45,6 +45,7 @@ export const withMigration = (log: LogStore, migration: LogMigration): LogStore 
   recover: (visit) => log.recover(visit),
   append: (records, done) => log.append(records, done),
   ...(log.probe && { probe: log.probe.bind(log) }),
+  ...(log.ioProgress && { ioProgress: log.ioProgress.bind(log) }),
   read: (from, to, bytesMax) => log.read(from, to, bytesMax),
   changeStoreId: () => log.changeStoreId(),
   truncate: (before) => log.truncate(before),

@@ -101,8 +101,9 @@ export interface LogStore {
   /**
    * Tests the device with a durable write that takes the same path as an append, so that an idle
    * replica notices a disk that hangs or fails. Calls `done` once the write is durable, and never
-   * synchronously. An append that completes after the call may serve as that write. Stores that
-   * share a device may also report the outcome of a write that has just completed.
+   * synchronously. An append that completes after the call may serve as that write. Only with
+   * `mayReuseWrite`, stores that share a device may also report the outcome of a write that has
+   * just completed, provided that no other write is pending.
    *
    * The replica probes an idle log about every 2 s, one probe at a time. A probe must not change
    * the records, `position` or the space in use, and a crash during it must not affect recovery.
@@ -111,7 +112,16 @@ export interface LogStore {
    *
    * If a log omits this method, a hung disk is noticed only at the next append.
    */
-  probe?(done: (error?: RslError) => void): void;
+  probe?(done: (error?: RslError) => void, mayReuseWrite?: boolean): void;
+  /**
+   * Lets the replica tell a slow log from a hung one. `steps` changes whenever the log completes
+   * I/O that an append may wait for, such as a part of a preallocation, or retries such I/O.
+   * It must not change while a write hangs. `isPending` is true while a write of bounded size is in
+   * progress, including the log's own. Must be cheap, and must also work during `close`.
+   *
+   * If a log omits this method, only a completed append or probe counts as progress.
+   */
+  ioProgress?(): { readonly steps: number; readonly isPending: boolean };
   /**
    * Returns the newest values of the slots `from` … `to`, stopping before the first slot that is
    * not stored. Returns at most `bytesMax` bytes of values, but at least one value if `from` is

@@ -222,6 +222,7 @@ export class EngineProxy implements Engine {
       case 'checksum':
       case 'find-snapshot-slot':
       case 'opened':
+      case 'log-stalled':
       case 'closed':
         return;
       default:

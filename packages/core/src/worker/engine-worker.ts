@@ -333,7 +333,9 @@ export class EngineWorker {
     this.#stopTicks();
     // Wait for an open in progress, so that its resources are closed too.
     const resources = await this.#opening?.catch(() => undefined);
-    await resources?.close();
+    this.#engine?.writes.watchUntilClosed(() => this.#options.send({ kind: 'log-stalled' }));
+    const close = async () => resources?.close();
+    await (this.#engine?.writes.closeLog(close) ?? close());
     this.#events.end();
     this.#options.send({ kind: 'closed' });
   }

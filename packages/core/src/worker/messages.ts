@@ -98,6 +98,8 @@ export type MessageFromEngine =
   | { readonly kind: 'call-rejected'; readonly callId: number; readonly error: SerializedError }
   /** The engine has stopped. `error` is undefined if the stop was requested. */
   | { readonly kind: 'stopped'; readonly error: SerializedError | undefined }
+  /** A write to the log hangs, and keeps the log from closing. */
+  | { readonly kind: 'log-stalled' }
   /** The log and transport are closed, and the thread is exiting. */
   | { readonly kind: 'closed' };
 

@@ -31,6 +31,8 @@ export class WorkerHandle {
   #onFailed!: (error: RslError) => void;
   #onExited!: () => void;
   #onChecksum: ((checksum: number | undefined) => void) | undefined;
+  readonly #logStalled: Promise<void>;
+  #onLogStalled!: () => void;
   readonly #failed: Promise<never>;
   #engine: EngineProxy | undefined;
   #failure: RslError | undefined;
@@ -46,6 +48,7 @@ export class WorkerHandle {
     const opened = new Promise<OpenedLog>((resolve) => (this.#onOpened = resolve));
     const running = new Promise<void>((resolve) => (this.#onRunning = resolve));
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
+    this.#logStalled = new Promise((resolve) => (this.#onLogStalled = resolve));
     this.#failed = failed;
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
@@ -70,6 +73,11 @@ export class WorkerHandle {
     return Promise.race([answered, this.#failed]);
   }
 
+  /** Calls `onStalled` if a write to the log hangs before `close` ends. */
+  watchLog(onStalled: () => void): void {
+    void this.#logStalled.then(onStalled);
+  }
+
   /** Resolves once the log and transport are closed and the thread has exited. */
   async close(): Promise<void> {
     this.#isClosing = true;
@@ -87,6 +95,7 @@ export class WorkerHandle {
       this.#engine?.onMessage(response);
       return this.#onRunning();
     }
+    if (response.kind === 'log-stalled') return this.#onLogStalled();
     if (response.kind === 'closed') return this.#connection.terminate();
     if (response.kind === 'stopped' && response.error !== undefined)
       this.#onFailed(asRslError(deserializeError(response.error)));

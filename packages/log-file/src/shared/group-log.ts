@@ -18,6 +18,7 @@ import { toStorageError } from '../format/directory.ts';
 import { replayOwnerRecords } from './replay-owner.ts';
 import { closedError } from '../write/errors.ts';
 import type { AppendCallback } from '../write/write-buffer.ts';
+import type { IoProgress } from '../write/writer.ts';
 
 const modeDescriptions = {
   thread: 'shared file, O_DSYNC, writer thread',
@@ -108,14 +109,18 @@ export class GroupLog implements LogStore {
     return buildWriteGroup([{ kind: 'first-slot', slot: acceptor.firstSlot }, ...records], id);
   }
 
-  probe(done: AppendCallback): void {
+  probe(done: AppendCallback, mayReuseWrite = false): void {
     if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
     this.#probing = new Promise((resolve) => {
       this.#storage.probe((error) => {
         resolve();
         done(error);
-      });
+      }, mayReuseWrite);
     });
+  }
+
+  ioProgress(): IoProgress {
+    return this.#storage.ioProgress();
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {

@@ -20,6 +20,8 @@ import { SharedLogState } from './shared-log-state.ts';
 
 /** Limited because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
+import { ioProgressOf } from '../write/log-components.ts';
+import type { IoProgress } from '../write/writer.ts';
 
 /**
  * A write answers the probes of all groups for this long, so that their cost does not grow with the
@@ -121,8 +123,12 @@ export class SharedStorage {
     this.#components.appender.append(writeGroup, done);
   }
 
-  probe(done: (error?: RslError) => void): void {
-    this.#components.appender.probe(done, probeReuseMs);
+  probe(done: (error?: RslError) => void, mayReuseWrite: boolean): void {
+    this.#components.appender.probe(done, mayReuseWrite ? probeReuseMs : 0);
+  }
+
+  ioProgress(): IoProgress {
+    return ioProgressOf(this.#components);
   }
 
   appendAsync(writeGroup: WriteGroup): Promise<void> {

@@ -155,7 +155,9 @@ export class Appender {
   probe(done: AppendCallback, ageMsMax = 0): void {
     const failure = this.#failure;
     if (failure !== undefined) return queueMicrotask(() => done(failure));
-    this.#probes.add(done, this.#inFlight === undefined ? ageMsMax : 0);
+    const isBusy =
+      this.#inFlight !== undefined || this.#isProbing || this.#isChangingSegmentOrStoreId;
+    this.#probes.add(done, isBusy ? 0 : ageMsMax);
     this.#scheduleAdvance();
   }
 

@@ -18,6 +18,8 @@ export class DescriptorWaiter {
   #stopTimer: (() => void) | undefined;
   #warnedAtMs = -Infinity;
   #isStopped = false;
+  /** Excludes the retries of `run`, which go on even while a write hangs. */
+  #writeRetries = 0;
 
   constructor(directory: string, clock: Clock, logger: Logger) {
     this.#directory = directory;
@@ -30,6 +32,11 @@ export class DescriptorWaiter {
    * false for any other error, and after `stop`.
    */
   retryLater(error: unknown, retry: () => void): boolean {
+    this.#writeRetries += isDescriptorShortage(error) ? 1 : 0;
+    return this.#scheduleRetry(error, retry);
+  }
+
+  #scheduleRetry(error: unknown, retry: () => void): boolean {
     if (this.#isStopped || !isDescriptorShortage(error)) return false;
     const nowMs = this.#clock.nowMs();
     if (nowMs - this.#warnedAtMs >= warningIntervalMs) {
@@ -47,7 +54,7 @@ export class DescriptorWaiter {
     const running = new Promise<T>((resolve, reject) => {
       const attempt = (): void => {
         work().then(resolve, (error: Error) => {
-          if (!this.retryLater(error, attempt)) reject(error);
+          if (!this.#scheduleRetry(error, attempt)) reject(error);
         });
       };
       attempt();
@@ -61,7 +68,7 @@ export class DescriptorWaiter {
     await Promise.allSettled(this.#running);
   }
 
-  /** Wraps `writer` so that the tasks passed to its `run` method are retried. */
+  /** Wraps `writer` so that its tasks are retried, and so that retries count as progress. */
   wrap(writer: Writer): Writer {
     const run = (task: FileTask, done: IoCallback): void =>
       writer.run(task, (error) => {
@@ -72,6 +79,10 @@ export class DescriptorWaiter {
       setTarget: writer.setTarget.bind(writer),
       write: writer.write.bind(writer),
       run,
+      progress: () => {
+        const { isPending, steps } = writer.progress();
+        return { isPending, steps: steps + this.#writeRetries };
+      },
       close: () => writer.close(),
     };
   }

@@ -63,6 +63,8 @@ export class EndMarkerWriter {
   #writing: Promise<Error | undefined> | undefined;
   #isStopped = false;
   #hasWarned = false;
+  /** True while a copy is being written on another thread. */
+  isWriting = false;
 
   constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
     this.#context = context;
@@ -157,9 +159,11 @@ export class EndMarkerWriter {
       const bytes = encodeEndMarker(marker, statFileId(fd));
       this.#delayMs = Math.max(delayMsMin, Math.ceil(bytes.length / bytesPerMsMax));
       // `writeFile` writes at the file's current offset, which is 0 because it was just opened.
+      this.isWriting = isAsync;
       if (isAsync) await promisify(fs.writeFile)(fd, bytes);
       else files.write(fd, bytes, 0);
     } finally {
+      this.isWriting = false;
       files.close(fd);
     }
   }

@@ -34,7 +34,7 @@ import {
 } from '../read/recover.ts';
 import { isValidSpareSize, SegmentPool, type Spare } from './segment-pool.ts';
 import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.ts';
-import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
+import { InlineWriter, ThreadWriter, type IoProgress, type Writer } from './writer.ts';
 
 export interface TestOverrides {
   /**
@@ -154,6 +154,15 @@ export async function closeLogComponents<S extends SegmentCatalog>(
   await writer.close();
   appender.close();
   if (options.sync === 'none' && !hasFailed) await syncAndClearUnsyncedFlag(directory);
+}
+
+/** Omits the final sync of `sync: 'none'`, which can take any time on a working disk. */
+export function ioProgressOf<S extends SegmentCatalog>({
+  endMarker,
+  writer,
+}: LogComponents<S>): IoProgress {
+  const { isPending, steps } = writer.progress();
+  return { steps, isPending: isPending || endMarker.isWriting };
 }
 
 /**

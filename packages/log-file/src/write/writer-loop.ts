@@ -11,6 +11,11 @@ import { controlIndex, successfulWriteResponse } from './writer-messages.ts';
 const allBytes = Infinity;
 /** After this long without a request, the thread preallocates the next log file at full speed. */
 const idleThresholdMs = 2;
+/**
+ * After this long, preallocation yields to a waiting write, and catches up later. A fast disk never
+ * reaches the limit, so that its preallocation keeps pace with the writes.
+ */
+const preallocationMsMax = 250;
 
 /** Serves the requests of a `ThreadWriter`. */
 export class WriterLoop {
@@ -78,9 +83,13 @@ export class WriterLoop {
     const [task] = this.#tasks;
     if (task === undefined) this.#preallocationDueBytes = 0;
     else this.#preallocationDueBytes += 2 * writtenBytes;
+    if (this.#preallocationDueBytes < zeroFillStepBytes) return;
+    const yieldAtMs = performance.now() + preallocationMsMax;
     while (this.#preallocationDueBytes >= zeroFillStepBytes && this.#tasks[0] === task) {
       this.#stepTask();
       this.#preallocationDueBytes -= zeroFillStepBytes;
+      const isWriteWaiting = Atomics.load(this.#control, controlIndex.writes) !== this.#writesDone;
+      if (isWriteWaiting && performance.now() >= yieldAtMs) return;
     }
   }
 
@@ -168,6 +177,8 @@ export class WriterLoop {
       failure = { message, code };
       // The cause may be a full disk or an exceeded quota, so free the deleted files' space now.
       this.#deleter.freeNow(allBytes);
+    } finally {
+      Atomics.add(this.#control, controlIndex.steps, 1);
     }
     if (kind === 'write' && failure === undefined) this.#port.postMessage(successfulWriteResponse);
     else this.#port.postMessage({ kind, failure } satisfies WriterResponse);

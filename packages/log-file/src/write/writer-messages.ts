@@ -6,6 +6,7 @@ import type { Durability, FileTask } from '../format/file-system.ts';
  * Indexes into the control array that both threads share:
  * - `wake` counts requests of any kind. The writer thread sleeps until it changes.
  * - `writes` counts write requests.
+ * - `steps` counts the writes and the steps of tasks that the writer thread has completed.
  * - The other entries describe the current write. Its data is in shared buffer `buffer` (0 or 1).
  */
 export const controlIndex = {
@@ -15,8 +16,9 @@ export const controlIndex = {
   length: 3,
   fd: 4,
   position: 5,
+  steps: 6,
 } as const;
-export const controlBytes = 6 * Int32Array.BYTES_PER_ELEMENT;
+export const controlBytes = 7 * Int32Array.BYTES_PER_ELEMENT;
 
 /** Identifies the file being written, for a writer thread that must open the file itself. */
 export interface WriteTarget {

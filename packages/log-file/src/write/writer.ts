@@ -11,6 +11,12 @@ import { controlBytes, controlIndex, successfulWriteResponse } from './writer-me
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
+/** See `LogStore.ioProgress`. */
+export interface IoProgress {
+  readonly steps: number;
+  readonly isPending: boolean;
+}
+
 /** Accepts one `write` at a time, and any number of other file operations (tasks) via `run`. */
 export interface Writer {
   /** Registers the memory behind one of the log's two write buffers. */
@@ -20,6 +26,7 @@ export interface Writer {
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
   run(task: FileTask, done: IoCallback): void;
+  progress(): IoProgress;
   close(): Promise<void>;
 }
 
@@ -29,6 +36,7 @@ export class InlineWriter implements Writer {
   readonly #buffers: Uint8Array[] = [];
   #preallocation: { readonly steps: Generator<void>; readonly onFinished: IoCallback } | undefined;
   #isClosed = false;
+  #steps = 0;
 
   constructor(files: FileSystem, defer: (run: () => void) => void) {
     this.#files = files;
@@ -55,9 +63,15 @@ export class InlineWriter implements Writer {
     this.#defer(() => this.#stepPreallocation());
   }
 
+  /** Only a preallocation spans several turns of the event loop, and no step is ever pending. */
+  progress(): IoProgress {
+    return { steps: this.#steps, isPending: false };
+  }
+
   #stepPreallocation(): void {
     const preallocation = this.#preallocation;
     if (preallocation === undefined || this.#isClosed) return;
+    this.#steps += 1;
     tryIo(
       () => {
         if (preallocation.steps.next().done) this.#preallocation = undefined;
@@ -165,6 +179,12 @@ export class ThreadWriter implements Writer {
     this.#taskCallbacks.push(done);
     this.#port.ref();
     this.#send({ kind: 'task', task });
+  }
+
+  progress(): IoProgress {
+    const hasRequests = this.#onWritten !== undefined || this.#taskCallbacks.length > 0;
+    const steps = Atomics.load(this.#control, controlIndex.steps);
+    return { steps, isPending: hasRequests && this.#exitError === undefined };
   }
 
   close(): Promise<void> {

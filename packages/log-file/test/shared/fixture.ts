@@ -81,6 +81,7 @@ export function withBackgroundGroups(log: LogStore, others: readonly BackgroundG
       for (const other of others) other.appendNext();
     },
     ...(log.probe && { probe: log.probe.bind(log) }),
+    ...(log.ioProgress && { ioProgress: log.ioProgress.bind(log) }),
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
     truncate: (before) => log.truncate(before),
     changeStoreId: () => log.changeStoreId(),

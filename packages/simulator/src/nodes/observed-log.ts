@@ -138,8 +138,10 @@ export class ObservedLog {
           },
           append: (records, done) => this.#append(log, records, done, on),
           ...(log.probe && {
-            probe: (done) => log.probe?.((error) => (on.isAlive() ? done(error) : undefined)),
+            probe: (done, mayReuseWrite) =>
+              log.probe?.((error) => (on.isAlive() ? done(error) : undefined), mayReuseWrite),
           }),
+          ...(log.ioProgress && { ioProgress: log.ioProgress.bind(log) }),
           read: async (...range) => (await log.read(...range)).map((stored) => this.#alter(stored)),
           changeStoreId: () => this.#changeStoreId(log, on),
           truncate: (before) => {

@@ -91,7 +91,7 @@ export class HealthMonitor {
   }
 
   get isIdle(): boolean {
-    return this.#checks.length === 0 && !this.#isRenewing;
+    return this.#checks.length === 0 && !this.#isRenewing && this.#deps.writes.isIdle;
   }
 
   /** The health according to the evidence of the last few seconds. */
