@@ -68,7 +68,10 @@ export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
   if (member === undefined && health.members.length > 0) {
     const ids = health.members.map((other) => other.id).join(', ');
     const advice = 'a removed member stops by itself once it is no longer needed';
-    return { canStop: false, message: `Replica ${id} is not one of the members ${ids}; ${advice}.` };
+    return {
+      canStop: false,
+      message: `Replica ${id} is not one of the members ${ids}; ${advice}.`,
+    };
   }
   const canStop = member?.canStop === true;
   const answer = canStop
