@@ -48,8 +48,11 @@ test('a replica that became a voter without knowing it votes after a slow restar
     .layer(1)
     .change({ add: [memberAt(4)] })
     .catch(() => {});
-  // Once it has caught up, replica 4 receives nothing, so it becomes a member without knowing it.
-  group.shouldDeliver = (_, to) => to !== 4 || group.replica(4).status().executedThrough < 3;
+  // Once the change is proposed, replica 4 receives nothing, so it joins without knowing it.
+  const proposedThrough = (): number =>
+    Math.max(...[1, 2, 3].map((id) => group.replica(id).status().proposedThrough));
+  const lastCommandSlot = proposedThrough();
+  group.shouldDeliver = (_, to) => to !== 4 || proposedThrough() === lastCommandSlot;
   await waitForConfiguration(2);
   expect(group.replica(4).status().configuration).toBe(1);
   await group.stop(4);

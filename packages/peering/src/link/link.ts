@@ -98,7 +98,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.votesLane = votes;
     this.#owner = owner;
     this.#nextChannelNumber = this.isOutbound ? 1 : 2;
-    this.#unadmittedSinceMs = owner.context.time.nowMs;
+    this.#unadmittedSinceMs = this.isOutbound ? owner.context.time.nowMs : votes.openedAtMs;
     this.#adopt(votes);
   }
 

@@ -288,7 +288,12 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
     // The process never sees a connection that is reset while it waits in the backlog.
     const ignore = (): void => {};
     socket.on('error', ignore);
-    this.process.defer(() => {
+    // The last packet of the TCP handshake has yet to arrive.
+    const { network, world } = this.process.host;
+    const link = network.link(end.other.host, end.host);
+    const extraMs = link.slowUntilMs > world.nowMs ? link.extraLatencyMs : 0;
+    const delayMs = this.path === undefined ? network.latencyMs(end.other.host) + extraMs : 0;
+    this.process.schedule(delayMs, () => {
       if (this.#key === undefined || socket.destroyed) socket.destroy();
       else this.emit('connection', socket.off('error', ignore));
     });
