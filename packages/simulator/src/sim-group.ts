@@ -179,7 +179,7 @@ export class SimGroup {
         checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),
       sent: (to, lane, frame) => this.#onSent(self(), to, lane, frame),
       admit: (from, frame) =>
-        !this.faults.election.shouldDropFrame(from, self().id, frame) &&
+        !this.faults.election.shouldDropFrame(from.id, self().id, frame) &&
         admitFrame(this.faults.context, from, self(), frame),
       starting: () => this.faults.network.beforeStart(self()),
       started: () => checkers.wastedBytes.onRestart(),

@@ -2,7 +2,7 @@
  * Loses, repeats and reorders single frames, above the transport. TCP does none of that within a
  * connection, but the protocol must not depend on it: other transports may.
  */
-import type { ReplicaId } from '@rsl/core';
+import type { PeerIdentity } from '@rsl/core/protocol';
 import type { SimProcess } from '../nodes/process.ts';
 import type { FaultContext } from './fault-context.ts';
 
@@ -16,7 +16,7 @@ const faultPercent = {
 /** Returns true if `receiver` should get the frame now. It may also get it later. */
 export function admitFrame(
   context: FaultContext,
-  from: ReplicaId,
+  from: PeerIdentity,
   receiver: SimProcess,
   frame: Uint8Array,
 ): boolean {
@@ -25,7 +25,7 @@ export function admitFrame(
   for (const kind of ['loss', 'delay', 'duplicate'] as const) {
     if (faultProfile[kind] === 0 || !random.chance(faultPercent[kind][faultProfile[kind]]))
       continue;
-    context.recordFault(kind, from);
+    context.recordFault(kind, from.id);
     if (kind !== 'loss')
       receiver.deliver(from, frame.slice(), random.nextInt(random.pick([3, 1_500])));
     return kind === 'duplicate';

@@ -7,7 +7,7 @@ export interface FrameEvents {
   /** The transport has accepted a frame. */
   sent(to: ReplicaId, lane: Lane, frame: Uint8Array): void;
   /** A frame has arrived. Returns false to withhold it from the node. */
-  admit(from: ReplicaId, frame: Uint8Array): boolean;
+  admit(from: PeerIdentity, frame: Uint8Array): boolean;
 }
 
 /** Each instance describes one run of a node, from its start until it exits. */
@@ -30,10 +30,17 @@ export class ObservedTransport {
     return this.#connected.has(peer);
   }
 
-  /** Hands the node a frame that was withheld. It is lost if its sender is not connected now. */
-  deliver(from: ReplicaId, frame: Uint8Array): void {
-    const peer = this.#connected.get(from);
-    if (peer !== undefined) this.#events?.frame(peer, frame);
+  /** Whether the peer is connected, and with this store. */
+  isConnectedToStore({ id, store }: PeerIdentity): boolean {
+    return this.#connected.get(id)?.store === store;
+  }
+
+  /**
+   * Hands the node a frame that was withheld. The frame is lost unless the store that sent it is
+   * connected now, because a transport never attributes one store's frame to another.
+   */
+  deliver(from: PeerIdentity, frame: Uint8Array): void {
+    if (this.isConnectedToStore(from)) this.#events?.frame(from, frame);
   }
 
   observe(factory: Factory<Transport>, on: FrameEvents): Factory<Transport> {
@@ -58,7 +65,7 @@ export class ObservedTransport {
     this.#events = events;
     return {
       frame(from, frame) {
-        if (on.admit(from.id, frame)) events.frame(from, frame);
+        if (on.admit(from, frame)) events.frame(from, frame);
       },
       peer: (peer, isUp) => {
         if (isUp) this.#connected.set(peer.id, peer);

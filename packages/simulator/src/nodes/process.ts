@@ -14,7 +14,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Lane, LogRecord } from '@rsl/core/protocol';
+import type { Lane, LogRecord, PeerIdentity } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type MemberAddresses, type NodeOptions, type RslNode, startNode } from '@rsl/node';
 import { tcpEndpoint } from '@rsl/transport-tcp';
@@ -40,7 +40,7 @@ export interface SimProcessEvents {
   readonly truncating: (before: Slot) => void;
   readonly sent: (to: ReplicaId, lane: Lane, frame: Uint8Array) => void;
   /** A frame has arrived. Returns false to withhold it; see `SimProcess.deliver`. */
-  readonly admit: (from: ReplicaId, frame: Uint8Array) => boolean;
+  readonly admit: (from: PeerIdentity, frame: Uint8Array) => boolean;
   readonly starting?: () => void;
   /** The node has started and accepts calls. */
   readonly started?: () => void;
@@ -281,7 +281,7 @@ export class SimProcess {
   }
 
   /** Delivers a withheld frame after a delay, unless the process exits first. */
-  deliver(from: ReplicaId, frame: Uint8Array, delayMs = 0): void {
+  deliver(from: PeerIdentity, frame: Uint8Array, delayMs = 0): void {
     const { transport } = this;
     this.#running?.schedule(delayMs, () => transport.deliver(from, frame));
   }

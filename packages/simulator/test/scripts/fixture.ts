@@ -5,6 +5,7 @@
 import type { Batch, BatchResults, Limits, Replica, StateMachine } from '@rsl/core';
 import type { StoredPosition, Timings } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import type { PeerIdentity } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { CheckerSet } from '../../src/checkers/checker-set.ts';
 import type { DataCopy } from '../../src/nodes/data-directory.ts';
@@ -256,15 +257,16 @@ export class ScriptFixture {
     this.process(id).data.restore(copy, 'revert');
   }
 
-  #admit(from: number, to: number, frame: Uint8Array): boolean {
+  #admit(sender: PeerIdentity, to: number, frame: Uint8Array): boolean {
+    const from = sender.id;
     if (this.#blockedLinks.has(`${from}>${to}`)) return false;
     const route = { kind: kindOf(frame), from: `${from}`, to: `${to}` };
     const bytes = Uint8Array.from(frame);
     return this.rules.admit(route, () => {
       const receiver = this.process(to);
-      if (!receiver.transport.isConnectedTo(from))
-        throw new Error(`replica ${to} is not connected to ${from}`);
-      receiver.deliver(from, bytes);
+      if (!receiver.transport.isConnectedToStore(sender))
+        throw new Error(`replica ${to} is not connected to store ${sender.store} of ${from}`);
+      receiver.deliver(sender, bytes);
     });
   }
 
