@@ -204,6 +204,19 @@ export class SnapshotLayer implements Protocol {
     const isSpaceLow = this.#pressure.onTick(this.#dataNotInSnapshot, nowMs, this.#out);
     if (isSpaceLow || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs)
       this.#truncateLog(nowMs);
+    if (this.#pressure.isFull) this.#fetchIfUnableToSave(nowMs);
+  }
+
+  /**
+   * Installs a peer's snapshot if the log filled up before any slot of the current configuration
+   * was executed. A snapshot stores the membership of its next slot, which this replica may not
+   * know: it may have joined later. It then cannot save a snapshot to make room in its log.
+   */
+  #fetchIfUnableToSave(nowMs: number): void {
+    const { dispatchedThrough, membership } = this.#inner.view;
+    const isBeforeConfiguration = dispatchedThrough > 0 && dispatchedThrough < membership.firstSlot;
+    if (isBeforeConfiguration && this.#fetcher.state === 'idle')
+      this.#fetcher.onSnapshotNeeded(dispatchedThrough + 1, nowMs, this.#out);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {

@@ -57,6 +57,11 @@ export class SpacePressure {
     this.#context = context;
   }
 
+  /** True if the log had no room at the last tick. */
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
   get isCritical(): boolean {
     return this.#roomBytes < this.#context.limits.logReserveBytes / 2;
   }

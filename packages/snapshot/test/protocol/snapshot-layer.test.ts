@@ -357,3 +357,20 @@ test('counts bytes replayed at startup toward retainBytes', () => {
   // A report that arrives out of order is ignored.
   expect(fixture.respond({ kind: 'replayed', slot: 30, bytes: MiB })).toEqual([]);
 });
+
+test.each([
+  { when: 'is full before the configuration starts', bytesFree: 0, firstSlot: 50, fetches: true },
+  { when: 'is full just after a stop', bytesFree: 0, firstSlot: 11, fetches: true },
+  { when: 'is full within the configuration', bytesFree: 0, firstSlot: 10, fetches: false },
+  { when: 'has room', bytesFree: 2 ** 40, firstSlot: 50, fetches: false },
+])('fetches a snapshot only if it cannot save one: the log $when', (scenario) => {
+  const { bytesFree, fetches, firstSlot } = scenario;
+  const peerLogs = { decidedThrough: 0, through: () => undefined };
+  const inner = new FakeProtocol({ ...membership, firstSlot }, 10, () => peerLogs);
+  const context = { ...createLayerContext(3), logUsage: () => ({ bytesUsed: 1_000, bytesFree }) };
+  const layer = new SnapshotLayer(inner, context, resolveProtocolOptions({}));
+  const query = { kind: 'query', neededSlot: 11, purpose: 'install' };
+  const effects = layer.step({ kind: 'tick' }, 0);
+  const messages = effects.flatMap((effect) => ('message' in effect ? [effect.message] : []));
+  expect(messages).toEqual(fetches ? [query, query] : []);
+});
