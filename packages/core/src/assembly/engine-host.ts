@@ -41,7 +41,7 @@ export interface EngineHost {
   readonly checksumAt: (slot: Slot) => Promise<number | undefined>;
   connect(application: LocalApplication, instrumentation: Instrumentation): StartingEngine;
   /** Calls `onStalled` if a write to the log hangs before `close` ends. */
-  watchLog(onStalled: () => void): void;
+  watchLog(this: void, onStalled: () => void): void;
   /** Closes the log and the transport. */
   close(): Promise<void>;
 }

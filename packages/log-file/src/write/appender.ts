@@ -45,7 +45,7 @@ export interface AppenderContext extends SegmentRotatorContext {
   /** Called after each durable write, and after each rotation to a new segment. */
   onProgress(this: void, hasRotated: boolean): void;
   /** Writes a copy of the end marker (the record of how far the log is durable) again. */
-  rewriteEndMarker(this: void, done: IoCallback): void;
+  rewriteEndMarker(this: void): Promise<Error | undefined>;
 }
 
 /**
@@ -270,7 +270,7 @@ export class Appender {
       this.#advance();
     };
     this.#isProbing = true;
-    if (isSegmentFull) return this.#context.rewriteEndMarker(onEnded);
+    if (isSegmentFull) return void this.#context.rewriteEndMarker().then(onEnded);
     this.#standby.zeroFirstBlock();
     this.#context.writer.write(this.#standby.index, blockBytes, this.#rotator.fd, start, onEnded);
   }

@@ -13,7 +13,6 @@ import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-
 import { type FileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
-import type { IoCallback } from './writer.ts';
 
 const delayMsMin = 100;
 /** Limits the write rate. The marker is large if hundreds of Paxos groups share the log. */
@@ -83,8 +82,8 @@ export class EndMarkerWriter {
   }
 
   /** Writes one copy even if both are up to date, or waits for the write that is in progress. */
-  rewrite(done: IoCallback): void {
-    void (this.#writing ?? this.#startWrite()).then(done);
+  rewrite(): Promise<Error | undefined> {
+    return this.#writing ?? this.#startWrite();
   }
 
   #startWrite(): Promise<Error | undefined> {
