@@ -20,7 +20,7 @@ const startNode = 'packages/node/src/start-node.ts';
 
 /** Leaves only received bytes and a shrinking send backlog as signs that a peer is alive. */
 const ignoreFramesInTransit: readonly SourceEdit[] = [
-  { file: connection, find: 'if (this.#isMidFrame && nowMs', replace: 'if (false && nowMs' },
+  { file: connection, find: 'if (nowMs - this.#wroteAtMs >=', replace: 'if (-1 >=' },
   { file: connection, find: 'if (other.#isMidFrame)', replace: 'if (false)' },
   { file: connection, find: 'if (answersOurMark)', replace: 'if (false)' },
 ];
