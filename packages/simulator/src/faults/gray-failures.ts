@@ -170,7 +170,11 @@ export class GrayFailures {
   async #checkHungNodesExit(): Promise<void> {
     const { environment } = this.#group;
     const { diskStallMsMax, probeIntervalMs } = environment.plan.timings;
-    const replicas = [...this.#hung].flatMap(({ replica }) => replica ?? []);
+    // With `sync: 'inline'`, the hang blocks the thread that would have to notice it.
+    const replicas = [...this.#hung]
+      .filter(({ limits, options }) => options.node.log?.(limits).sync !== 'inline')
+      .flatMap(({ replica }) => replica ?? []);
+    if (replicas.length === 0) return;
     for (const process of this.#hung)
       void process.call((n) => n.replica.checkHealth()).catch(rethrowUnlessRslError);
     const haveStopped = (): boolean => replicas.every(({ ended }) => ended.aborted);

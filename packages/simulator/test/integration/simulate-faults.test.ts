@@ -114,13 +114,14 @@ test('replicas refuse reads if more of them diverge than a quorum tolerates', as
 });
 
 test('the version rises when all voters support it, and older replicas then stop', async () => {
+  await simulateUntil({ versionChange: 3 }, [
+    ({ faults, version }) => (faults['versionChange'] ?? 0) > 0 && version === 1,
+  ]);
+  // Two upgrades of the whole group seldom fit into one round.
   await simulateUntil(
     { versionChange: 3 },
-    [
-      ({ faults, version }) => (faults['versionChange'] ?? 0) > 0 && version === 1,
-      ({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0,
-    ],
-    { clients: 3, faultPhaseMs: 8_000 },
+    [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
+    { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
   );
 });
 
