@@ -33,7 +33,7 @@ async function start(id: number, ids: readonly number[], requiresClientCertifica
   setMembers(ids);
   const connectAs = async (memberId: number): Promise<RedisClient> =>
     RedisClient.connectTls(port, await certificateOf(memberId));
-  return { connectAs, passwordChecks, port, setMembers };
+  return { connectAs, passwordChecks, port, replica, setMembers };
 }
 
 test('a non-member learns only what it needs to join, and cannot log in', async () => {
@@ -50,6 +50,32 @@ test('a non-member learns only what it needs to join, and cannot log in', async 
   const attempts = [logIn, ['HELLO', 3, ...logIn], ['GET', 'k']];
   expect(await client.pipeline(...attempts)).toEqual([refused, refused, refused]);
   expect(passwordChecks).not.toHaveBeenCalled();
+});
+
+test('a non-member cannot ask about the health of the group', async () => {
+  const { connectAs, replica } = await start(1, [1, 2]);
+  const canStop = vi.spyOn(replica, 'canStop');
+  const refused = { text: expect.stringMatching(/^NOPERM .* not a member/) };
+  const client = await connectAs(3);
+  expect(await client.pipeline(['RSL.CAN-STOP'], ['RSL.GROUP'])).toEqual([refused, refused]);
+  expect(canStop).not.toHaveBeenCalled();
+});
+
+test("a slow command extends the time of a member's certificate, but only once", async () => {
+  const { connectAs, replica } = await start(1, [1, 2]);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [member, outsider] = [await connectAs(2), await connectAs(3)];
+  await outsider.call('RSL.CAN-STOP');
+  vi.spyOn(replica, 'canStop').mockImplementationOnce(async () => {
+    vi.advanceTimersByTime(620_000);
+    return { canStop: true, message: 'Slow.' };
+  });
+  expect(await member.call('RSL.CAN-STOP')).toContain('Slow.');
+  expect(await outsider.call('RSL.MEMBER-IDS')).toBeUndefined();
+  expect(await member.call('RSL.CAN-STOP')).toContain('About member 1.');
+  vi.advanceTimersByTime(35_000);
+  expect(await member.call('RSL.MEMBER-IDS')).toBeUndefined();
 });
 
 test('the removal of a member ends the logins with its certificate, and no others', async () => {

@@ -33,7 +33,7 @@ export const numberOptions = {
     min: 1_000,
     max: 86_400_000,
     defaultValue: defaultTimings.diskStallMsMax,
-    description: 'exit if a write to the log is pending for this long',
+    description: 'exit if a write to the log makes no progress for this long',
   },
   maxConnections: {
     flags: '--max-connections <n>',

@@ -15,9 +15,6 @@ import { CommandError } from '../state-commands/command.ts';
 const notAuthenticatedMessage = 'NOAUTH Authentication required.';
 const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user is disabled.';
 
-const outsiderMessage =
-  'NOPERM the certificate of a replica that is not a member cannot be used to log in.';
-
 export class ClientAccess {
   principal: Principal;
   /** The client's identity before it sends a password, for example from its certificate. */
@@ -40,6 +37,9 @@ export class ClientAccess {
   findRefusal(command: RedisCommand, args: Args): string | undefined {
     const { level: role, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
+    // An outsider may be about to join, and so gets a reduced reply to RSL.STATUS.
+    if (role === 'member' && needed === 'member' && command.name !== 'rsl.status')
+      return this.#findOutsiderRefusal(`run the '${command.name}' command`);
     if (isLevelAtLeast(role, needed)) return undefined;
     const isAnonymous = role === 'anyone';
     if (isAnonymous) return this.refuseUnauthenticated();
@@ -82,11 +82,17 @@ export class ClientAccess {
 
   /** Keeps a removed member from using its certificate with a password that it has seen. */
   #checkNotOutsider(): void {
+    const refusal = this.#findOutsiderRefusal('log in');
+    if (refusal !== undefined) throw new CommandError(refusal);
+  }
+
+  #findOutsiderRefusal(action: string): string | undefined {
     const { memberIds } = this.#initialPrincipal;
     const { refusals, replica } = this.#server;
-    if (memberIds === undefined || !isOutsider(this.#initialPrincipal, replica.status())) return;
+    if (memberIds === undefined || !isOutsider(this.#initialPrincipal, replica.status()))
+      return undefined;
     refusals.add('not-a-member', { remote: this.#remote, memberIds });
-    throw new CommandError(outsiderMessage);
+    return `NOPERM the certificate of a replica that is not a member cannot be used to ${action}.`;
   }
 
   logIn(user: User): void {

@@ -16,6 +16,7 @@ export class SocketPool {
   /** The sockets from each remote host, oldest first. */
   readonly #byHost = new Map<string, Set<Socket>>();
   readonly #loggingIn = new WeakSet<Socket>();
+  readonly #extended = new WeakSet<Socket>();
 
   /** `onExpelled` must close the socket. */
   constructor(limits: GuestLimits, onExpelled: (socket: Socket, reason: string) => void) {
@@ -28,11 +29,19 @@ export class SocketPool {
     if (this.#guests.has(socket)) return;
     const { guestMsMax, guestsMax } = this.#limits;
     const host = socket.remoteAddress ?? '';
-    const reason = `it did not authenticate within ${guestMsMax} ms`;
-    const timer = setTimeout(() => this.#expel(socket, reason), guestMsMax);
-    this.#guests.set(socket, { host, timer });
+    this.#guests.set(socket, { host, timer: this.#expelAfter(socket, guestMsMax) });
     this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<Socket>()).add(socket));
     if (this.#guests.size > guestsMax) this.#expelFromBusiestHost();
+  }
+
+  /** Restarts the socket's timeout, lengthened by `extraMs`. Works only once for each socket. */
+  extend(socket: Socket, extraMs: number): void {
+    const guest = this.#guests.get(socket);
+    if (guest === undefined || this.#extended.has(socket)) return;
+    this.#extended.add(socket);
+    clearTimeout(guest.timer);
+    const timer = this.#expelAfter(socket, this.#limits.guestMsMax + extraMs);
+    this.#guests.set(socket, { ...guest, timer });
   }
 
   /** Notes that the socket has sent a password, which may take seconds to check. */
@@ -63,6 +72,11 @@ export class SocketPool {
     let skipsLeft = Math.floor(busiest.size / 2);
     for (const socket of busiest)
       if (!this.#loggingIn.has(socket) || skipsLeft-- === 0) return this.#expel(socket, reason);
+  }
+
+  #expelAfter(socket: Socket, timeoutMs: number): NodeJS.Timeout {
+    const reason = `it did not authenticate within ${timeoutMs} ms`;
+    return setTimeout(() => this.#expel(socket, reason), timeoutMs);
   }
 
   #expel(socket: Socket, reason: string): void {

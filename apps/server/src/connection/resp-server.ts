@@ -52,6 +52,8 @@ export interface RespServerOptions {
 
 /** The accept queue's length. Raised from Node's 511, since overflows delay clients by seconds. */
 const backlog = 4_096;
+/** Covers RSL.GROUP and RSL.CAN-STOP in a slow group, for which `status` waits up to 40 s more. */
+const memberCommandMsMax = 55_000;
 
 export class RespServer {
   readonly #server: Server;
@@ -221,6 +223,7 @@ export class RespServer {
           descriptorBudget.protect(socket);
         },
         markLoggingIn: () => this.#guests.markLoggingIn(socket),
+        extendGuestTime: () => this.#guests.extend(socket, memberCommandMsMax),
         onRefused: () => this.#onRefused(socket, connection.address),
         countAsGuest: () => {
           this.#uncount(socket);

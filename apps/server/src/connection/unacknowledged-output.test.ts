@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { UnacknowledgedOutputMonitor } from './unacknowledged-output.ts';
 
 interface Row {
+  readonly isUnreadable?: boolean;
   readonly queuedBytes?: number;
   readonly retransmissions?: number;
   readonly probes?: number;
@@ -27,7 +28,9 @@ async function check(rows: readonly Row[]): Promise<{ reads: number; timedOutAt:
     timeoutMs: 2 ** 30,
     onTimeout: () => (result.timedOutAt ||= result.reads),
     readTables: async () => {
-      const { probes = 0, queuedBytes = 6, retransmissions = 0 } = rows[result.reads++] ?? {};
+      const row = rows[result.reads++] ?? {};
+      if (row.isUnreadable === true) throw new Error('EMFILE');
+      const { probes = 0, queuedBytes = 6, retransmissions = 0 } = row;
       const state = `${hex(queuedBytes)}:00000000 01:00000014 ${hex(retransmissions)}`;
       return `   0: 0100007F:1F90 0100007F:C350 01 ${state}  1000        ${probes} ${ino} 2 0\n`;
     },
@@ -59,4 +62,9 @@ test.each([
 
 test('stops reading the table once all output is acknowledged', async () => {
   expect((await check([{}, { queuedBytes: 0 }, {}, {}])).reads).toBe(2);
+});
+
+test('skips a check whose read fails, and keeps what it knew', async () => {
+  const rows = [...retransmitting(1, 2, 3), { isUnreadable: true }, ...retransmitting(4, 5, 6, 7)];
+  expect((await check(rows)).timedOutAt).toBe(8);
 });

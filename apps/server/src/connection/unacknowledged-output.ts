@@ -58,8 +58,11 @@ export class UnacknowledgedOutputMonitor {
       .filter(({ socket, bytes }) => bytes !== (this.#acknowledgedBytes.get(socket) ?? 0));
     if (this.#isChecking || writers.length === 0) return;
     this.#isChecking = true;
-    const counts = parseUnansweredCounts(await readTables());
+    const tables = await readTables().catch(() => undefined);
     this.#isChecking = false;
+    // A failed read, as when file descriptors run out, says nothing about the sockets.
+    if (tables === undefined) return;
+    const counts = parseUnansweredCounts(tables);
     const previous = this.#silences;
     this.#silences = new Map();
     for (const { socket, bytes } of writers) {
@@ -82,7 +85,11 @@ function extendSilence(silence: Silence | undefined, count: number): Silence {
 }
 
 async function readKernelTables(): Promise<string> {
-  const read = (name: string) => readFile(`/proc/net/${name}`, 'latin1').catch(() => '');
+  const read = (name: string): Promise<string> =>
+    readFile(`/proc/net/${name}`, 'latin1').catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
+      throw error;
+    });
   return (await read('tcp')) + (await read('tcp6'));
 }
 

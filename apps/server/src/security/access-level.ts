@@ -5,7 +5,7 @@ import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
  * The levels, from lowest to highest. `anyone` needs no credentials. `member` requires a group
- * member's TLS certificate, and only allows reading the server's status (for `rsl-server join`).
+ * member's TLS certificate, and only allows reading the status of the server and its group.
  */
 export type AccessLevel = 'anyone' | 'member' | Role;
 

@@ -44,12 +44,19 @@ test('one config file serves `status` and `doctor` beside a running server', asy
   expect(status).toMatchObject({ stderr: '', output: expect.stringMatching(/^2 +voter /m) });
 });
 
-test('`can-stop` exits with 3 for a voter that is needed, and otherwise with 0', async () => {
+test('`can-stop` exits with 3 for a needed voter or a non-member, and otherwise with 0', async () => {
   expect(await group.runCli(1, 'can-stop')).toMatchObject({
     exitCode: 3,
     output: expect.stringContaining('Member 1 must not be stopped'),
   });
-  expect(await group.runCli(1, 'can-stop', '3', '--wait', '600')).toMatchObject({ exitCode: 0 });
+  expect(await group.runCli(1, 'can-stop', '3')).toMatchObject({
+    exitCode: 3,
+    output: expect.stringContaining('Replica 3 is not one of the members'),
+  });
+  const trio = await ServerGroup.create([1, 2, 3]);
+  onTestFinished(() => trio.destroy());
+  await trio.bootstrap(1, 2, 3);
+  expect(await trio.runCli(1, 'can-stop', '3', '--wait', '600')).toMatchObject({ exitCode: 0 });
 });
 
 test('long operations draw a bar on a terminal, and nowhere else', async ({ skip }) => {

@@ -629,11 +629,11 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#lifecycle.fail(error);
   }
 
-  /** Stops the engine and rejects all pending calls. Does not close the log or the transport. */
   get writes(): WriteMonitor {
     return this.#components.writes;
   }
 
+  /** Stops the engine and rejects all pending calls. Does not close the log or the transport. */
   stop(): void {
     this.#lifecycle.stop();
   }

@@ -74,6 +74,7 @@ export class EngineWorker {
   /** The replay ends when the state machine has executed through this slot. */
   #replayThrough: Slot = 0;
   #isRunning = false;
+  #isWatchingLog = false;
   #failure: StatusUpdate['failure'];
   #metricsResetCount = 0;
   #lastStatusMs = 0;
@@ -181,6 +182,8 @@ export class EngineWorker {
         // Called only to reset the histograms.
         this.#instrumentation.metrics.snapshot(/* counters */ {}, /* reset */ true);
         return;
+      case 'watch-log':
+        return this.#watchLog();
       case 'close':
         void this.close();
         return;
@@ -327,13 +330,19 @@ export class EngineWorker {
     this.#options.send({ kind: 'stopped', error: failure && serializeError(failure) });
   }
 
+  #watchLog(): void {
+    if (this.#isWatchingLog || this.#engine === undefined) return;
+    this.#isWatchingLog = true;
+    this.#engine.writes.watchUntilClosed(() => this.#options.send({ kind: 'log-stalled' }));
+  }
+
   async #close(): Promise<void> {
     if (this.#isRunning) this.#engine?.stop();
     this.#slotFeed?.stop();
     this.#stopTicks();
     // Wait for an open in progress, so that its resources are closed too.
     const resources = await this.#opening?.catch(() => undefined);
-    this.#engine?.writes.watchUntilClosed(() => this.#options.send({ kind: 'log-stalled' }));
+    this.#watchLog();
     const close = async () => resources?.close();
     await (this.#engine?.writes.closeLog(close) ?? close());
     this.#events.end();

@@ -137,6 +137,8 @@ export type MessageToEngine =
       readonly args: Parameters<EngineCalls[keyof EngineCalls]>;
     }
   | { readonly kind: 'reset-metrics' }
+  /** The replica is closing, so send `log-stalled` if a write to the log hangs. */
+  | { readonly kind: 'watch-log' }
   /** Stop the engine, then close the log and transport. */
   | { readonly kind: 'close' };
 

@@ -76,6 +76,7 @@ export class WorkerHandle {
   /** Calls `onStalled` if a write to the log hangs before `close` ends. */
   watchLog(onStalled: () => void): void {
     void this.#logStalled.then(onStalled);
+    this.send({ kind: 'watch-log' });
   }
 
   /** Resolves once the log and transport are closed and the thread has exited. */
