@@ -44,7 +44,7 @@ test('one config file serves `status` and `doctor` beside a running server', asy
   expect(status).toMatchObject({ stderr: '', output: expect.stringMatching(/^2 +voter /m) });
 });
 
-test('`can-stop` exits with 3 for a needed voter or a non-member, and otherwise with 0', async () => {
+test('`can-stop` exits with 3 for a needed voter or a non-member, or else with 0', async () => {
   expect(await group.runCli(1, 'can-stop')).toMatchObject({
     exitCode: 3,
     output: expect.stringContaining('Member 1 must not be stopped'),
