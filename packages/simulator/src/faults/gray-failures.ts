@@ -43,7 +43,9 @@ export class GrayFailures {
     const victim = (): SimProcess => random.pick(operator.context.runningMembers);
     if (faultProfile.wipe > 0 && random.chance(30)) faults.dataLoss.wipe(victim());
     for (const kind of chosen) this.#inject(kind, victim);
-    const stoppable = await (random.chance(50) ? this.#ask(victim()) : this.#watchStatuses());
+    const asked = random.chance(50) ? victim() : undefined;
+    const mayAsk = asked !== undefined && !this.#isFrozen(asked);
+    const stoppable = await (mayAsk ? this.#ask(asked) : this.#watchStatuses());
     if (stoppable !== undefined) await this.#checkStop(stoppable);
     if (this.#hung.size > 0 && random.chance(15)) await this.#checkHungNodesExit();
     // A disk's latency is fixed when an access starts, so only a restart ends a hang.
@@ -52,6 +54,12 @@ export class GrayFailures {
     if (stoppable !== undefined) stoppable.isDisabled = false;
     for (const client of clients) Object.assign(client, { isPaused: false, loadDivisor: 1 });
     return true;
+  }
+
+  /** With `sync: 'inline'`, a hung disk blocks the node's own thread, so it answers nothing. */
+  #isFrozen(process: SimProcess): boolean {
+    const { limits, options } = process;
+    return this.#hung.has(process) && options.node.log?.(limits).sync === 'inline';
   }
 
   #inject(kind: FaultKind, pickVictim: () => SimProcess): void {
@@ -170,9 +178,8 @@ export class GrayFailures {
   async #checkHungNodesExit(): Promise<void> {
     const { environment } = this.#group;
     const { diskStallMsMax, probeIntervalMs } = environment.plan.timings;
-    // With `sync: 'inline'`, the hang blocks the thread that would have to notice it.
     const replicas = [...this.#hung]
-      .filter(({ limits, options }) => options.node.log?.(limits).sync !== 'inline')
+      .filter((process) => !this.#isFrozen(process))
       .flatMap(({ replica }) => replica ?? []);
     if (replicas.length === 0) return;
     for (const process of this.#hung)
