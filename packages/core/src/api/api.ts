@@ -658,6 +658,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Says whether the group stays writable if member `id`, by default this replica, is stopped now.
    * Uses `checkHealth`. The answer reserves nothing, so stop one member at a time, and ask again.
+   * The answer is no for an ID that is not a member.
    */
   canStop(id?: ReplicaId): Promise<StopVerdict>;
   /** Returns the current status. Also works after the replica has stopped. */

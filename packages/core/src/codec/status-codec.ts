@@ -65,7 +65,10 @@ export interface Evidence {
   readonly writeAgeMs: number;
   /** For each peer, the age of its last confirmation of a full-size packet. */
   readonly deliveryAges: readonly (readonly [peer: ReplicaId, ageMs: number])[];
-  /** The voters that do not keep up with this replica's proposals. Undefined unless it leads. */
+  /**
+   * The voters that do not keep up with this replica's proposals, and this replica itself while it
+   * lacks decided slots. Undefined unless it leads.
+   */
   readonly lateVoters: readonly ReplicaId[] | undefined;
 }
 

@@ -19,13 +19,13 @@ export interface DelayResults {
 
 const noDelays: Delays = { roundTripMs: 0.1, writeMs: 0.1 };
 const observationMs = 60_000;
-const patienceMs = 180_000;
+const waitMsMax = 180_000;
 
 class DelayedGroup extends ScriptFixture {
   #commandCount = 0;
 
   constructor(members: number, seed: number) {
-    super(members, { limits: {}, timings: {}, seed, timeoutMs: patienceMs });
+    super(members, { limits: {}, timings: {}, seed, timeoutMs: waitMsMax });
   }
 
   get leader() {

@@ -81,11 +81,11 @@ export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
   const problems = judged.flatMap(({ id, problem }) => (problem ? `Member ${id} ${problem}.` : []));
   const failuresTolerated = isAvailable ? Math.max(0, margin) : 0;
   const count = `Voting: ${voting.length} of ${voters.length}, with ${quorumSize} needed.`;
-  const outlook = isAvailable ? describeMargin(failuresTolerated) : describeOutage(leader?.id);
+  const summary = isAvailable ? describeMargin(failuresTolerated) : describeOutage(leader);
   return {
     kind: !isAvailable ? 'unavailable' : problems.length > 0 ? 'degraded' : 'healthy',
     failuresTolerated,
-    message: [outlook, count, ...problems].join(' '),
+    message: [summary, count, ...problems].join(' '),
     members: judged,
   };
 }
@@ -95,5 +95,8 @@ const describeMargin = (failures: number): string =>
     ? 'The group works, but may not survive a failure.'
     : `The group works, and can survive ${failures} ${failures === 1 ? 'failure' : 'failures'}.`;
 
-const describeOutage = (leader: ReplicaId | undefined): string =>
-  leader === undefined ? 'The group has no known leader.' : 'The group has no voting quorum.';
+function describeOutage(leader: GroupFacts['leader']): string {
+  if (leader === undefined) return 'The group has no known leader.';
+  if (leader.lateVoters.includes(leader.id)) return 'The leader cannot execute commands yet.';
+  return 'The group has no voting quorum.';
+}
