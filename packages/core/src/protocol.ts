@@ -28,7 +28,7 @@ export type { Effect } from './paxos/effect.ts';
 export type { ReadId, Input } from './paxos/input.ts';
 export type { Delays, LinkView } from './paxos/links/link-view.ts';
 export { electionTimeoutOf, type TimeoutSources, voteTimeoutOf } from './paxos/links/timeouts.ts';
-export type { LogRecord, LogMigration, StoreVersion } from './paxos/log-record.ts';
+export type { LogMigration, LogRecord, OutcomesRecord, StoreVersion } from './paxos/log-record.ts';
 export {
   type InitialState,
   noGroup,

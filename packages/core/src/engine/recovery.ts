@@ -139,6 +139,8 @@ class RecoveryScan {
         return this.#onDecided(record.slot, record.value);
       case 'decided-through':
         return this.decideThrough(record.slot);
+      case 'outcomes':
+        return;
       case 'configuration':
         this.membership = newerMembership(this.membership, record.membership);
         return;

@@ -5,7 +5,7 @@ import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
-/** State that must survive a restart. Only `vote` and `decided` records belong to a slot. */
+/** State that must survive a restart. Only `vote` and `decided` records hold a slot's value. */
 export type LogRecord =
   | { readonly kind: 'promise'; readonly ballot: Ballot }
   | { readonly kind: 'vote'; readonly slot: Slot; readonly vote: Vote }
@@ -13,6 +13,7 @@ export type LogRecord =
   | { readonly kind: 'decided'; readonly slot: Slot; readonly value: Value }
   /** For every slot up to `slot`, the value most recently written to the log is the decided one. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
+  | OutcomesRecord
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
@@ -36,6 +37,17 @@ export type LogRecord =
   | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined }
   /** Written when the log is migrated to another store. Supersedes earlier records of this kind. */
   | { readonly kind: 'migration'; readonly migration: LogMigration };
+
+/**
+ * Checksums of what executing some slots produced, against which a restart verifies its replay.
+ * `bytes` is opaque to the log store. The record is needed until `slot` is truncated. No record of
+ * this kind supersedes another, even of the same `slot`, and their order does not matter.
+ */
+export interface OutcomesRecord {
+  readonly kind: 'outcomes';
+  readonly slot: Slot;
+  readonly bytes: Uint8Array;
+}
 
 /**
  * The state of the latest migration, which copies a source log to a target log in another log
