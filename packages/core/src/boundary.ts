@@ -15,6 +15,7 @@ import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionPolicy } from './paxos/election/policy.ts';
 import type { ReadId } from './paxos/input.ts';
+import type { OutcomesRecord } from './paxos/log-record.ts';
 import type { ReplicaId } from './paxos/membership.ts';
 import type { UserData } from './paxos/settings.ts';
 import type { Slot } from './paxos/slot.ts';
@@ -86,6 +87,12 @@ export interface Application {
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
+  /** True if `takeOutcomes` would return records. */
+  readonly hasOutcomes: boolean;
+  /** Returns the records of the slots executed since the last call. `isFinal` is true at close. */
+  takeOutcomes(isFinal: boolean): readonly OutcomesRecord[];
+  /** See `Release.onBlockedFeatures`. */
+  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void;
   /** Passes a request from a layer's part in the engine to its part in the application. */
   handleLayerRequest(channel: number, request: LayerRequest): void;
   /** Called when a snapshot of `slot` has been installed. Execution continues at the next slot. */
@@ -133,6 +140,8 @@ export interface EngineCalls {
   cancelTransfer(id: number): Promise<void>;
   /** Transfers leadership before the replica closes. Takes at most one second. */
   transferBeforeClose(): Promise<TransferOutcome>;
+  /** Executes and records the last decided slots. Takes at most two heartbeat intervals. */
+  prepareToClose(): Promise<void>;
   bootstrap(
     members: readonly PeerAddress[],
     timeoutMs: number,

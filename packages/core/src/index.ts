@@ -9,6 +9,7 @@ export type { Alarm } from './api/alarm.ts';
 export * from './api/api.ts';
 export type { GroupHealth, MemberHealth, StopVerdict, TimeoutStatus } from './api/health.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
+export type { Manifest } from './codec/manifest.ts';
 export type {
   AlarmMessage,
   CommandMessage,
@@ -40,6 +41,7 @@ export {
   StreamBehindError,
   TransferError,
 } from './errors/errors.ts';
+export { ReplayMismatchError } from './errors/replay-mismatch.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
   defaultLimits,
@@ -77,6 +79,7 @@ export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';
 export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
+export type { RehearsalContext, Release, StateChecksum } from './ports/release.ts';
 export type {
   Batch,
   CommandCodec,

@@ -5,6 +5,7 @@
 import type { BatchResults, Slot } from '@rsl/core';
 import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
+import { notActiveError } from './release/active-features.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
@@ -19,6 +20,13 @@ export function pushDecodeError(
   const error = commandUnreadableError(exception);
   results.recordError(error.code, error);
   results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
+}
+
+/** Fails a command that needs `feature`, a command or class that the group does not have. */
+export function pushNotActive(feature: string, codec: ResultEncoder, results: BatchResults): void {
+  const error = notActiveError(feature);
+  results.recordError(error.code);
+  results.push(codec.encodeResult(resultKinds.notActive, feature), error);
 }
 
 /**

@@ -1,7 +1,13 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
 import { types } from 'node:util';
 import { contractsEnabled } from '@rsl/contracts';
-import { type CommandCodec, InvalidOptionError, type Replica, type StateMachine } from '@rsl/core';
+import {
+  type CommandCodec,
+  InvalidOptionError,
+  type Release,
+  type Replica,
+  type StateMachine,
+} from '@rsl/core';
 import {
   applicationVersionMax,
   checkInteger,
@@ -55,6 +61,7 @@ export interface CreateMachineOptions {
 /** The state machine of one replica. */
 export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
   readonly codec: CommandCodec<Invocation, unknown>;
+  readonly release: Release;
   /** The current state, for tests and debugging. Do not modify it or keep references into it. */
   readonly state: S;
   /**
@@ -121,7 +128,6 @@ const optionNames: OptionNames<AnyDefinition> = {
   queries: false,
   onException: false,
   version: false,
-  introducedIn: false,
   roles: false,
   freesMemory: false,
   migrate: false,
@@ -211,24 +217,17 @@ function checkHandlerExists(option: string, name: string, defined: readonly stri
 }
 
 function checkVersions(definition: AnyDefinition): void {
-  const { commands, introducedIn = {}, migrate = {}, queries = {}, version = 1 } = definition;
+  const { migrate = {}, version = 1 } = definition;
   checkInteger('version', version, 1, applicationVersionMax);
-  const checkVersion = (option: string, value: number, min: number): void => {
-    if (value > version)
-      throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
-    checkInteger(option, value, min, version);
-  };
-  checkTable('introducedIn', introducedIn, 'version');
-  for (const [name, introduced] of Object.entries(introducedIn)) {
-    checkHandlerExists(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
-    checkVersion(`introducedIn.${name}`, introduced ?? 1, 1);
-  }
   if (typeof migrate !== 'object' || migrate === null)
     throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
   checkTable('migrate', migrate, 'function');
   for (const [target, migration] of Object.entries(migrate)) {
-    checkVersion(`migrate.${target}`, Number(target), 2);
-    checkFunction(`migrate.${target}`, migration);
+    const option = `migrate.${target}`;
+    if (Number(target) > version)
+      throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
+    checkInteger(option, Number(target), 2, version);
+    checkFunction(option, migration);
   }
 }
 

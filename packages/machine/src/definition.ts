@@ -116,7 +116,8 @@ export interface MachineWarning {
 export interface MachineDefinition<S, C, Q, V> {
   /**
    * Creates the initial state, at version 1. Every call must return a new object with the same
-   * data. Once a group has run, do not change what this function returns; use `migrate` instead.
+   * data. Once a group has run, a node refuses to start if the data has changed, except for new
+   * fields that a new migration adds too.
    */
   readonly state: () => S;
   /**
@@ -145,17 +146,10 @@ export interface MachineDefinition<S, C, Q, V> {
    */
   readonly onException?: 'reject' | 'stop';
   /**
-   * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you add a
-   * command or change what one does. See docs/guide/upgrades.md.
+   * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you change
+   * what a command or hook does, or add a migration. See docs/guide/upgrades.md.
    */
   readonly version?: number;
-  /**
-   * The version that introduced each command or query; 1 by default. Calls fail with
-   * RSL_VERSION_NOT_ACTIVE until all voters run that version.
-   */
-  readonly introducedIn?: {
-    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: number;
-  };
   /**
    * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
    * default a command needs `read-write`, and a query `read-only`. Local calls are not checked.
@@ -171,6 +165,7 @@ export interface MachineDefinition<S, C, Q, V> {
   /**
    * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
    * slot on every replica, when the group moves to version n. A new group runs every migration.
+   * A node also runs migrations at startup, on states that it then discards, to check them.
    */
   readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
   /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */

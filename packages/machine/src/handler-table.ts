@@ -14,8 +14,6 @@ export interface Handler {
   readonly name: string;
   readonly nameBytes: Uint8Array;
   readonly run: (state: unknown, args: unknown, context: CommandContext) => unknown;
-  /** The application version that introduced the handler. */
-  readonly version: number;
   readonly schema: Schema | undefined;
   readonly freesMemory: boolean;
   /** True if the handler is known not to read its argument. */
@@ -24,6 +22,10 @@ export interface Handler {
   readonly ignoresContext: boolean;
   /** What `SampledChecks` has spent on this handler, less what the handler's calls have earned. */
   checkCost: number;
+  /** False while the group does not have this command, because some voter's code lacks it. */
+  isActive: boolean;
+  /** The last slot in which the command ran. */
+  lastSlot: number;
 }
 
 /**
@@ -58,7 +60,6 @@ export class HandlerTable {
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
     const handlers = (kind === 'command' ? definition.commands : definition.queries) ?? {};
-    const versions = new Map(Object.entries(definition.introducedIn ?? {}));
     const schemas = new Map(kind === 'command' ? Object.entries(definition.schemas ?? {}) : []);
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
       const parameterCount = parameterCountOf(run);
@@ -66,12 +67,13 @@ export class HandlerTable {
         name,
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
-        version: versions.get(name) ?? 1,
         schema: schemas.get(name),
         freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,
         checkCost: 0,
+        isActive: true,
+        lastSlot: 0,
       };
       this.#byName.set(name, handler);
       this.#byNameLength[handler.nameBytes.length]?.push(handler);
@@ -90,7 +92,7 @@ export class HandlerTable {
   }
 
   /**
-   * Returns the handler for `name`. An unknown name may belong to a later application version, so
+   * Returns the handler for `name`. An unknown name may belong to a later release, so
    * it causes RSL_VERSION_NOT_ACTIVE.
    */
   get(name: string): Handler {

@@ -21,6 +21,7 @@ import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
+import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
 import { applySchemaWithinLimits, validateArgument } from './schemas.ts';
 
 export type { Invocation };
@@ -31,6 +32,7 @@ export const resultKinds = {
   exception: 2, // The value is the slot. Error messages are omitted: they vary by Node version.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
+  notActive: 5, // The value names the command or class that the group does not have.
 } as const;
 
 /** The first token of a multicall, in place of a call's name. */
@@ -83,8 +85,10 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
   /** The command handlers. Undefined in a client, which does not have the machine's definition. */
   readonly #commands: HandlerTable | undefined;
+  readonly #active: ActiveFeatures | undefined;
 
-  constructor(classes: ClassTable, commands?: HandlerTable) {
+  constructor(classes: ClassTable, commands?: HandlerTable, active?: ActiveFeatures) {
+    this.#active = active;
     this.#classes = classes;
     this.#commands = commands;
   }
@@ -93,7 +97,13 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     const { name, args } = call;
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return packTokens(this.tokenizeCall(name, validArgs));
+    return this.#packCommand(name, validArgs);
+  }
+
+  #packCommand(name: string, args: unknown): Uint8Array {
+    const tokens = this.tokenizeCall(name, args);
+    this.#active?.admitCall(tokens);
+    return packTokens(tokens);
   }
 
   /** Validates a remote client's command, and returns the bytes to propose. */
@@ -106,13 +116,18 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       tokens = unpackCall(bytes, 0, bytes.length);
       command = this.#readCall(tokens);
     } catch (cause) {
+      if (cause instanceof UnknownClassError)
+        throw notActiveError(
+          `class ${cause.className}`,
+          'this replica does not list it in `classes`',
+        );
       throw isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
     }
     const { name, args } = command;
     if (handler !== undefined) checkArgument(handler, args);
+    this.#active?.admitCall(tokens);
     if (handler?.schema === undefined) return bytes;
-    const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);
-    return packTokens(this.tokenizeCall(name, validArgs));
+    return this.#packCommand(name, applySchemaWithinLimits(handler, args, tokens, this.#classes));
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
@@ -129,18 +144,19 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     bytes: Uint8Array,
     start: number,
     end: number,
+    classes = this.#classes,
   ): Invocation | CoalescedCalls {
     const tokens = unpackCall(bytes, start, end);
-    if (tokens[0] !== multicallHeader) return this.#readCall(tokens);
-    const calls = readValueList(tokens, this.#classes, /* isArgument */ true);
+    if (tokens[0] !== multicallHeader) return this.#readCall(tokens, classes);
+    const calls = readValueList(tokens, classes, /* isArgument */ true);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
     return calls as CoalescedCalls;
   }
 
-  #readCall(tokens: readonly unknown[]): Invocation {
+  #readCall(tokens: readonly unknown[], classes = this.#classes): Invocation {
     const name = tokens[0];
     if (typeof name !== 'string') throw new Error('the call has no name');
-    return { name, args: readValue(tokens, 1, this.#classes, /* isArgument */ true) };
+    return { name, args: readValue(tokens, 1, classes, /* isArgument */ true) };
   }
 
   encodeQuery(query: unknown): Uint8Array {
@@ -218,6 +234,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
+    if (kind === resultKinds.notActive) throw notActiveError(String(value));
     if (kind === resultKinds.exception && typeof value === 'number')
       throw commandExceptionError(value);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');

@@ -20,7 +20,12 @@ import {
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
-import { workBetweenPauses, saveState, StateLoader } from './values/state-codec.ts';
+import {
+  workBetweenPauses,
+  saveState,
+  StateLoader,
+  type VersionedState,
+} from './values/state-codec.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
@@ -30,7 +35,12 @@ import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
-import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
+import {
+  pushApplicationError,
+  pushDecodeError,
+  pushException,
+  pushNotActive,
+} from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
@@ -47,6 +57,10 @@ import {
   resultKinds,
   withoutErrorData,
 } from './machine-codec.ts';
+import { InactiveFeatureError, notActiveError } from './release/active-features.ts';
+import { mixResult } from './release/checksums.ts';
+import { MachineRelease } from './release/machine-release.ts';
+import { incompatible } from './release/manifest.ts';
 import { checkSynchronous } from './synchronous.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
@@ -57,12 +71,19 @@ const callFailed = Symbol('call failed');
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;
 const emptyBytes = new Uint8Array(0);
+const hookEntries = {
+  beginSlot: 'hook beginSlot',
+  endSlot: 'hook endSlot',
+  sessionEnded: 'hook sessionEnded',
+  timeReset: 'hook timeReset',
+};
 
 export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
   readonly coreModuleUrl = coreModuleUrl;
   readonly version: number;
   readonly codec: MachineCodec;
+  readonly release: MachineRelease;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
   /**
@@ -83,6 +104,8 @@ export class RunningMachine implements StateMachine {
   #state: object;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
+  /** True until the state that `state()` created has become the group's, or has been replaced. */
+  #isInitialState = true;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
   /**
@@ -114,7 +137,8 @@ export class RunningMachine implements StateMachine {
     this.version = definition.version ?? 1;
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
-    this.codec = new MachineCodec(classes, this.#commands);
+    this.release = new MachineRelease(this, definition, classes, this.#commands);
+    this.codec = new MachineCodec(classes, this.#commands, this.release.active);
     this.#coalescer = new CallCoalescer(this.codec, this.#commands);
     // If the state is on disk, run `state()` without the determinism check. Opening a database may
     // read the clock without affecting the replicated data.
@@ -131,6 +155,14 @@ export class RunningMachine implements StateMachine {
 
   get state(): unknown {
     return this.#state;
+  }
+
+  get stateVersion(): number {
+    return this.#stateVersion;
+  }
+
+  createTwin(): StateMachine {
+    return new RunningMachine(this.#definition, this.#classes, undefined, undefined);
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
@@ -158,8 +190,9 @@ export class RunningMachine implements StateMachine {
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
-        else if (target !== undefined) {
-          const coalesced = this.#coalescer.add(call, target, this.#stateVersion);
+        // An instance of an inactive class would fail all calls of its multicall.
+        else if (target !== undefined && this.release.active.areAllClassesActive) {
+          const coalesced = this.#coalescer.add(call, target);
           if (coalesced !== undefined) return coalesced;
         }
       } catch (error) {
@@ -170,9 +203,9 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // A multicall needs no version check, because each call was checked before it was coalesced.
+    // Only unknown names are refused here. The group's manifest says which commands are active.
     if (isMulticall(bytes, start, end)) return 1;
-    return this.#commands.findEncoded(bytes, start, end)?.version;
+    return this.#commands.findEncoded(bytes, start, end) && 1;
   }
 
   freesMemory(command: Uint8Array): boolean {
@@ -189,6 +222,7 @@ export class RunningMachine implements StateMachine {
     this.#isMutatingState = true;
     const { count } = batch;
     this.#callCount = 0;
+    this.release.resultsChecksum = 0;
     if (this.#coalescer.failures.size > 0) this.#coalescer.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
@@ -206,16 +240,19 @@ export class RunningMachine implements StateMachine {
       this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
       this.#stateVersion = version;
     }
+    if (this.#isInitialState) this.#isInitialState = !this.release.tryConformInitialState();
   }
 
-  /** Runs `hook` if it is defined. `index` distinguishes repeated calls within one slot. */
+  /** Runs `hook` if the group has it. `index` distinguishes repeated calls within one slot. */
   #runHook(
     name: HookName,
     slot: SlotContext,
     index: number,
     hook: ((state: unknown, context: MachineContext) => unknown) | undefined,
   ): void {
-    if (hook === undefined) return;
+    const { inactiveHooks, lastSlots } = this.release;
+    if (hook === undefined || inactiveHooks.includes(name)) return;
+    lastSlots.set(name === 'migrate' ? `migration ${index}` : hookEntries[name], slot.slot);
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
@@ -228,21 +265,25 @@ export class RunningMachine implements StateMachine {
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
     let decoded: Invocation | CoalescedCalls;
     try {
-      decoded = this.codec.decodeCallOrMulticall(batch.bytes, batch.start(i), batch.end(i));
+      const { classes } = this.release.active;
+      decoded = this.codec.decodeCallOrMulticall(
+        batch.bytes,
+        batch.start(i),
+        batch.end(i),
+        classes,
+      );
     } catch (exception) {
       if (exception instanceof UnknownClassError)
-        throw unknownCommandError(exception.message, { cause: exception });
+        throw missingCodeError(`slot ${batch.slot}`, `class ${exception.className}`);
       this.#callCount += 1;
+      if (exception instanceof InactiveFeatureError)
+        return pushNotActive(exception.feature, this.codec, results);
       return pushDecodeError(exception, this.codec, results);
     }
     if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
-    const result = this.#executeCall(
-      this.#handlerOf(decoded.name),
-      decoded.args,
-      batch,
-      i,
-      results,
-    );
+    const handler = this.#activeHandlerOf(decoded.name, batch);
+    if (handler === undefined) return this.#refuseCall(decoded.name, results);
+    const result = this.#executeCall(handler, decoded.args, batch, i, results);
     if (result === callFailed) return;
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
@@ -256,8 +297,12 @@ export class RunningMachine implements StateMachine {
   ): void {
     const results = new MulticallResults(this.#coalescer, batchResults, i, this.#callCount);
     for (const { label, values } of calls) {
-      const handler = this.#handlerOf(label);
+      const handler = this.#activeHandlerOf(label, batch);
       for (const args of values) {
+        if (handler === undefined) {
+          this.#refuseCall(label, results);
+          continue;
+        }
         const result = this.#executeCall(handler, args, batch, i, results);
         if (result !== callFailed) results.pushValue(result);
       }
@@ -265,10 +310,19 @@ export class RunningMachine implements StateMachine {
     results.end();
   }
 
-  #handlerOf(name: string): Handler {
+  /** Returns undefined if the group does not have the command. Throws if only this code lacks it. */
+  #activeHandlerOf(name: string, { slot }: Batch): Handler | undefined {
     const handler = this.#commands.find(name);
-    if (handler === undefined) throw unknownCommandError(`no command is named ${name}`);
+    if (handler === undefined && this.release.active.has(`command ${name}`))
+      throw missingCodeError(`slot ${slot}`, `command ${name.slice(0, 100)}`);
+    if (handler?.isActive !== true) return undefined;
+    handler.lastSlot = slot;
     return handler;
+  }
+
+  #refuseCall(name: string, results: BatchResults): void {
+    this.#callCount += 1;
+    pushNotActive(`command ${name.slice(0, 100)}`, this.codec, results);
   }
 
   /**
@@ -282,7 +336,9 @@ export class RunningMachine implements StateMachine {
   #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
     const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
     try {
-      return checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
+      const result = checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
+      this.release.resultsChecksum = mixResult(this.release.resultsChecksum, result);
+      return result;
     } catch (exception) {
       if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
@@ -307,7 +363,8 @@ export class RunningMachine implements StateMachine {
 
   wakeAtMs(): number | undefined {
     const definition = this.#definition;
-    if (definition.wakeAtMs === undefined) return undefined;
+    if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
+      return undefined;
     const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
     return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
   }
@@ -323,6 +380,7 @@ export class RunningMachine implements StateMachine {
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
+    if (this.#definition.sessionEnded === undefined) return;
     this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
       this.#definition.sessionEnded?.(state, session, context),
     );
@@ -336,9 +394,9 @@ export class RunningMachine implements StateMachine {
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
     this.#migrate(slot);
-    this.#runHook('timeReset', slot, /* index */ 0, (state, context) =>
-      this.#definition.timeReset?.(state, previousTimeMs, context),
-    );
+    const hook = (state: unknown, context: MachineContext): unknown =>
+      this.#definition.timeReset?.(state, previousTimeMs, context);
+    this.#runHook('timeReset', slot, /* index */ 0, this.#definition.timeReset && hook);
     // Record the slot here too. A slot that an operator has skipped can still reset the time, and
     // `execute` is not called for it.
     this.#slot = slot.slot;
@@ -377,7 +435,7 @@ export class RunningMachine implements StateMachine {
 
   #runQuery({ name, args }: Invocation): unknown {
     const handler = this.#queries.get(name);
-    const { run, version } = handler;
+    const { run } = handler;
     if (this.#isStateReleased)
       throw new RslError('RSL_QUERY_FAILED', 'the replica has yet to load a snapshot; use another');
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
@@ -387,13 +445,9 @@ export class RunningMachine implements StateMachine {
         'RSL_QUERY_FAILED',
         'the replica has stopped in the middle of a slot; use another',
       );
-    if (version > this.#stateVersion) {
-      throw new RslError(
-        'RSL_VERSION_NOT_ACTIVE',
-        `the query ${name} needs application version ${version}, but the group runs version ` +
-          `${this.#stateVersion}; retry once every voter has been upgraded`,
-      );
-    }
+    // A new query may need the migrated state.
+    if (this.#stateVersion < this.version && !this.release.active.has(`query ${name}`))
+      throw notActiveError(`query ${name}`, `it still runs version ${this.#stateVersion}`);
     try {
       const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
       return checkSynchronous(name, this.#runReadOnly(handler, read));
@@ -438,15 +492,11 @@ export class RunningMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const loader = new StateLoader(this.#classes);
     const { load } = this.#definition;
-    let loadedBytes = 0;
-    for await (const chunk of chunks) {
-      loadedBytes += chunk.length;
-      if (load === undefined && loadedBytes > smallSnapshotBytesMax) this.#releaseState();
-      loader.add(chunk);
-    }
-    const { slot, state, version } = loader.end();
+    const { slot, state, version } = await this.#decodeSnapshot(chunks).catch((error: unknown) => {
+      if (!(error instanceof UnknownClassError)) throw error;
+      throw missingCodeError('the snapshot', `class ${error.className}`);
+    });
     const usedCustomSave = slot !== undefined;
     if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
     if (load === undefined || slot === undefined) this.#state = state as object;
@@ -458,9 +508,22 @@ export class RunningMachine implements StateMachine {
     }
     this.#isMutatingState = false;
     this.#isStateReleased = false;
+    this.#isInitialState = false;
     this.#lastBatchSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
+  }
+
+  async #decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<VersionedState> {
+    const loader = new StateLoader(this.#classes);
+    const mayRelease = this.#definition.load === undefined;
+    let loadedBytes = 0;
+    for await (const chunk of chunks) {
+      loadedBytes += chunk.length;
+      if (mayRelease && loadedBytes > smallSnapshotBytesMax) this.#releaseState();
+      loader.add(chunk);
+    }
+    return loader.end();
   }
 
   /** Drops the state that a snapshot is about to replace, since the heap may not hold both. */
@@ -472,15 +535,13 @@ export class RunningMachine implements StateMachine {
 }
 
 /**
- * The error that stops a replica when a decided command has an unknown name or class. The proposing
- * replica accepted the command, so this replica must be running different code. Failing only the
- * command would silently drop a write that may have been acknowledged.
+ * The error that stops a replica whose code lacks something that the group has used. Failing only
+ * the command would silently drop a write that may have been acknowledged.
  */
-const unknownCommandError = (reason: string, options?: ErrorOptions): Error =>
-  new Error(
-    `the log holds a command that this code cannot execute (${reason}). Run the code that ` +
-      'defines it. A new command needs `version` and `introducedIn`, and an old one must remain',
-    options,
+const missingCodeError = (place: string, feature: string): Error =>
+  incompatible(
+    `${place} holds the ${feature}, which this code lacks`,
+    'start a release that defines it under that name',
   );
 
 const reusedInstanceError = (slot: Slot): Error =>

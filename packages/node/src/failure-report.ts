@@ -16,12 +16,15 @@ type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
  * `dataDir` may belong to another process, or a write to it would block the process forever.
  */
 const unreportedCodes = new Set([
+  'RSL_INCOMPATIBLE',
   'RSL_INVALID_OPTION',
   'RSL_LISTEN_FAILED',
+  'RSL_REPLAY_MISMATCH',
   'RSL_RETIRED',
   'RSL_STORAGE_LOCKED',
   'RSL_STORAGE_STALLED',
   'RSL_STORAGE_UNUSABLE',
+  'RSL_UPGRADE_FAILED',
   'RSL_WRONG_STATE',
   'RSL_WRONG_STORE',
 ]);
@@ -33,7 +36,6 @@ const unreportedCodes = new Set([
 const safeMessageCodes = new Set([
   'RSL_CONTRACT_VIOLATION',
   'RSL_DIVERGED',
-  'RSL_INCOMPATIBLE',
   'RSL_LOG_CORRUPT',
   'RSL_LOG_TRUNCATED',
   'RSL_LOG_UNSYNCED',

@@ -22,6 +22,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   slow: true,
   skip: true,
   unskip: true,
+  acceptMismatchAt: true,
   groupVersionMax: true,
   leaderCookie: true,
   lease: true,

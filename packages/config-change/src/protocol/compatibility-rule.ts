@@ -1,7 +1,7 @@
 /**
  * Checks that a membership change would not make a running replica stop because it is incompatible
- * with the group. Compares the replicas' extensions (layers), `membersMax` limits and supported
- * versions.
+ * with the group. Compares the replicas' extensions (layers), `membersMax` limits, supported
+ * versions and features (such as commands).
  */
 import type { GroupSettings, Membership } from '@rsl/core';
 import type { Capabilities, LayerContext } from '@rsl/core/protocol';
@@ -27,14 +27,26 @@ export function checkCompatibility(
     const capabilities = capabilitiesOf(id);
     if (capabilities === undefined) continue;
     const isNew = !current.members.some((member) => member.id === id);
+    const isPromoted = isVoter(target, id) && !isVoter(current, id);
     const problem =
       layerProblemOf(capabilities, [changeLayerName, ...sharedLayers]) ??
       sizeProblemOf(capabilities, target) ??
-      (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined);
+      (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined) ??
+      (isNew || isPromoted ? featureProblemOf(capabilities, groupSettings()) : undefined);
     if (problem !== undefined)
       return { rule: 'members-compatible', reason: `replica ${id} ${problem}` };
   }
   return undefined;
+}
+
+const isVoter = ({ members }: Membership, id: number): boolean =>
+  members.some((member) => member.id === id && member.role === 'voter');
+
+function featureProblemOf({ manifest }: Capabilities, group: GroupSettings): string | undefined {
+  if (manifest === undefined) return undefined;
+  const defined = new Set(manifest.features);
+  const missing = group.manifest?.features.find((feature) => !defined.has(feature));
+  return missing && `lacks the ${missing}, which the group has; start it with the group's release`;
 }
 
 function layerProblemOf({ layers }: Capabilities, required: readonly string[]): string | undefined {

@@ -62,6 +62,11 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
+   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: this changes history from that
+   * slot on. A mismatch in any other slot is still refused. See docs/guide/upgrades.md.
+   */
+  readonly acceptMismatchAt?: Slot;
+  /**
    * The protocol's optional extensions, from @rsl/snapshot and @rsl/config-change, in that order.
    * All members need the same layers, except while a rolling restart adds one; see
    * docs/guide/upgrades.md.

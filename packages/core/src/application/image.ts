@@ -5,12 +5,13 @@
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
  *    8  header:
- *         format              u8 (2)
+ *         format              u8 (3)
  *         settings            u16 protocol version, u16 application version, u32 payload limit
  *         slot                u64
  *         timeMs              u64
  *         highestBatchBallot  u32 configuration, u32 round, u16 proposer
  *         checksums           u8 `hasChecksums`, u32 `values`, u32 `outcomes`
+ *         manifest            see codec/manifest.ts
  *         sessions            the rest of the header
  *    …  body: the bytes saved by the state machine
  */
@@ -25,6 +26,7 @@ import {
   versionProblemOf,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
+import { readManifest, writeManifest } from '../codec/manifest.ts';
 import { frameError, RslError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -47,7 +49,7 @@ export interface ImageHeader {
   readonly checksums: Checksums | undefined;
 }
 
-const format = 2;
+const format = 3;
 const prefixBytes = 8;
 /** Larger than any possible session table, including the command results stored in the table. */
 const headerBytesMax = 1024 * 1024 * 1024;
@@ -65,6 +67,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   out.u8(checksums === undefined ? 0 : 1);
   out.u32(checksums?.values ?? 0);
   out.u32(checksums?.outcomes ?? 0);
+  writeManifest(settings.manifest, out);
   writeSessions(sessions, out);
   const header = out.peek().subarray(prefixBytes);
   out.overwriteU32(0, header.length);
@@ -96,16 +99,18 @@ export class ImageReader {
     }
     const fields = new ByteReader(header);
     if (fields.u8() !== format) throw frameError(`the image is not in format ${format}`);
-    const settings = readGroupSettings(fields);
+    const versions = readGroupSettings(fields);
     // Check the protocol version now: a later version may lay out the other fields differently. The
     // application version does not affect the header, so accept any.
-    const problem = versionProblemOf(settings, applicationVersionMax);
+    const problem = versionProblemOf(versions, applicationVersionMax);
     if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
     const hasChecksums = fields.u8() === 1;
     const storedChecksums = { values: fields.u32(), outcomes: fields.u32() };
+    const manifest = readManifest(fields);
+    const settings = manifest === undefined ? versions : { ...versions, manifest };
     const sessions = decodeSessions(fields.raw(fields.remaining));
     const checksums = hasChecksums ? storedChecksums : undefined;
     return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
@@ -159,7 +164,10 @@ export const createEmptyImage = (
 /** Optional changes that `toInitialStateImage` makes to an image. */
 export interface ImageChanges {
   readonly slot?: Slot | undefined;
-  /** Returns the new body, given the old one and the application version that it was saved in. */
+  /**
+   * Returns the new body, given the old one and the application version that it was saved in. The
+   * image then loses its manifest, which may not describe the new body.
+   */
   readonly body?:
     | ((chunks: AsyncIterable<Uint8Array>, version: number) => AsyncIterable<Uint8Array>)
     | undefined;
@@ -173,17 +181,19 @@ export interface ImageChanges {
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,
-  { body = (old) => old, slot }: ImageChanges = {},
+  { body, slot }: ImageChanges = {},
 ): AsyncGenerator<Uint8Array, undefined, undefined> {
   const image = new ImageReader(chunks);
   try {
     const header = await image.readHeader();
+    const { settings } = header;
     yield encodeImageHeader({
       ...header,
+      settings: body === undefined ? settings : { ...settings, manifest: undefined },
       slot: slot ?? header.slot,
       highestBatchBallot: zeroBallot,
     });
-    yield* body(image.readBody(), header.settings.applicationVersion);
+    yield* body?.(image.readBody(), settings.applicationVersion) ?? image.readBody();
   } finally {
     await image.close();
   }

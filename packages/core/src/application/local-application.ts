@@ -8,6 +8,7 @@ import { requires } from '@rsl/contracts';
 import type { Alarm } from '../api/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
+import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
   commandUnreadableError,
@@ -19,7 +20,7 @@ import { logFullError } from '../errors/log-full.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
-import type { RecordedDivergence } from '../paxos/log-record.ts';
+import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -28,6 +29,7 @@ import type { Heap } from '../ports/heap.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
+import { OutcomeJournal } from './outcome-journal.ts';
 import { ReadBarriers } from './read-barriers.ts';
 import type { ApplicationLayers, ApplicationLayersOptions } from './application-layers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
@@ -59,6 +61,9 @@ export interface LocalApplicationOptions {
    * Reads and commands are rejected until the engine finds that a quorum agrees with this replica.
    */
   readonly recordedDivergence?: RecordedDivergence | undefined;
+  /** What the slots in the log produced when this replica first executed them. */
+  readonly outcomes?: RecordedOutcomes | undefined;
+  readonly acceptMismatchAt?: Slot | undefined;
   /** True if a layer truncates the log. */
   readonly truncatesLog?: boolean | undefined;
   readonly clock: Clock;
@@ -124,6 +129,8 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
     this.#runner.onSlowExecution(() => this.engine?.onSlowExecution?.());
+    this.#runner.journal = createJournal(options);
+    this.#runner.isVerifyingReplay = true;
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
     if (options.recordedDivergence !== undefined)
       this.setDivergence(recordedDivergenceError(options.recordedDivergence));
@@ -407,6 +414,29 @@ export class LocalApplication implements Application, ProposalSink {
     slotDiagnostics.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);
   }
 
+  /** Call before the replica joins its group. Rejects if the code would fail after an upgrade. */
+  async onReplayEnded(heap: Heap | undefined): Promise<void> {
+    const { logger, stateMachine } = this.#options;
+    const { stateThrough: slot, timeMs } = this.#runner;
+    if (!this.isLoading)
+      await stateMachine.release?.rehearseUpgrade({ slot, timeMs, heap, logger });
+    this.#runner.isVerifyingReplay = false;
+  }
+
+  get hasOutcomes(): boolean {
+    return this.#runner.journal.hasPending;
+  }
+
+  takeOutcomes(isFinal: boolean): readonly OutcomesRecord[] {
+    const { executedThrough, isExecuting, journal } = this.#runner;
+    const stateSlot = isExecuting || this.isLoading ? undefined : executedThrough;
+    return journal.take(this.#options.clock.nowMs(), stateSlot, isFinal);
+  }
+
+  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
+    this.#options.stateMachine.release?.onBlockedFeatures(reasons);
+  }
+
   /** The layers are notified of every slot executed after this call. */
   attachLayers(layers: ApplicationLayers): void {
     this.#layers = layers;
@@ -474,6 +504,19 @@ export class LocalApplication implements Application, ProposalSink {
     const batchCounts = { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
     return Object.assign({}, this.#counts, batchCounts);
   }
+}
+
+function createJournal(options: LocalApplicationOptions): OutcomeJournal {
+  const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
+  const journal = new OutcomeJournal(stateMachine.release, {
+    recorded: outcomes,
+    acceptMismatchAt,
+    onMismatchAccepted: ({ code, slot }) =>
+      logger.warn({ code, slot }, 'accepting a replay that differs from the original execution'),
+  });
+  // What a diverged replica has recorded may be wrong. A quorum verifies its replay instead.
+  if (recordedDivergence !== undefined) journal.discard();
+  return journal;
 }
 
 function recordedDivergenceError({

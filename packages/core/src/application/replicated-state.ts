@@ -7,7 +7,7 @@
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
-import { frameError, loadFailedError } from '../errors/errors.ts';
+import { frameError, isRslError, loadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
 import type { SessionLookup } from '../api/api.ts';
 import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
@@ -61,6 +61,11 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   get canSave(): boolean {
+    const { executedThrough, isSnapshotRequested, isVerifyingReplay, journal } = this.#runner;
+    // A later slot may yet show that the replay is wrong, and a snapshot would preserve the error.
+    // The state is verified in each slot that requests a snapshot.
+    const isUnverified = isVerifyingReplay && executedThrough < journal.recordedThrough;
+    if (isUnverified && !isSnapshotRequested) return false;
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
 
@@ -136,14 +141,14 @@ export class LocalReplicatedState implements ReplicatedState {
         `the image of slot ${slot} has an older leader time or ballot than the current state`,
       );
     }
-    runner.checkSettings(settings);
+    runner.announceSettings(settings);
   }
 
   async #loadMachine({ slot, settings }: ImageHeader, image: ImageReader): Promise<void> {
     try {
       await this.#machine.load(image.readBody(), settings.applicationVersion);
     } catch (error) {
-      throw loadFailedError(slot, error);
+      throw isRslError(error, 'RSL_INCOMPATIBLE') ? error : loadFailedError(slot, error);
     }
     this.#runner.stored.onReplaced();
   }

@@ -8,6 +8,7 @@
  */
 import type { BatchReader } from '../codec/batch.ts';
 import { type GroupSettings, initialGroupSettings } from '../codec/group-settings.ts';
+import { checksumOfManifest } from '../codec/manifest.ts';
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
@@ -219,7 +220,10 @@ export class SlotPlan implements Batch {
       bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
     );
     if (control.kind === 'settings') {
-      this.settings = mergeSettings(control.settings, this.settings);
+      const current = this.settings;
+      if (control.manifestChecksum !== checksumOfManifest(current.manifest)) return emptyResult;
+      this.settings = mergeSettings(control.settings, current);
+      if (retiresCode(current, this.settings)) this.requestSnapshot();
       return emptyResult;
     }
     if (control.kind === 'reset-time') {
@@ -314,7 +318,19 @@ const mergeSettings = (next: GroupSettings, current: GroupSettings): GroupSettin
   protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
   applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),
   payloadBytesMax: next.payloadBytesMax,
+  manifest: next.manifest ?? current.manifest,
 });
+
+/**
+ * True if only a replay of earlier slots still needs some code: the behavior of an older version,
+ * or a feature that the group has dropped. After a snapshot, a release can do without that code.
+ */
+function retiresCode(before: GroupSettings, after: GroupSettings): boolean {
+  if (before.manifest === undefined) return false;
+  const features = new Set(after.manifest?.features);
+  const losesFeature = before.manifest.features.some((feature) => !features.has(feature));
+  return losesFeature || after.applicationVersion > before.applicationVersion;
+}
 
 const containsSequence = (run: Run, sequence: number): boolean =>
   sequence >= run.sequence && sequence < run.sequence + run.count;

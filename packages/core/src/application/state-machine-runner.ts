@@ -6,7 +6,7 @@
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
-import { ChecksumHistory, type Checksums } from '../codec/checksum-history.ts';
+import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-history.ts';
 import { type GroupSettings, versionProblemOf } from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
@@ -19,6 +19,7 @@ import type { SessionState } from '../sessions/session-state.ts';
 import { SessionTable } from '../sessions/session-table.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
+import { OutcomeJournal, skippedSlotHash } from './outcome-journal.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
 import { StoredState } from './stored-state.ts';
@@ -36,14 +37,18 @@ export interface SnapshotExecutionState {
 /** The part of `StateMachine` that is needed to execute slots. */
 export type ExecutingMachine = Pick<
   StateMachine,
-  'backlog' | 'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
+  | 'backlog'
+  | 'endSlot'
+  | 'execute'
+  | 'release'
+  | 'sessionEnded'
+  | 'timeReset'
+  | 'version'
+  | 'wakeAtMs'
 > & {
   /** The total time spent executing slots, if it is measured. */
   readonly executionMs?: number;
 };
-
-/** The result hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
-const skippedSlotHash = 1;
 
 export class StateMachineRunner {
   readonly #machine: ExecutingMachine;
@@ -58,6 +63,12 @@ export class StateMachineRunner {
   readonly #slotsToSkip: ReadonlySet<Slot>;
   /** What is known about the state that the state machine keeps on disk, if any. */
   stored = new StoredState();
+  /** Verifies and records what the slots produce. Replace it before any slot executes. */
+  journal = new OutcomeJournal(undefined);
+  /** True during `execute`, and after it has failed. */
+  isExecuting = false;
+  /** True while a replica replays its log at startup. */
+  isVerifyingReplay = false;
   #isAwaitingSnapshot = false;
   /**
    * Slots up to this one were decided before the restart, so executing them counts as log replay.
@@ -108,10 +119,11 @@ export class StateMachineRunner {
     return this.#plan.settings;
   }
 
-  /** Throws RSL_INCOMPATIBLE if this replica is too old for a group with these settings. */
-  checkSettings(settings: GroupSettings): void {
+  /** Tells the machine of new settings. Throws RSL_INCOMPATIBLE if it cannot run with them. */
+  announceSettings(settings: GroupSettings): void {
     const problem = versionProblemOf(settings, this.#machine.version ?? 1);
     if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
+    this.#machine.release?.onGroupSettings(settings);
   }
 
   /** Sets the listener for exceptions that the state machine has turned into command errors. */
@@ -134,7 +146,8 @@ export class StateMachineRunner {
   }
 
   get isSnapshotRequested(): boolean {
-    return this.#plan.snapshotRequestedAt === this.executedThrough;
+    const isRequested = this.#plan.snapshotRequestedAt === this.executedThrough;
+    return isRequested && !this.isMachineAheadOfExecution;
   }
 
   get isAwaitingSnapshot(): boolean {
@@ -172,6 +185,7 @@ export class StateMachineRunner {
     this.executedSlots.skipThrough(slot);
     this.#plan.settings = settings;
     this.checksums.restart(slot, checksums);
+    this.journal.onSnapshotInstalled(slot);
     this.timers.reset();
     this.#proposals.onSnapshotInstalled();
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
@@ -207,9 +221,9 @@ export class StateMachineRunner {
    * This rule makes resending safe: once a newer leader's batch has executed, the commands still
    * pending with the old leader can never execute.
    *
-   * Throws StateMachineFailedError if the state machine throws, RSL_INCOMPATIBLE if the slot moves
-   * the group to a version that is too new, and RSL_WRONG_STATE if the slot contradicts the state
-   * machine's stored state. All of these errors are fatal.
+   * Throws StateMachineFailedError if the state machine throws, RSL_INCOMPATIBLE if the slot needs
+   * other code, RSL_REPLAY_MISMATCH if the slot had other outcomes before, and RSL_WRONG_STATE if
+   * the slot contradicts the state machine's stored state. All of these errors are fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
     requires(() => slot === this.executedThrough + 1, 'executed-1: slots execute in order (P7)');
@@ -222,6 +236,7 @@ export class StateMachineRunner {
     const isSkipped = this.#slotsToSkip.has(slot);
     const previousTimeMs = this.timeMs;
     let isUsableBatch = false;
+    this.isExecuting = true;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
       if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
@@ -231,12 +246,12 @@ export class StateMachineRunner {
       throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
     if (slot <= this.#appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
-    this.executedThrough = slot;
-    const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     // Restart the checksums if the state machine applied the slot before the replica started,
-    // because `outcomesHash` then lacks the results.
+    // because the results are then unknown.
     if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
-    else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
+    else this.#addOutcomes(slot, value, isUsableBatch ? this.#outcomesHash(isSkipped) : 0);
+    this.executedThrough = slot;
+    this.isExecuting = false;
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
       () => this.timeMs >= before.timeMs,
@@ -249,6 +264,18 @@ export class StateMachineRunner {
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
+  }
+
+  #outcomesHash(isSkipped: boolean): number {
+    if (isSkipped) return skippedSlotHash;
+    const { outcomesHash } = this.#dispatcher;
+    const { release } = this.#machine;
+    return release === undefined ? outcomesHash : mixHash(outcomesHash, release.resultsChecksum);
+  }
+
+  #addOutcomes(slot: Slot, value: Value, outcomesHash: number): void {
+    this.journal.onExecuted(slot, outcomesHash, this.#plan.snapshotRequestedAt === slot);
+    this.checksums.add(value.checksum, outcomesHash);
   }
 
   /** Throws RSL_WRONG_STATE if the state machine cannot have applied this value in `slot`. */
@@ -287,7 +314,7 @@ export class StateMachineRunner {
     this.#plan.begin(slot, this.timeMs, live);
     if (this.stored.status !== 'in-memory')
       this.#plan.history = this.stored.historyOf(slot, value.checksum);
-    if (this.settings !== previousSettings) this.checkSettings(this.settings);
+    if (this.settings !== previousSettings) this.announceSettings(this.settings);
     const isApplied = slot <= this.#appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);

@@ -51,8 +51,11 @@ interface StartingEngine {
     ApplicationLayersOptions,
     'fail' | 'sendToEngine' | 'setInitialState' | 'setMembership'
   >;
-  /** Replays the log after the saved state, which must be loaded, and connects to the peers. */
-  start(layers: ApplicationLayers): Promise<Engine>;
+  /**
+   * Replays the log after the saved state, which must be loaded. Then awaits `afterReplay`, and
+   * connects to the peers.
+   */
+  start(layers: ApplicationLayers, afterReplay: () => Promise<void>): Promise<Engine>;
 }
 
 /** The settings for the engine, without those that its host chooses. */
@@ -89,8 +92,9 @@ export async function openInlineHost(
         sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
         fail: (error) => engine.fail(asRslError(error)),
       },
-      async start(layers) {
+      async start(layers, afterReplay) {
         engine.onStateRestored(await replay(application, layers));
+        await afterReplay();
         const { isAwaitingSnapshot } = application.progress;
         startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
         return engine;
@@ -139,12 +143,18 @@ export async function openWorkerHost(
         sendToEngine: (channel, response) => send({ kind: 'layer-response', channel, response }),
         fail: (error) => (engine ? engine.fail(error) : onFailure(asRslError(error))),
       },
-      async start() {
+      async start(_layers, afterReplay) {
         const { executedThrough, isAwaitingSnapshot, stateThrough } = application.progress;
         send({ kind: 'state-restored', through: stateThrough, isAwaitingSnapshot });
         const deps = { ...data, application, clock, logger, counters, send, onFailure };
         application.engine = engine = new EngineProxy(deps, executedThrough);
         handle.attachEngine(engine);
+        await handle.replayed;
+        await afterReplay().catch((error: unknown) => {
+          engine?.stopWith(asRslError(error));
+          throw error;
+        });
+        send({ kind: 'run' });
         await handle.running;
         return engine;
       },

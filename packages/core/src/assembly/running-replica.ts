@@ -380,6 +380,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
       await handover.catch(() => {});
     }
+    if (engine.status().state !== 'stopped') {
+      application.beginClosing();
+      await engine.call('prepareToClose').catch(() => {});
+    }
     engine.stop();
     const reason = 'the replica that opened this session has stopped';
     const error = new RslError('RSL_CLOSED', reason, { cause: application.failure });

@@ -16,6 +16,7 @@ import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/r
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
+import { processHeap } from '../system/process-heap.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
@@ -140,14 +141,14 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
-  { heap, layers = [], stateMachine }: ReplicaOptions<C, R>,
+  { acceptMismatchAt, heap, layers = [], stateMachine }: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
 ): Promise<ReplicaParts> {
   const { clock, group, logger } = context;
   const host = await opening;
-  const { membership, recordedDivergence, skips, store } = host.log;
+  const { membership, outcomes, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
   const steps = [async () => applicationLayers?.close(), () => host.close()];
   const close = (failure: RslError | undefined): Promise<void> =>
@@ -159,6 +160,8 @@ async function assemble<C, R>(
       runId: host.runId,
       skip: new Set(skips.slots),
       recordedDivergence,
+      outcomes,
+      acceptMismatchAt,
       truncatesLog: resolved.support.truncatesLog,
       stateMachine,
       metrics: instrumentation.metrics,
@@ -176,7 +179,9 @@ async function assemble<C, R>(
     const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
     await openStateMachine(log, stateMachine, application.progress, applicationLayers);
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
-    const runningEngine = await engine.start(applicationLayers);
+    const runningEngine = await engine.start(applicationLayers, () =>
+      application.onReplayEnded(heap ?? processHeap()),
+    );
     if (heap !== undefined) application.guardHeap(heap, runningEngine);
     return { application, engine: runningEngine, store, close };
   } catch (error) {

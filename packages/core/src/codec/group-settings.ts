@@ -3,6 +3,7 @@
  * changes them with a command in the log, so every replica switches at the same slot.
  */
 import type { ByteReader, ByteWriter } from './bytes.ts';
+import type { Manifest } from './manifest.ts';
 
 /** The newest version of the log, snapshot and message formats that this library understands. */
 export const protocolVersion = 1;
@@ -10,7 +11,7 @@ export const protocolVersion = 1;
 /** The highest valid application version. */
 export const applicationVersionMax = 65_535;
 
-/** The versions and the size limit that are in effect in a group. */
+/** The versions, the size limit and the manifest that are in effect in a group. */
 export interface GroupSettings {
   /** The version of the library's formats. It never decreases. */
   readonly protocolVersion: number;
@@ -18,6 +19,8 @@ export interface GroupSettings {
   readonly applicationVersion: number;
   /** The size of the largest command or batch that every member can handle. */
   readonly payloadBytesMax: number;
+  /** The commands, hooks and so on that the group uses. Needs `StateMachine.release`. */
+  readonly manifest?: Manifest | undefined;
 }
 
 /** The settings before the first change. They are part of the log format and must never change. */
@@ -27,6 +30,7 @@ export const initialGroupSettings: GroupSettings = {
   payloadBytesMax: 1024 * 1024,
 };
 
+/** Omits the manifest, which is large, and therefore written only where it is needed. */
 export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): void {
   out.u16(settings.protocolVersion);
   out.u16(settings.applicationVersion);
@@ -46,7 +50,7 @@ export function versionProblemOf(
 ): string | undefined {
   const describe = (what: string, required: number, supported: number): string =>
     `the group runs ${what} version ${required}, but this replica supports only up to version ` +
-    `${supported}; upgrade this replica`;
+    `${supported}; upgrade this replica. A group's version never falls; see docs/guide/upgrades.md`;
   if (group.protocolVersion > protocolVersion) {
     return describe('protocol', group.protocolVersion, protocolVersion);
   }

@@ -9,6 +9,7 @@
  */
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
+import { checksumOfManifest } from '../codec/manifest.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
@@ -232,16 +233,23 @@ export class Batcher {
   /** Prepends a settings change to the batch if one is needed and no other change is in flight. */
   #addSettingsChange(view: ReplicaView, subBatches: Uint8Array[]): void {
     const { execution, group } = this.#options;
-    const settings = group.targetSettings(execution.settings);
-    if (settings === execution.settings || execution.executedThrough < this.#lastSettingsChangeSlot)
-      return;
+    const current = execution.settings;
+    const target = group.targetSettings(current);
+    if (target === current || execution.executedThrough < this.#lastSettingsChangeSlot) return;
     if (subBatches.length >= subBatchesMax) return;
-    // An exclusive sub-batch cannot share the batch, and may need the new settings, so defer it.
-    if (!subBatches.every(isShared)) this.#deferred.unshift(subBatches.splice(0));
+    const manifest = target.manifest === current.manifest ? undefined : target.manifest;
+    // An exclusive sub-batch cannot share the batch, and a manifest may not fit in a full batch.
+    // The commands may need the new settings, so defer them.
+    const isAlone = manifest !== undefined || !subBatches.every(isShared);
+    if (isAlone && subBatches.length > 0)
+      this.#deferred.unshift(subBatches.splice(0).map((subBatch) => new Uint8Array(subBatch)));
     this.#lastSettingsChangeSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
-    subBatches.unshift(encodeSubBatch(header, [encodeControl({ kind: 'settings', settings })]));
+    const settings = { ...target, manifest };
+    const manifestChecksum = checksumOfManifest(current.manifest);
+    const command = encodeControl({ kind: 'settings', settings, manifestChecksum });
+    subBatches.unshift(encodeSubBatch(header, [command]));
   }
 
   get #batchBytesMax(): number {

@@ -25,6 +25,7 @@ import { MemberMonitor } from './members/member-monitor.ts';
 import { ReadGate } from './members/read-gate.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { Outbound } from './outbound.ts';
+import { OutcomeWriter } from './outcome-writer.ts';
 import { Quiescence } from './quiescence.ts';
 import { RollbackDetector } from './rollback-detector.ts';
 import { AppendQueue, createPersist } from './space/append-queue.ts';
@@ -43,7 +44,9 @@ export function createComponents(options: LocalEngineOptions) {
   const monitors = createMonitors(options, io, membership.rollbackDetector);
   const reporters = createReporters(options, io, monitors.memberMonitor);
   const leadership = createLeadership(options, io, monitors.memberMonitor);
-  return { ...io, ...membership, ...monitors, ...reporters, ...leadership };
+  const { application, clock, log, timings } = options;
+  const outcomeWriter = new OutcomeWriter({ ...io, application, clock, log, timings });
+  return { ...io, ...membership, ...monitors, ...reporters, ...leadership, outcomeWriter };
 }
 
 /** Creates the components that schedule turns, send messages and write the log. */

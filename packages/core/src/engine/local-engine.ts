@@ -83,6 +83,7 @@ export class LocalEngine implements Engine, TransportEvents {
       transfer: (call) => transferCalls.add(call),
       cancelTransfer: async (id) => transferCalls.cancel(id),
       transferBeforeClose: () => transferCalls.transferBeforeClose(),
+      prepareToClose: () => this.#components.outcomeWriter.prepareToClose(),
       bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
       setElectionPolicy: (policy) => election.setPolicy(policy),
       awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
@@ -280,7 +281,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #turn(): void {
     const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { election, ticker, timer, transferCalls } = this.#components;
+    const { election, outcomeWriter, ticker, timer, transferCalls } = this.#components;
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
     // Session expiry uses a clock called *leader time*, which must advance even without ticks.
@@ -301,10 +302,13 @@ export class LocalEngine implements Engine, TransportEvents {
             this.#step({ kind: 'storage', isDiskFull: true });
         });
       }
-      this.#step({ kind: 'turn-end', awaitsDecisions: this.#application.awaitsDecisions });
+      const { isClosing } = outcomeWriter;
+      const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
+      this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
       this.#drainInputs();
       batcher.sendAcks();
     }
+    outcomeWriter.onTurnEnd(this.protocol);
     groupCommit.flush();
     this.#components.disk.onAppended();
     this.#components.links.flush();
@@ -350,6 +354,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
     if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
+    if (!this.#components.outcomeWriter.isIdle) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
@@ -432,6 +437,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { admission, bootstrapper, groupCommit, outbound } = this.#components;
     switch (effect.kind) {
       case 'persist':
+        this.#components.outcomeWriter.onPersist(effect.records);
         return groupCommit.add(effect.records, effect.then);
       case 'send':
         return outbound.sendPaxosMessage(effect.to, effect.message);
@@ -643,6 +649,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const cause = this.#lifecycle.failure;
     this.#components.groupCommit.close();
     this.#components.timer.stop();
+    this.#components.outcomeWriter.close(/* hasFailed */ cause !== undefined);
     if (cause === undefined) rollbackDetector.close();
     peers.endpoint?.close();
     this.#inbox.inputs = [];

@@ -1,5 +1,6 @@
 /** Opens the log, transport and layers (extensions), then starts the engine (event loop). */
 import type { LeaseOptions } from '../api/api.ts';
+import { noOutcomes } from '../codec/recorded-outcomes.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
@@ -181,17 +182,18 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
 
 /** What the application must know about the log at startup. Survives structured cloning. */
 export interface OpenedLog
-  extends Pick<RecoveredState, 'membership' | 'recordedDivergence'>,
+  extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
   readonly skips: Pick<SkipPlan, 'slots' | 'slotsToCheck'>;
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
-  const { info, membership, recordedDivergence } = recovered;
+  const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
   const skips = { slots: skipPlan.slots, slotsToCheck: skipPlan.slotsToCheck };
-  return { store: info.store, membership, recordedDivergence, decidedThrough, firstSlot, skips };
+  const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
+  return { store: info.store, membership, ...history };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

@@ -1,6 +1,7 @@
 /** Scans the log at startup and rebuilds the state that the protocol resumes from. */
 import { unreachable } from '@rsl/contracts';
 import { copyBytes } from '@rsl/bytes';
+import { OutcomeCollector, type RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { CorruptionError } from '../errors/errors.ts';
 import { applyMigration } from '../migration/migrated-log.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
@@ -34,6 +35,8 @@ export interface RecoveredState {
   readonly skippedSlots: readonly Slot[];
   /** Set if the replica's state differed from another member's, and this is still unresolved. */
   readonly recordedDivergence: RecordedDivergence | undefined;
+  /** What executing the slots produced originally. */
+  readonly outcomes?: RecordedOutcomes;
   /** Set if this log was the source or the target of a migration between log stores. */
   readonly migration?: LogMigration | undefined;
 }
@@ -80,6 +83,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     startCount,
     lastStartNonce,
     storeVersions,
+    outcomes: scan.outcomes.outcomes,
     skippedSlots: scan.skippedSlots,
     recordedDivergence: scan.recordedDivergence,
     migration: scan.migration,
@@ -116,6 +120,7 @@ class RecoveryScan {
   readonly votes = new Map<Slot, Vote>();
   readonly decided = new Map<Slot, Value>();
   readonly backlog = new SlotRanges();
+  readonly outcomes = new OutcomeCollector();
   promised: Ballot = zeroBallot;
   decidedThrough: Slot = 0;
   membership: Membership | undefined;
@@ -140,7 +145,7 @@ class RecoveryScan {
       case 'decided-through':
         return this.decideThrough(record.slot);
       case 'outcomes':
-        return;
+        return this.outcomes.add(record);
       case 'configuration':
         this.membership = newerMembership(this.membership, record.membership);
         return;

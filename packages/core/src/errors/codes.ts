@@ -215,12 +215,31 @@ const descriptions = {
       'Find the cause in the commands up to the slot that the message names, then follow ' +
       '"Divergence" in docs/guide/operations.md.',
   },
+  RSL_REPLAY_MISMATCH: {
+    class: 'ReplayMismatchError',
+    outcome: 'none',
+    meaning:
+      'The replica did not start, because its code gives other results or another state for its ' +
+      'log than the slots gave originally. The code was changed, or is not deterministic. The ' +
+      'data is intact.',
+    action:
+      'Start the previous release again, then follow "Fixing a bug in a handler" in ' +
+      'docs/guide/upgrades.md.',
+  },
+  RSL_UPGRADE_FAILED: {
+    outcome: 'none',
+    meaning:
+      'The replica did not start, because a new migration or hook failed on a copy of the state. ' +
+      'It would have stopped every replica. The data is intact.',
+    action: 'Correct what the message names. Until then, start the previous release again.',
+  },
   RSL_INCOMPATIBLE: {
     outcome: 'none',
     meaning:
-      'The replica stopped or did not start, because it is too old for its group, lacks a layer ' +
-      'that the group uses (such as snapshots), or has a limit set too low. Its data is intact.',
-    action: 'Change the version or the option that the message names, and restart the replica.',
+      'The replica stopped or did not start, because it is too old for its group, has a limit ' +
+      'set too low, has another `state()`, or lacks a command, class, hook, migration or layer ' +
+      'that the group uses. Its data is intact.',
+    action: 'Change the code or the option that the message names, and restart the replica.',
   },
   RSL_TRANSFER_FAILED: {
     class: 'TransferError',
@@ -235,7 +254,9 @@ const descriptions = {
   },
   RSL_VERSION_NOT_ACTIVE: {
     outcome: 'not-executed',
-    meaning: 'The command needs a higher application version than the group runs.',
+    meaning:
+      "The call needs a command, query, class or application version that some voter's code " +
+      'lacks, or that `groupVersionMax` holds back.',
     action:
       'Upgrade every voter and remove `groupVersionMax`, then retry. `status().members` shows ' +
       'the version that each member supports.',

@@ -1,6 +1,7 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { findAddressProblem } from '../codec/membership-codec.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
+import { encodeManifest, type Manifest, manifestBytesMax } from '../codec/manifest.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
   CallOptions,
@@ -58,6 +59,8 @@ export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
+  /** What the state machine's code defines at `groupVersionMax`, if it has a `release`. */
+  readonly manifest?: Manifest | undefined;
   readonly layers: readonly string[];
   /** Whether a layer truncates the log. */
   readonly truncatesLog?: boolean;
@@ -90,6 +93,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   slow: true,
   skip: true,
   unskip: true,
+  acceptMismatchAt: true,
   layers: true,
   groupVersionMax: true,
   leaderCookie: true,
@@ -175,6 +179,7 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
   const support = resolveSupport(options);
   const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
+  checkInteger('acceptMismatchAt', options.acceptMismatchAt ?? 1, 1, Number.MAX_SAFE_INTEGER);
   checkStateMachine(options.stateMachine);
   const policy = resolveElectionPolicy(options, timings);
   return { limits, timings, slow, skips, support, policy };
@@ -198,7 +203,15 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
   const names = layers.map(({ name }) => name);
   const leaderCookie = resolveLeaderCookie(options.leaderCookie);
-  return { applicationVersion, groupVersionMax, layers: names, truncatesLog, leaderCookie };
+  const manifest = options.stateMachine.release?.manifestAt(groupVersionMax);
+  const { length } = encodeManifest(manifest);
+  if (length > manifestBytesMax) {
+    const problem = `the names of its commands, queries and classes take ${length} bytes`;
+    const advice = `the limit is ${manifestBytesMax}, so use fewer or shorter names`;
+    throw new InvalidOptionError('stateMachine', `${problem}; ${advice}`);
+  }
+  const versions = { applicationVersion, groupVersionMax, manifest };
+  return { ...versions, layers: names, truncatesLog, leaderCookie };
 }
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */

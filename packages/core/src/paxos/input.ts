@@ -75,9 +75,10 @@ export type Input =
   | { readonly kind: 'suspended' }
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
-   * `awaitsDecisions` is true if a local caller is waiting for a slot to execute.
+   * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`, the
+   * replica is about to close, so it announces and records its decisions without delay.
    */
-  | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean }
+  | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean; readonly isClosing?: boolean }
   /**
    * Start phase 1 now, if this replica may lead. Safety does not depend on when a campaign starts.
    */

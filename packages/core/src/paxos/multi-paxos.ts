@@ -217,7 +217,11 @@ export class MultiPaxos implements Protocol {
     this.#transfer.onConnection(input.peer, input.up, nowMs);
   }
 
-  #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
+  #onTurnEnd({ awaitsDecisions, isClosing }: Input & { kind: 'turn-end' }, nowMs: number): void {
+    if (isClosing === true) {
+      this.#decidedThroughWriter.write(nowMs, this.#out);
+      if (this.proposer.isLeading) this.proposer.announceDecisionsNow(nowMs, this.#out);
+    }
     if (this.proposer.isLeading) this.proposer.announceDecisionsIfDue(nowMs, this.#out);
     else if (awaitsDecisions === true && this.#leader !== undefined)
       this.#decisionSubscription.renewIfDue(this.#leader, nowMs, this.#out);

@@ -4,6 +4,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
 import type { Heap } from './heap.ts';
+import type { Release } from './release.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
@@ -105,6 +106,12 @@ export interface StateMachine {
    * docs/guide/upgrades.md.
    */
   readonly version?: number;
+  /**
+   * Lets the library check the code against the group and its history. Without it, a replay is
+   * verified only by the errors and a sample of the results. If you wrap a machine from
+   * `defineMachine`, pass its `release` on.
+   */
+  readonly release?: Release | undefined;
   /**
    * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
    * it if one command can hold several, so that the metric counts each of them.

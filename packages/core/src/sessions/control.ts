@@ -6,7 +6,7 @@
  *   open with owner   u8 129; u32 TTL in ms; owner     result: key
  *   close             u8 2; key                        result: empty
  *   keep-alive        u8 3; key; u64 acknowledged      result: empty
- *   settings          u8 4; group settings             result: empty
+ *   settings          u8 4; settings; u32; manifest    result: empty
  *   reset-time        u8 5                             result: empty
  * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
  * user who may use the session, and is encoded as: u8 length; ASCII characters.
@@ -17,6 +17,7 @@ import {
   readGroupSettings,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
+import { readManifest, writeManifest } from '../codec/manifest.ts';
 import { frameError } from '../errors/errors.ts';
 import type { SessionKey } from './session-key.ts';
 
@@ -28,8 +29,15 @@ export type SessionControl =
 
 export type Control =
   | SessionControl
-  /** Changes the group's settings. */
-  | { readonly kind: 'settings'; readonly settings: GroupSettings }
+  /**
+   * Changes the group's settings, unless the group's manifest has changed since the leader derived
+   * them from the one with `manifestChecksum`. Without `settings.manifest`, the manifest stays.
+   */
+  | {
+      readonly kind: 'settings';
+      readonly settings: GroupSettings;
+      readonly manifestChecksum?: number;
+    }
   /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
   | { readonly kind: 'reset-time' };
 
@@ -55,6 +63,8 @@ export function encodeControl(control: Control): Uint8Array {
     case 'settings':
       out.u8(tags.settings);
       writeGroupSettings(control.settings, out);
+      out.u32(control.manifestChecksum ?? 0);
+      writeManifest(control.settings.manifest, out);
       break;
     case 'reset-time':
       out.u8(tags.resetTime);
@@ -78,7 +88,11 @@ function readControl(reader: ByteReader): Control {
   if (kind === tags.close) return { kind: 'close', key: readKey(reader) };
   if (kind === tags.keepAlive)
     return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
-  if (kind === tags.settings) return { kind: 'settings', settings: readGroupSettings(reader) };
+  if (kind === tags.settings) {
+    const [settings, manifestChecksum] = [readGroupSettings(reader), reader.u32()];
+    const manifest = readManifest(reader);
+    return { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum };
+  }
   if (kind === tags.resetTime) return { kind: 'reset-time' };
   throw frameError(`unknown control command kind ${kind}`);
 }

@@ -11,6 +11,7 @@ import type { EmitEvent } from '../api/events.ts';
 import type { Application, ExecutionProgress, HeapNews } from '../boundary.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReadId } from '../paxos/input.ts';
+import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -78,6 +79,7 @@ export class ApplicationProxy implements Application {
   /** Maps each combined read (see `takeReadRequest`) to the application's reads that it covers. */
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
+  #outcomes: OutcomesRecord[] = [];
 
   constructor(options: ApplicationProxyOptions) {
     this.#options = options;
@@ -113,6 +115,22 @@ export class ApplicationProxy implements Application {
 
   execute(slot: Slot, value: Value): void {
     this.#options.slotFeed().dispatch(slot, value);
+  }
+
+  addOutcomes(records: readonly OutcomesRecord[]): void {
+    this.#outcomes.push(...records);
+  }
+
+  get hasOutcomes(): boolean {
+    return this.#outcomes.length > 0;
+  }
+
+  takeOutcomes(): readonly OutcomesRecord[] {
+    return this.#outcomes.splice(0);
+  }
+
+  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
+    this.#options.onEvent({ kind: 'blocked-features', reasons });
   }
 
   handleLayerRequest(channel: number, request: LayerRequest): void {
@@ -174,7 +192,7 @@ export class ApplicationProxy implements Application {
         return this.commands.add(ballot, subBatch);
       }
       case progressRecordKind:
-        return this.#onProgress(decodeProgress(bytes));
+        return this.#onProgress(decodeProgress(bytes, this.progress.settings));
       case checksumsRecordKind:
         this.progress.checksums = ChecksumHistory.read(new ByteReader(bytes));
         return;

@@ -5,6 +5,7 @@
  * where they can still be canceled.
  */
 import { ByteWriter } from '../codec/bytes.ts';
+import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -36,6 +37,7 @@ export class CommandFeed {
   readonly #bytesMax: number;
   /** The last executed slot reported to the engine. Undefined forces `pump` to send a report. */
   #reportedThrough: Slot | undefined;
+  #sentSettings: GroupSettings | undefined;
   #checksumsSentThrough: Slot = 0;
   #areChecksumsDue = false;
   #unsentRead: ReadId | undefined;
@@ -90,7 +92,9 @@ export class CommandFeed {
     const { application, ring } = this.#options;
     const { executedThrough } = application.progress;
     if (executedThrough === this.#reportedThrough) return true;
-    if (!ring.tryWrite(progressRecordKind, encodeProgress(application.progress))) return false;
+    const record = encodeProgress(application.progress, this.#sentSettings);
+    if (!ring.tryWrite(progressRecordKind, record)) return false;
+    this.#sentSettings = application.progress.settings;
     this.#reportedThrough = executedThrough;
     return true;
   }

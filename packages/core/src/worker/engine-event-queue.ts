@@ -65,15 +65,13 @@ export class EngineEventQueue {
  * Drops obsolete events, without changing the leader, peers and configuration that the application
  * ends up with. It drops:
  * - all log lines;
- * - all but the latest `divergence`, `alarms` and `following` (leader change) events;
+ * - all but the latest `divergence`, `alarms`, `blocked-features` and `following` events;
  * - all but the latest `peer` and `heap` events of each peer;
  * - leadership events before the last `leadership-ended`.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
-  const lastDivergenceIndex = events.findLastIndex(({ kind }) => kind === 'divergence');
-  const lastFollowingIndex = events.findLastIndex(({ kind }) => kind === 'following');
-  const lastAlarmsIndex = events.findLastIndex(({ kind }) => kind === 'alarms');
+  const lastIndexByKind = new Map(events.map(({ kind }, index) => [kind, index]));
   const lastIndexByPeer = new Map(
     events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
   );
@@ -89,11 +87,11 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
       case 'heap':
         return lastHeapIndexByPeer.get(event.member) === index;
       case 'divergence':
-        return index === lastDivergenceIndex;
       case 'alarms':
-        return index === lastAlarmsIndex;
+      case 'blocked-features':
+        return index === lastIndexByKind.get(event.kind);
       case 'following':
-        return index === lastFollowingIndex && index >= lastEndIndex;
+        return index === lastIndexByKind.get(event.kind) && index >= lastEndIndex;
       case 'configuration':
         return true;
       default:

@@ -18,6 +18,7 @@ import { type DivergenceFinding, RslError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
+import { decidedThroughIntervalMs } from '../paxos/learning/decided-through-writer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -77,6 +78,7 @@ export class EngineProxy implements Engine {
    */
   #resetCount = 0;
   #isWakeScheduled = false;
+  #outcomesSentAtMs = -Infinity;
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
   constructor(options: EngineProxyOptions, executedThrough: Slot) {
@@ -181,6 +183,7 @@ export class EngineProxy implements Engine {
 
   stop(): void {
     this.#stopIfFailed(this.#sharedStatus.readStatus());
+    if (this.#stopped === undefined) this.#sendOutcomes(/* isFinal */ true);
     this.stopWith(undefined);
   }
 
@@ -220,6 +223,7 @@ export class EngineProxy implements Engine {
         return this.#sharedStatus.setInitialStatus(message.update);
       // `WorkerHandle` handles these kinds.
       case 'checksum':
+      case 'replayed':
       case 'find-snapshot-slot':
       case 'opened':
       case 'log-stalled':
@@ -248,6 +252,17 @@ export class EngineProxy implements Engine {
     this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
     this.#commandFeed.scheduleChecksums();
     this.#executeSlotsAndSendCommands();
+    const isDue = clock.nowMs() - this.#outcomesSentAtMs >= decidedThroughIntervalMs;
+    // The engine takes no records before it runs, and a replay may yet be refused.
+    const isRunning = this.#stopped === undefined && !application.progress.isVerifyingReplay;
+    if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes(/* isFinal */ false);
+  }
+
+  #sendOutcomes(isFinal: boolean): void {
+    const { application, clock, send } = this.#options;
+    this.#outcomesSentAtMs = clock.nowMs();
+    const records = application.takeOutcomes(isFinal);
+    if (records.length > 0) send({ kind: 'outcomes', records });
   }
 
   #executeSlotsAndSendCommands(): void {
@@ -313,6 +328,8 @@ export class EngineProxy implements Engine {
         return application.setDivergence(event.error && asRslError(deserializeError(event.error)));
       case 'heap':
         return application.onHeapNews(event.member, event.news);
+      case 'blocked-features':
+        return application.onBlockedFeatures(event.reasons);
       case 'following':
         return application.emit('following', event.payload);
       case 'configuration':

@@ -1,6 +1,6 @@
 /**
  * Hosts the engine (protocol, log and transport) on a worker thread. On the main thread's `start`
- * request, the log is replayed into the state machine. The engine starts when that replay ends.
+ * request, the log is replayed into the state machine. The engine starts on the `run` request.
  */
 import { unreachable } from '@rsl/contracts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -68,7 +68,7 @@ export class EngineWorker {
   #engine: LocalEngine | undefined;
   /** Resolves the pending `findSnapshotSlot` call with the main thread's answer. */
   #onSnapshotSlot: ((slot: Slot) => void) | undefined;
-  #isReplayStarted = false;
+  #isReplaying = false;
   /** True if nothing can be replayed, because the replica must first fetch a snapshot. */
   #isAwaitingSnapshot = false;
   /** The replay ends when the state machine has executed through this slot. */
@@ -159,6 +159,10 @@ export class EngineWorker {
           this.#fail(error),
         );
         return;
+      case 'run':
+        return this.#startEngine();
+      case 'outcomes':
+        return this.#application.addOutcomes(request.records);
       case 'set-initial-state':
         return this.#engine?.bootstrapper.setInitialState(request.initialState);
       case 'set-membership':
@@ -209,7 +213,7 @@ export class EngineWorker {
   }
 
   #startReplay(executedThrough: Slot, { decidedThrough }: RestoredState): void {
-    this.#isReplayStarted = true;
+    this.#isReplaying = true;
     this.#application.progress.executedThrough = executedThrough;
     this.#replayThrough = this.#isAwaitingSnapshot ? executedThrough : decidedThrough;
     this.#slotFeed?.start(executedThrough, this.#replayThrough);
@@ -217,17 +221,16 @@ export class EngineWorker {
 
   #pollMainThread(): void {
     const hasInput = this.#application.drainRing();
-    const resources = this.#resources;
-    const engine = this.#engine;
-    if (this.#isRunning) {
-      if (hasInput) engine?.wake();
-    } else if (this.#isReplayStarted && resources !== undefined && engine !== undefined) {
-      const { executedThrough } = this.#application.progress;
-      if (executedThrough >= this.#replayThrough) this.#startEngine(engine, resources);
-    }
+    if (this.#isRunning && hasInput) this.#engine?.wake();
+    if (!this.#isReplaying || this.#application.progress.executedThrough < this.#replayThrough)
+      return;
+    this.#isReplaying = false;
+    this.#options.send({ kind: 'replayed' });
   }
 
-  #startEngine(engine: LocalEngine, resources: EngineResources): void {
+  #startEngine(): void {
+    const [engine, resources] = [this.#engine, this.#resources];
+    if (engine === undefined || resources === undefined || this.#closing !== undefined) return;
     this.#isRunning = true;
     const start = { runId: this.#options.data.runId, isAwaitingSnapshot: this.#isAwaitingSnapshot };
     startEngine(engine, this.#context, resources, start);

@@ -10,6 +10,7 @@ import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
 import type { ResolvedOptions } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
+import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
@@ -63,6 +64,7 @@ export type EngineEvent =
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
   | { readonly kind: 'heap'; readonly member: ReplicaId; readonly news: HeapNews }
+  | { readonly kind: 'blocked-features'; readonly reasons: ReadonlyMap<string, string> }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
   | { readonly kind: 'alarms'; readonly payload: EventPayload<'alarms'> }
@@ -87,7 +89,9 @@ export type MessageFromEngine =
   | ({ readonly kind: 'opened' } & OpenedLog)
   /** Answers `read-checksum`. The checksum is undefined if the log has no value in that slot. */
   | { readonly kind: 'checksum'; readonly checksum: number | undefined }
-  /** Replay has finished and the engine has started. */
+  /** The replay has finished, and the engine is waiting for `run`. */
+  | { readonly kind: 'replayed' }
+  /** The engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: LayerRequest }
@@ -110,6 +114,9 @@ export type MessageToEngine =
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The application is ready, so the engine may send the slots after `executedThrough`. */
   | { readonly kind: 'start'; readonly executedThrough: Slot }
+  /** Answers `replayed`: the engine may connect to its peers. */
+  | { readonly kind: 'run' }
+  | { readonly kind: 'outcomes'; readonly records: readonly OutcomesRecord[] }
   /** Sent before `start` to compare the state machine's stored state with the log. */
   | { readonly kind: 'read-checksum'; readonly slot: Slot }
   /** Sent before `start` with the last slot in the restored state, before any log replay. */

@@ -3,6 +3,13 @@
  * floats in native byte order, followed by any raw bytes.
  */
 import { copyBytes } from '@rsl/bytes';
+import { ByteReader, ByteWriter } from '../codec/bytes.ts';
+import {
+  type GroupSettings,
+  readGroupSettings,
+  writeGroupSettings,
+} from '../codec/group-settings.ts';
+import { readManifest, writeManifest } from '../codec/manifest.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -55,21 +62,29 @@ const noDeadline = Infinity;
  */
 export type ProgressRecord = Omit<ExecutionProgress, 'checksums'>;
 
-export function encodeProgress(progress: ProgressRecord): readonly Uint8Array[] {
-  const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = noDeadline } = progress;
+/** Includes the settings only if they are not `sentSettings`, because a manifest is large. */
+export function encodeProgress(
+  progress: ProgressRecord,
+  sentSettings?: GroupSettings,
+): readonly Uint8Array[] {
+  const { executedThrough, timeMs, highestBatchBallot, settings, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  const { protocolVersion, applicationVersion, payloadBytesMax } = progress.settings;
-  const settings = [protocolVersion, applicationVersion, payloadBytesMax];
   const timers = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs];
-  return [encodeNumbers([executedThrough, timeMs, ...ballot, ...timers, ...settings])];
+  const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...timers]);
+  if (settings === sentSettings) return [numbers];
+  const out = new ByteWriter();
+  writeGroupSettings(settings, out);
+  writeManifest(settings.manifest, out);
+  return [numbers, out.peek()];
 }
 
-export function decodeProgress(bytes: Uint8Array): ProgressRecord {
-  const numbers = decodeNumbers(bytes, 11);
+/** `lastSettings` are those of the previous record. */
+export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): ProgressRecord {
+  const numbers = decodeNumbers(bytes, 8);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
   const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs] = numbers.subarray(5);
-  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(8);
+  const reader = bytes.length > numbers.byteLength && new ByteReader(bytes, numbers.byteLength);
   return {
     executedThrough,
     timeMs,
@@ -77,7 +92,9 @@ export function decodeProgress(bytes: Uint8Array): ProgressRecord {
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
     timerBackoffMs,
     sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
-    settings: { protocolVersion, applicationVersion, payloadBytesMax },
+    settings: reader
+      ? { ...readGroupSettings(reader), manifest: readManifest(reader) }
+      : lastSettings,
   };
 }
 

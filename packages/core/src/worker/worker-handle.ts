@@ -23,10 +23,13 @@ export class WorkerHandle {
   readonly #logger: Logger;
   /** Resolves when the engine has opened its log and transport. */
   readonly opened: Promise<OpenedLog>;
-  /** Resolves when the log has been replayed and the engine has started. */
+  /** Resolves when the log has been replayed. The engine then waits for `run`. */
+  readonly replayed: Promise<void>;
+  /** Resolves when the engine has started. */
   readonly running: Promise<void>;
   readonly #exited: Promise<void>;
   #onOpened!: (response: OpenedLog) => void;
+  #onReplayed!: () => void;
   #onRunning!: () => void;
   #onFailed!: (error: RslError) => void;
   #onExited!: () => void;
@@ -46,14 +49,17 @@ export class WorkerHandle {
     this.#logger = logger;
     const failed = new Promise<never>((_, reject) => (this.#onFailed = reject));
     const opened = new Promise<OpenedLog>((resolve) => (this.#onOpened = resolve));
+    const replayed = new Promise<void>((resolve) => (this.#onReplayed = resolve));
     const running = new Promise<void>((resolve) => (this.#onRunning = resolve));
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.#logStalled = new Promise((resolve) => (this.#onLogStalled = resolve));
     this.#failed = failed;
     this.opened = Promise.race([opened, failed]);
+    this.replayed = Promise.race([replayed, failed]);
     this.running = Promise.race([running, failed]);
     // Prevent unhandled rejections: a failure can reject a promise that startup is not awaiting.
-    for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
+    for (const promise of [failed, this.opened, this.replayed, this.running])
+      promise.catch(() => undefined);
   }
 
   /** Forwards all further messages to `engine`. */
@@ -92,6 +98,7 @@ export class WorkerHandle {
     if (response.kind === 'opened') return this.#onOpened(response);
     if (response.kind === 'find-snapshot-slot') return void this.#sendSnapshotSlot(response.group);
     if (response.kind === 'checksum') return this.#onChecksum?.(response.checksum);
+    if (response.kind === 'replayed') return this.#onReplayed();
     if (response.kind === 'running') {
       this.#engine?.onMessage(response);
       return this.#onRunning();
@@ -115,7 +122,7 @@ export class WorkerHandle {
     this.send({ kind: 'snapshot-slot', slot: slot ?? 0 });
   }
 
-  /** Rejects `opened` and `running`, unless they have already resolved. */
+  /** Rejects `opened`, `replayed` and `running`, unless they have already resolved. */
   failStartup(error: RslError): void {
     this.#onFailed(error);
   }

@@ -63,18 +63,18 @@ export class CallCoalescer {
   /**
    * Adds the call to a multicall, or proposes it alone if it is too large, and returns a promise of
    * its result. Returns undefined if the caller must propose the call. Throws if the call is
-   * invalid. `version` is an application version that the group is known to have reached.
+   * invalid.
    */
-  add(call: Invocation, target: MulticallTarget, version: number): Promise<unknown> | undefined {
+  add(call: Invocation, target: MulticallTarget): Promise<unknown> | undefined {
     if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
     this.#callsInBurst += 1;
     // Calls are not coalesced while they are traced through the diagnostics channel.
     if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
       return undefined;
     const handler = this.#commands.get(call.name);
-    // A multicall is accepted or rejected as a whole. So do not coalesce a call that needs a later
-    // version, which may be rejected alone, or one that frees memory, which may be accepted alone.
-    if (handler.version > version || handler.freesMemory) return undefined;
+    // A multicall is accepted or rejected as a whole. So do not coalesce a call that the group
+    // lacks, which may be rejected alone, or one that frees memory, which may be accepted alone.
+    if (!handler.isActive || handler.freesMemory) return undefined;
     if (this.#openMulticall?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);

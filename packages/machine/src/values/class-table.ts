@@ -55,8 +55,11 @@ for (const [tag, { name, prototype }] of [
 
 /** Thrown when an encoded value is well formed, but refers to a class that is not in `classes`. */
 export class UnknownClassError extends Error {
+  readonly className: string;
+
   constructor(name: string) {
     super(`the value contains an instance of ${name.slice(0, 100)}; add that class to \`classes\``);
+    this.className = name.slice(0, 100);
   }
 }
 
@@ -78,6 +81,10 @@ export class ClassTable {
       this.#types.set(prototype, { tag: tags.instance, name });
       this.#prototypes.set(name, prototype);
     }
+  }
+
+  get names(): string[] {
+    return [...this.#prototypes.keys()];
   }
 
   typeOf(prototype: object | null): ObjectType | undefined {

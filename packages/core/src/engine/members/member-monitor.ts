@@ -64,7 +64,10 @@ interface MemberMonitorDeps extends TimeoutSources {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: Pick<LogStore, 'info'>;
-  readonly application: Pick<Application, 'emit' | 'onHeapNews' | 'progress' | 'setDivergence'>;
+  readonly application: Pick<
+    Application,
+    'emit' | 'onBlockedFeatures' | 'onHeapNews' | 'progress' | 'setDivergence'
+  >;
   readonly inbox: Pick<Inbox, 'push'>;
   readonly peers: Pick<PeerTable, 'classesOf'>;
   readonly send: SendEngineMessage;
@@ -393,14 +396,15 @@ export class MemberMonitor implements GroupView {
     poll.requestedAtMs = nowMs;
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
-    const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
-    const heap = this.#heapReport;
-    send(to, { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence });
+    const wantsManifest = !this.hasStatusOf(to);
+    const checksumsThrough = wantsManifest ? 0 : this.#divergenceDetector.knownThrough(to);
+    const wants = { wantsManifest, wantsNewEvidence };
+    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport, ...wants });
   }
 
   onRequest(
     from: ReplicaId,
-    { id, checksumsThrough, heap }: StatusRequest,
+    { id, checksumsThrough, heap, wantsManifest }: StatusRequest,
     evidence: Evidence,
   ): void {
     const { application, runId, userData } = this.#deps;
@@ -419,6 +423,7 @@ export class MemberMonitor implements GroupView {
     this.#deps.send(from, {
       kind: 'status-reply',
       ...this.#capabilities,
+      manifest: wantsManifest === true ? this.#capabilities.manifest : undefined,
       requestId: id,
       runId,
       wallMs: readWallMs(this.#deps.clock),
@@ -448,8 +453,9 @@ export class MemberMonitor implements GroupView {
     const sinceLastMs = receivedAtMs - (this.#statuses.get(from)?.receivedAtMs ?? -Infinity);
     const isBurst = sinceLastMs < this.#deps.timings.heartbeatMs / 2;
     poll.roundTrip.add(Math.max(0, receivedAtMs - reply.requestId.sentAtMs), isBurst);
-    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs });
-    if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
+    const manifest = this.contactWith(from)?.reply.manifest ?? reply.manifest;
+    this.#statuses.set(from, { reply: { ...reply, manifest }, isCurrent: true, receivedAtMs });
+    if (this.#hasMemberId(from)) this.#updateCompatibility();
     // Ignore the rest of a non-member's reply.
     if (!this.#isMember(from)) return;
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
@@ -522,7 +528,14 @@ export class MemberMonitor implements GroupView {
       this.#statuses.delete(id);
       this.#quorumClock.forget(id);
     }
+    this.#updateCompatibility();
+  }
+
+  #updateCompatibility(): void {
+    const before = this.#compatibility.blockedFeatures;
     this.#compatibility.update(this.#membership);
+    const { blockedFeatures } = this.#compatibility;
+    if (blockedFeatures !== before) this.#deps.application.onBlockedFeatures(blockedFeatures);
   }
 
   // ---- verdicts and alarms
@@ -641,10 +654,11 @@ export class MemberMonitor implements GroupView {
 }
 
 function capabilitiesOf({ limits, support }: MemberMonitorDeps): Capabilities {
-  const { groupVersionMax: applicationVersion, layers } = support;
+  const { groupVersionMax: applicationVersion, layers, manifest } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax };
-  return { supported, membersMax: limits.membersMax, layers };
+  const isHeld = applicationVersion < support.applicationVersion;
+  return { supported, membersMax: limits.membersMax, layers, manifest, isHeld };
 }
 
 const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms));

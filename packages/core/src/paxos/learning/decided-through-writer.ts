@@ -11,7 +11,8 @@ import type { Outbox } from '../outbox.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-const intervalMs = 500;
+/** Short, because a restart can verify only the slots that it replays before it joins its group. */
+export const decidedThroughIntervalMs = 50;
 
 export class DecidedThroughWriter {
   readonly #intervalSlots: number;
@@ -31,12 +32,18 @@ export class DecidedThroughWriter {
     return this.#writtenThrough >= this.#lastRecordable();
   }
 
-  /** Writes a record after `#intervalSlots` new slots or `intervalMs`, whichever comes first. */
+  /** Writes a record after `#intervalSlots` new slots or after the interval, if that is sooner. */
   writeIfDue(nowMs: number, out: Outbox): void {
-    const slot = this.#lastRecordable();
     const isDue =
-      slot - this.#writtenThrough >= this.#intervalSlots || nowMs - this.#writtenAtMs >= intervalMs;
-    if (slot <= this.#writtenThrough || !isDue) return;
+      this.#lastRecordable() - this.#writtenThrough >= this.#intervalSlots ||
+      nowMs - this.#writtenAtMs >= decidedThroughIntervalMs;
+    if (isDue) this.write(nowMs, out);
+  }
+
+  /** Writes a record, unless the last one is up to date. */
+  write(nowMs: number, out: Outbox): void {
+    const slot = this.#lastRecordable();
+    if (slot <= this.#writtenThrough) return;
     const before = old(() => this.#writtenThrough);
     this.#writtenThrough = slot;
     this.#writtenAtMs = nowMs;

@@ -1,0 +1,129 @@
+/**
+ * Encodes `outcomes` log records, and collects those of a log. A record says what executing some
+ * consecutive slots produced. Fields are little-endian.
+ *
+ *    0  u32  generation. Only the records of a log's highest generation apply.
+ *    4  u64  the last slot
+ *   12  u32  the limit on the values that the state checksum covers; 0 if there is no checksum
+ *   16  u32  the checksum of the state after the last slot
+ *   20  …    u32 per slot, ending with the last: the checksum of the slot's outcomes, never 0
+ */
+import type { OutcomesRecord } from '../paxos/log-record.ts';
+import type { Slot } from '../paxos/slot.ts';
+import { ByteReader, ByteWriter } from './bytes.ts';
+import { mixHash } from './checksum-history.ts';
+
+export interface RecordedState {
+  readonly valuesMax: number;
+  readonly checksum: number;
+}
+
+/** The outcomes of consecutive slots, of which `last` is the last. */
+export interface OutcomeRun {
+  last: Slot;
+  readonly checksums: number[];
+  state: RecordedState | undefined;
+}
+
+/** The contents of a log's `outcomes` records. Survives structured cloning. */
+export interface RecordedOutcomes {
+  readonly generation: number;
+  /** The highest `slot` of any record, or 0. */
+  readonly through: Slot;
+  /** The checksum of each slot, in pages of `slotsPerPage`. 0 if none is recorded. */
+  readonly pages: ReadonlyMap<number, Uint32Array>;
+  readonly states: ReadonlyMap<Slot, RecordedState>;
+}
+
+export const noOutcomes: RecordedOutcomes = {
+  generation: 0,
+  through: 0,
+  pages: new Map(),
+  states: new Map(),
+};
+
+const headerBytes = 20;
+const slotsPerPage = 1_024;
+/** A periodic state checksum covers this many values. The one at close covers more. */
+export const periodicValuesMax = 2_048;
+/** A replay recomputes each state checksum, so only a sample of about this size is kept. */
+const statesMax = 512;
+
+/** The log retains the record until both its slots and `retainThrough` are truncated. */
+export function encodeOutcomes(
+  generation: number,
+  { checksums, last, state }: OutcomeRun,
+  retainThrough: Slot,
+): OutcomesRecord {
+  const out = new ByteWriter();
+  out.u32(generation);
+  out.u64(last);
+  out.u32(state?.valuesMax ?? 0);
+  out.u32(state?.checksum ?? 0);
+  for (const checksum of checksums) out.u32(checksum);
+  return { kind: 'outcomes', slot: Math.max(last, retainThrough), bytes: out.copy() };
+}
+
+/** Returns the recorded checksum of the outcomes of `slot`, or 0 if there is none. */
+export const recordedChecksumOf = ({ pages }: RecordedOutcomes, slot: Slot): number =>
+  pages.get(Math.floor(slot / slotsPerPage))?.[slot % slotsPerPage] ?? 0;
+
+/** Folds records, in any order, into `RecordedOutcomes`. */
+export class OutcomeCollector {
+  #generation = 0;
+  #through: Slot = 0;
+  #pages = new Map<number, Uint32Array>();
+  #sampledStates = new Map<Slot, RecordedState>();
+  /** A state is in the sample if these bits of its slot's hash are 0. */
+  #sampleMask = 0;
+  /** The newest periodic state checksum, and the newest one that covers more. */
+  #newestStates: (readonly [Slot, RecordedState] | undefined)[] = [];
+
+  /** Ignores a malformed record, which only leaves its slots unverified. */
+  add({ bytes, slot }: OutcomesRecord): void {
+    const count = (bytes.length - headerBytes) / 4;
+    if (!Number.isInteger(count) || count < 0) return;
+    const reader = new ByteReader(bytes);
+    const generation = reader.u32();
+    const last = Number(reader.big64());
+    if (generation < this.#generation || last > slot || count > last) return;
+    if (generation > this.#generation) this.#startGeneration(generation);
+    this.#through = Math.max(this.#through, slot);
+    const state = { valuesMax: reader.u32(), checksum: reader.u32() };
+    if (state.valuesMax > 0) this.#addState(last, state);
+    for (let next = last - count + 1; next <= last; next += 1) {
+      const index = Math.floor(next / slotsPerPage);
+      let page = this.#pages.get(index);
+      if (page === undefined) this.#pages.set(index, (page = new Uint32Array(slotsPerPage)));
+      page[next % slotsPerPage] = reader.u32();
+    }
+  }
+
+  get outcomes(): RecordedOutcomes {
+    const newest = this.#newestStates.filter((entry) => entry !== undefined);
+    const states = new Map([...this.#sampledStates, ...newest]);
+    return { generation: this.#generation, through: this.#through, pages: this.#pages, states };
+  }
+
+  #startGeneration(generation: number): void {
+    this.#generation = generation;
+    this.#pages = new Map();
+    this.#sampledStates = new Map();
+    this.#sampleMask = 0;
+    this.#newestStates = [];
+  }
+
+  #addState(slot: Slot, state: RecordedState): void {
+    const isPeriodic = state.valuesMax <= periodicValuesMax;
+    const index = isPeriodic ? 0 : 1;
+    if (slot >= (this.#newestStates[index]?.[0] ?? 0)) this.#newestStates[index] = [slot, state];
+    const isSampled = (candidate: Slot): boolean =>
+      (mixHash(0, candidate | 0) & this.#sampleMask) === 0;
+    if (!isPeriodic || !isSampled(slot)) return;
+    this.#sampledStates.set(slot, state);
+    if (this.#sampledStates.size <= statesMax) return;
+    this.#sampleMask = 2 * this.#sampleMask + 1;
+    for (const other of this.#sampledStates.keys())
+      if (!isSampled(other)) this.#sampledStates.delete(other);
+  }
+}

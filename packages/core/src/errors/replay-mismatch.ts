@@ -1,0 +1,35 @@
+/** The error of a replica whose code does not reproduce the history in its log. */
+import type { Slot } from '../paxos/slot.ts';
+import { RslError } from './errors.ts';
+
+/** Executing the log again gave other results, or another state, than it did originally. */
+export class ReplayMismatchError extends RslError {
+  override readonly name = 'ReplayMismatchError';
+  /** The first slot known to differ. */
+  readonly slot: Slot;
+  /** What differs: the results and errors of the slot's commands, or the state after the slot. */
+  readonly subject: 'outcomes' | 'state';
+
+  /** The cause is in a slot after `suspectAfter`. `suspects` names what those slots ran. */
+  constructor(finding: {
+    readonly slot: Slot;
+    readonly subject: 'outcomes' | 'state';
+    readonly suspectAfter: Slot;
+    readonly suspects: string | undefined;
+  }) {
+    const { slot, subject, suspectAfter, suspects } = finding;
+    const difference = subject === 'state' ? 'another state' : 'other results';
+    const slots = suspectAfter === slot - 1 ? 'That slot' : `Slots ${suspectAfter + 1} to ${slot}`;
+    super(
+      'RSL_REPLAY_MISMATCH',
+      `replaying slot ${slot} gives ${difference} than the slot gave originally. ` +
+        (suspects === undefined ? '' : `${slots} ran ${suspects}. `) +
+        'Either the code was changed, or it is not deterministic (Math.random, Date.now). The ' +
+        'data is intact: start the previous release again. To change what a command does, raise ' +
+        '`version` and keep the old behavior for the older versions; see "Fixing a bug in a ' +
+        'handler" in docs/guide/upgrades.md',
+    );
+    this.slot = slot;
+    this.subject = subject;
+  }
+}

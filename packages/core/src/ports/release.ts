@@ -1,0 +1,58 @@
+/**
+ * The interface through which the library checks a state machine's code against its group, so that
+ * a deploy can neither change history nor stop the group. See docs/guide/upgrades.md.
+ */
+import type { GroupSettings } from '../codec/group-settings.ts';
+import type { Manifest } from '../codec/manifest.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Heap } from './heap.ts';
+import type { Logger } from './logger.ts';
+
+/** A checksum of a state, or of as much of it as a limit allows. */
+export interface StateChecksum {
+  /** A 32-bit integer. */
+  readonly checksum: number;
+  /** The cost of computing it, in values visited. It may exceed the limit, and sets the pace. */
+  readonly work: number;
+}
+
+/** The circumstances of `Release.rehearseUpgrade`. */
+export interface RehearsalContext {
+  /** The last executed slot, and the replicated time in Unix milliseconds. */
+  readonly slot: Slot;
+  readonly timeMs: number;
+  /** The heap that holds the state, if it can be measured. */
+  readonly heap: Heap | undefined;
+  readonly logger: Logger;
+}
+
+/** Describes the code of a state machine. A machine from `defineMachine` has one. */
+export interface Release {
+  /** Returns what the code defines for a group that runs application `version`. */
+  manifestAt(version: number): Manifest;
+  /**
+   * Called before a slot that changes the group's settings, and before a snapshot is loaded. From
+   * then on, the machine must use only what `settings.manifest` lists, if there is a manifest yet.
+   * Throws RSL_INCOMPATIBLE if the code contradicts the manifest's requirements.
+   */
+  onGroupSettings(settings: GroupSettings): void;
+  /**
+   * Maps each feature that the group cannot add yet to the reason, such as `member 2 lacks it`. The
+   * machine can then refuse a call before it enters the log.
+   */
+  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void;
+  /**
+   * Called after the replay, before the replica joins its group. Tries the code that the group has
+   * yet to run, such as a migration, on a copy of the state. Rejects with RSL_UPGRADE_FAILED.
+   */
+  rehearseUpgrade(context: RehearsalContext): Promise<void>;
+  /** A cheap 32-bit checksum of all results of the last `execute`, even of unwanted ones. */
+  readonly resultsChecksum: number;
+  /**
+   * Returns a checksum of up to `valuesMax` values of the state, or undefined if the state cannot
+   * be inspected. Equal states must have equal checksums, in all releases. Must not throw.
+   */
+  checksumState(valuesMax: number): StateChecksum | undefined;
+  /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
+  describeSlotsAfter(slot: Slot): string;
+}

@@ -1,0 +1,191 @@
+/** Checks the code of one running machine against its group and its history; see `Release`. */
+import {
+  type Batch,
+  type GroupSettings,
+  type Heap,
+  type Manifest,
+  type RehearsalContext,
+  type Release,
+  RslError,
+  type Slot,
+  type StateChecksum,
+  type StateMachine,
+} from '@rsl/core';
+import type { AnyDefinition } from '../definition.ts';
+import type { HandlerTable } from '../handler-table.ts';
+import type { ClassTable } from '../values/class-table.ts';
+import { ActiveFeatures } from './active-features.ts';
+import { checksumOf } from './checksums.ts';
+import {
+  DefinitionManifest,
+  fieldsOf,
+  incompatible,
+  offlineContext,
+  stateHooks,
+  upgradeGuide,
+} from './manifest.ts';
+import { conformFields } from './state-fields.ts';
+
+/** The machine that a release belongs to. */
+export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
+  readonly state: unknown;
+  /** The application version to which the state has been migrated. */
+  readonly stateVersion: number;
+  /** Returns a new instance with an initial state, for which every feature is active. */
+  createTwin(): StateMachine;
+}
+
+const shownSuspectsMax = 12;
+/** A rehearsal needs a second copy of the state. It may fill this much of the heap. */
+const heapShareMax = 0.75;
+
+export class MachineRelease implements Release {
+  readonly #machine: ReleasedMachine;
+  readonly #definition: AnyDefinition;
+  readonly #classes: ClassTable;
+  readonly #commands: HandlerTable;
+  readonly #own: DefinitionManifest;
+  readonly active: ActiveFeatures;
+  /** The last slot in which each hook and migration ran, by its name in a manifest. */
+  readonly lastSlots = new Map<string, Slot>();
+  /** The hooks that the definition has, but that the group does not run yet. */
+  inactiveHooks: readonly string[] = [];
+  resultsChecksum = 0;
+
+  constructor(
+    machine: ReleasedMachine,
+    definition: AnyDefinition,
+    classes: ClassTable,
+    commands: HandlerTable,
+  ) {
+    this.#machine = machine;
+    this.#definition = definition;
+    this.#classes = classes;
+    this.#commands = commands;
+    this.#own = new DefinitionManifest(definition, classes);
+    this.active = new ActiveFeatures(this.#own.features, classes);
+  }
+
+  manifestAt(version: number): Manifest {
+    return this.#own.at(version);
+  }
+
+  onGroupSettings({ applicationVersion, manifest }: GroupSettings): void {
+    const { active } = this;
+    if (manifest !== undefined) this.#own.check(manifest, applicationVersion);
+    active.setManifest(manifest);
+    for (const name of this.#commands.names)
+      this.#commands.get(name).isActive = active.has(`command ${name}`);
+    this.inactiveHooks = stateHooks.filter(
+      (name) => this.#definition[name] !== undefined && !active.has(`hook ${name}`),
+    );
+  }
+
+  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
+    this.active.setBlocked(reasons);
+  }
+
+  /** Makes a migrated initial state the one that the group started from. False if that is unknown. */
+  tryConformInitialState(): boolean {
+    const { manifest } = this.active;
+    if (manifest === undefined) return false;
+    if (this.#definition.save === undefined)
+      conformFields(this.#machine.state, fieldsOf(manifest), this.#classes);
+    return true;
+  }
+
+  checksumState(valuesMax: number): StateChecksum | undefined {
+    // A state that needs `save` may hold caches and handles, which differ after a restart.
+    if (this.#definition.save !== undefined) return undefined;
+    return checksumOf(this.#machine.state, this.#classes, valuesMax);
+  }
+
+  describeSlotsAfter(slot: Slot): string {
+    const commands = this.#commands.names.filter(
+      (name) => this.#commands.get(name).lastSlot > slot,
+    );
+    const suspects = [
+      ...commands.map((name) => `the command ${name}`),
+      ...[...this.lastSlots].flatMap(([name, last]) => (last > slot ? name : [])),
+    ].map((name) => name.replace(/^hook/, 'the hook'));
+    const others = suspects.splice(shownSuspectsMax);
+    if (others.length > 0) suspects.push(`${others.length} others`);
+    const missing = this.#missingClasses;
+    const note =
+      missing.length === 0 ? '' : `, and this code lacks the ${missing.join(' and the ')}`;
+    return (suspects.join(', ') || 'no command or hook') + note;
+  }
+
+  /** The classes that the group has, but this code does not. */
+  get #missingClasses(): string[] {
+    const features = this.active.manifest?.features ?? [];
+    return features.filter((f) => f.startsWith('class ') && !this.#own.features.includes(f));
+  }
+
+  async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
+    // A state on disk cannot be copied. A new group has no data to lose.
+    if (this.#definition.open !== undefined || this.active.manifest === undefined) return;
+    this.#checkNoInstancesOfMissingClasses();
+    const version = this.#definition.version ?? 1;
+    if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
+    const twin = this.#machine.createTwin();
+    try {
+      if (!(await hasRoomForCopy(heap))) throw new Error('the heap is too small for two states');
+      await twin.load(toAsync(this.#machine.save(version)), version);
+    } catch (err) {
+      const message = 'cannot copy the state to try the upgrade on; try it with checkUpgrade';
+      return logger.warn({ err }, message);
+    }
+    await rehearse(twin, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
+  }
+
+  #checkNoInstancesOfMissingClasses(): void {
+    const missing = this.#missingClasses;
+    if (missing.length === 0 || this.#definition.save !== undefined) return;
+    try {
+      for (const _discarded of this.#machine.save(1) as Iterable<Uint8Array>);
+    } catch (cause) {
+      const problem = `this code lacks the ${missing.join(' and the ')}, and cannot save the state`;
+      throw incompatible(problem, 'list it in `classes` under its old name', { cause });
+    }
+  }
+}
+
+/** Runs what the group would run first after adopting the release of `twin`. */
+async function rehearse(twin: StateMachine, batch: Batch, newHooks: readonly string[]) {
+  const { release } = twin;
+  try {
+    twin.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
+    if (newHooks.includes('timeReset')) twin.timeReset?.(batch.timeMs, batch);
+    if (newHooks.includes('sessionEnded')) twin.sessionEnded?.('1.0', batch);
+    twin.endSlot?.(batch);
+    twin.wakeAtMs?.();
+    for await (const _discarded of twin.save(batch.version));
+  } catch (cause) {
+    const ran = release?.describeSlotsAfter(0);
+    const reason = cause instanceof Error ? cause.message : 'a value that is not an Error';
+    const problem = `the upgrade failed on a copy of the state, where it ran ${ran}: ${reason}`;
+    const advice = 'The data is intact; correct the code, or start the previous release again';
+    throw new RslError('RSL_UPGRADE_FAILED', `${problem}. ${advice}; ${upgradeGuide}`, { cause });
+  }
+}
+
+const createEmptyBatch = (slot: Slot, timeMs: number, version: number): Batch => ({
+  ...offlineContext(slot, timeMs, version),
+  count: 0,
+  bytes: new Uint8Array(0),
+  start: () => 0,
+  end: () => 0,
+  session: () => undefined,
+});
+
+async function hasRoomForCopy(heap: Heap | undefined): Promise<boolean> {
+  if (heap === undefined) return true;
+  const fits = (): boolean => 2 * heap.measure().oldBytes < heapShareMax * heap.sizeBytes;
+  if (!fits()) await heap.collectGarbage();
+  return fits();
+}
+
+async function* toAsync(chunks: ReturnType<StateMachine['save']>): AsyncIterable<Uint8Array> {
+  yield* chunks;
+}

@@ -1,0 +1,150 @@
+/**
+ * Lists what a definition defines, and checks it against what a group has adopted. The entries of a
+ * manifest are stored in logs and snapshots, so their text must never change.
+ *
+ * - Features: `command add`, `query total`, `class Account`.
+ * - Requirements: `hook endSlot`, `migration 2`, and `field state.total: number #1x2y3z` for each
+ *   field of the initial state, as the migrations up to the manifest's version leave it.
+ */
+import { InvalidOptionError, type Manifest, RslError, type SlotContext } from '@rsl/core';
+import { createHookContext } from '../context.ts';
+import type { AnyDefinition } from '../definition.ts';
+import { checkChangedInPlace } from '../initial-state.ts';
+import { checkSynchronous } from '../synchronous.ts';
+import type { ClassTable } from '../values/class-table.ts';
+import { conformFields, describeFields, type Fields, findChanges } from './state-fields.ts';
+
+/** The hooks that can change the state, or cause slots that do. */
+export const stateHooks = ['beginSlot', 'endSlot', 'sessionEnded', 'timeReset', 'wakeAtMs'] as const;
+
+export const upgradeGuide = 'see docs/guide/upgrades.md';
+const fieldPrefix = 'field ';
+const customSave = 'hook save';
+
+/** Returns the entries of one kind, such as `class`, without that prefix. */
+export const namesOf = (entries: readonly string[], kind: string): string[] =>
+  entries.filter((entry) => entry.startsWith(`${kind} `)).map((e) => e.slice(kind.length + 1));
+
+export function fieldsOf({ requirements }: Manifest): Fields {
+  const split = (entry: string, at: number) => [entry.slice(0, at), entry.slice(at + 2)] as const;
+  return new Map(namesOf(requirements, 'field').map((e) => split(e, e.lastIndexOf(': '))));
+}
+
+export class DefinitionManifest {
+  readonly #definition: AnyDefinition;
+  readonly #classes: ClassTable;
+  readonly features: readonly string[];
+
+  constructor(definition: AnyDefinition, classes: ClassTable) {
+    this.#definition = definition;
+    this.#classes = classes;
+    this.features = [
+      ...Object.keys(definition.commands).map((name) => `command ${name}`),
+      ...Object.keys(definition.queries ?? {}).map((name) => `query ${name}`),
+      ...classes.names.map((name) => `class ${name}`),
+    ];
+  }
+
+  /** Throws RSL_INVALID_OPTION if a migration fails on the initial state. */
+  at(version: number): Manifest {
+    const requirements = this.#functionsAt(version);
+    // A state that needs `save` may hold handles, and `load` fills in a new one.
+    if (this.#definition.save === undefined) {
+      for (const [path, type] of describeFields(this.#initialStateAt(version), this.#classes))
+        requirements.push(`${fieldPrefix}${path}: ${type}`);
+    }
+    return { features: this.features, requirements };
+  }
+
+  #functionsAt(version: number): string[] {
+    const definition = this.#definition;
+    const migrations = Object.keys(definition.migrate ?? {}).filter((n) => Number(n) <= version);
+    return [
+      ...stateHooks.filter((name) => definition[name] !== undefined).map((name) => `hook ${name}`),
+      ...(definition.save === undefined ? [] : [customSave]),
+      ...migrations.map((n) => `migration ${n}`),
+    ];
+  }
+
+  /** Throws RSL_INCOMPATIBLE unless this code can run a group with `group` at `version`. */
+  check(group: Manifest, version: number): void {
+    const own = this.#functionsAt(version);
+    const required = group.requirements.filter((entry) => !entry.startsWith(fieldPrefix));
+    const missing = required.find((entry) => !own.includes(entry));
+    if (missing === customSave || (own.includes(customSave) && !required.includes(customSave)))
+      throw incompatible('this code adds or removes `save` and `load`', 'a release cannot do that');
+    if (missing?.startsWith('hook') === true) {
+      const advice = 'restore it. To retire it, raise `version`, and return early from then on';
+      throw incompatible(`the group runs the ${missing}, which this code lacks`, advice);
+    }
+    if (missing !== undefined) {
+      const advice = 'restore it, because new members and new groups run all migrations';
+      throw incompatible(`the group has run ${missing}, which this code lacks`, advice);
+    }
+    const late = own.find((entry) => entry.startsWith('migration') && !required.includes(entry));
+    if (late !== undefined) {
+      const problem = `this code has ${late}, but the group reached that version without it`;
+      throw incompatible(problem, `make it migration ${version + 1}, and raise \`version\``);
+    }
+    if (this.#definition.save === undefined) this.#checkFields(fieldsOf(group), version);
+  }
+
+  /** `state()` may have a field that the group lacks, but only if a later migration adds it. */
+  #checkFields(fields: Fields, version: number): void {
+    const classes = this.#classes;
+    const codeVersion = this.#definition.version ?? 1;
+    const state = this.#initialStateAt(version);
+    const changes = findChanges(state, fields, classes);
+    let change = changes.find(({ kind }) => kind !== 'added');
+    if (change === undefined && changes.length > 0) {
+      conformFields(state, fields, classes);
+      this.#migrate(state, version, codeVersion);
+      const inNewGroup = describeFields(this.#initialStateAt(codeVersion), classes);
+      change = findChanges(state, inNewGroup, classes).find(({ kind }) => kind === 'removed');
+      change &&= { ...change, kind: 'added', problem: 'is new, and no new migration adds it' };
+    }
+    if (change === undefined) return;
+    const source = version === 1 ? '`state()`' : '`state()` or an earlier migration';
+    const next = Math.max(codeVersion, version + 1);
+    const undo = change.kind === 'added' ? '' : 'undo that, ';
+    throw incompatible(
+      `${source} has changed since the group reached version ${version}: ${change.path} ` +
+        change.problem,
+      `${undo}set \`version\` to ${next}, and change the field in \`migrate: { ${next}(state) {} }\``,
+    );
+  }
+
+  #initialStateAt(version: number): unknown {
+    const state = this.#definition.state();
+    this.#migrate(state, 1, version);
+    return state;
+  }
+
+  #migrate(state: unknown, from: number, to: number): void {
+    for (const [key, migration] of Object.entries(this.#definition.migrate ?? {})) {
+      const version = Number(key);
+      if (version <= from || version > to) continue;
+      const context = createHookContext(offlineContext(0, 0, to), 'migrate', version);
+      let result: unknown;
+      try {
+        result = migration.call(this.#definition, state, { ...context, version });
+      } catch (cause) {
+        const problem = `threw on the initial state, as it would in a new group: ${String(cause)}`;
+        throw new InvalidOptionError(`migrate.${key}`, problem, { cause });
+      }
+      checkChangedInPlace(`migrate.${key}`, state, checkSynchronous('migrate', result));
+    }
+  }
+}
+
+/** The context of a slot that is not in any log. */
+export const offlineContext = (slot: number, timeMs: number, version: number): SlotContext => ({
+  slot,
+  timeMs,
+  version,
+  live: false,
+  requestSnapshot: () => {},
+});
+
+export const incompatible = (problem: string, advice: string, options?: ErrorOptions): RslError =>
+  new RslError('RSL_INCOMPATIBLE', `${problem}; ${advice}; ${upgradeGuide}`, options);

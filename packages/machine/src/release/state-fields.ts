@@ -1,0 +1,129 @@
+/**
+ * Describes the fields of an initial state, for a group's manifest, and compares code with such a
+ * description. A snapshot holds the state as the group's first `state()` and its migrations made it,
+ * so a field that a later release merely adds to `state()` would be missing after a restart.
+ *
+ * A description maps the path of each field, such as `state.limits.daily`, to `Object` if the
+ * field's own fields are listed too. Otherwise it maps the path to a type and a checksum.
+ */
+import { isObject } from '../object-contents.ts';
+import type { ClassTable } from '../values/class-table.ts';
+import { propertyPath } from '../values/contents.ts';
+import { tags } from '../values/tokens.ts';
+import { checksumOf } from './checksums.ts';
+
+export type Fields = ReadonlyMap<string, string>;
+
+/** How a state differs from a description in one field. */
+export interface FieldChange {
+  readonly kind: 'added' | 'removed' | 'changed';
+  readonly path: string;
+  readonly problem: string;
+}
+
+type PlainObject = Record<string, unknown>;
+
+const root = 'state';
+const listed = 'Object';
+/** Bounds a description. Objects that do not fit are described by a checksum. */
+const pathBytesMax = 6 * 1024;
+const bytesPerFieldMax = 32;
+const valuesPerFieldMax = 100_000;
+
+function hasFields(value: unknown, classes: ClassTable): value is PlainObject {
+  if (!isObject(value)) return false;
+  return (classes.typeOf(Object.getPrototypeOf(value) as object | null)?.tag ?? 0) >= tags.object;
+}
+
+function summarize(value: unknown, classes: ClassTable): string {
+  const prototype = isObject(value) ? (Object.getPrototypeOf(value) as object | null) : undefined;
+  const primitiveType = value === null ? 'null' : typeof value;
+  const type = prototype === undefined ? primitiveType : classes.typeOf(prototype)?.name;
+  const { checksum } = checksumOf(value, classes, valuesPerFieldMax);
+  return `${(type || 'Object').replaceAll(':', '')} #${(checksum >>> 0).toString(36)}`;
+}
+
+const childrenOf = (path: string, object: PlainObject): [path: string, key: string][] =>
+  Object.keys(object).map((key) => [path + propertyPath(key), key]);
+
+export function describeFields(state: unknown, classes: ClassTable): Fields {
+  const fields = new Map<string, string>();
+  const queue: [string, unknown][] = [[root, state]];
+  const visited = new Set<unknown>();
+  let bytes = 0;
+  for (const [path, value] of queue) {
+    const isNew = hasFields(value, classes) && !visited.has(value);
+    const children = isNew ? childrenOf(path, value) : [];
+    let cost = 0;
+    for (const [child] of children) cost += Buffer.byteLength(child) + bytesPerFieldMax;
+    // Paths shorten long keys, so they can be ambiguous.
+    const isAmbiguous = new Set(children.map(([child]) => child)).size < children.length;
+    if (!isNew || isAmbiguous || bytes + cost > pathBytesMax) {
+      fields.set(path, summarize(value, classes));
+      continue;
+    }
+    visited.add(value);
+    bytes += cost;
+    fields.set(path, listed);
+    for (const [child, key] of children) queue.push([child, value[key]]);
+  }
+  return fields;
+}
+
+/** Visits each field that both `state` and `fields` have, parents first. */
+function* sharedFields(
+  state: unknown,
+  fields: Fields,
+  classes: ClassTable,
+): Iterable<{ path: string; value: unknown; isListed: boolean }> {
+  const queue: [string, unknown][] = [[root, state]];
+  for (const [path, value] of queue) {
+    const isListed = fields.get(path) === listed && hasFields(value, classes);
+    yield { path, value, isListed };
+    if (!isListed) continue;
+    for (const [child, key] of childrenOf(path, value))
+      if (fields.has(child)) queue.push([child, value[key]]);
+  }
+}
+
+/** Lists the differences between `state` and the state that `fields` describes. */
+export function findChanges(state: unknown, fields: Fields, classes: ClassTable): FieldChange[] {
+  const changes: FieldChange[] = [];
+  const found = new Set<string>();
+  for (const { isListed, path, value } of sharedFields(state, fields, classes)) {
+    found.add(path);
+    if (isListed) {
+      for (const [child] of childrenOf(path, value as PlainObject))
+        if (!fields.has(child)) changes.push({ kind: 'added', path: child, problem: 'is new' });
+      continue;
+    }
+    const [before, after] = [fields.get(path) ?? '', summarize(value, classes)];
+    if (before === after) continue;
+    const [from, to] = [before, after].map((text) => text.split(' #')[0]);
+    const problem = from === to ? 'has another value' : `has changed from ${from} to ${to}`;
+    changes.push({ kind: 'changed', path, problem });
+  }
+  for (const path of fields.keys())
+    if (!found.has(path)) changes.push({ kind: 'removed', path, problem: 'is missing' });
+  return changes;
+}
+
+/**
+ * Deletes the fields of an initial state that `fields` lacks, and puts the others in its order. The
+ * result is the state that the group started from, whichever release created `state`.
+ */
+export function conformFields(state: unknown, fields: Fields, classes: ClassTable): void {
+  const ranks = new Map([...fields.keys()].map((path, rank) => [path, rank]));
+  for (const { isListed, path, value } of sharedFields(state, fields, classes)) {
+    if (!isListed) continue;
+    const object = value as PlainObject;
+    const children = childrenOf(path, object);
+    const kept = children
+      .filter(([child]) => ranks.has(child))
+      .sort(([a], [b]) => (ranks.get(a) as number) - (ranks.get(b) as number));
+    if (children.every((child, i) => child === kept[i])) continue;
+    const descriptors = Object.getOwnPropertyDescriptors(object);
+    for (const [, key] of children) Reflect.deleteProperty(object, key);
+    for (const [, key] of kept) Reflect.defineProperty(object, key, descriptors[key] ?? {});
+  }
+}
