@@ -32,8 +32,6 @@ test.each<[string, object]>([
   ['schemas: expected a plain object', { schemas: null }],
   ['freesMemory.ad: no handler has this name; did you mean add?', { freesMemory: ['ad'] }],
   ['freesMemory: expected names of commands', { freesMemory: { add: true } }],
-  ['introducedIn.add: is above version 1', { introducedIn: { add: 2 } }],
-  ['introducedIn: expected a plain object', { introducedIn: 2 }],
   ['migrate.2: is above version 1', { migrate: { 2() {} } }],
   ['migrate.1', { version: 2, migrate: { 1() {} } }],
   ['migrate: expected functions by version', { version: 2, migrate() {} }],

@@ -177,7 +177,6 @@ test('a call of a version that is not active fails alone', async () => {
   const next = defineMachine({
     state: () => ({ log: [] as unknown[] }),
     version: 2,
-    introducedIn: { clear: 2 },
     commands: { echo: ({ log }, value: unknown) => (log.push(value), value), clear() {} },
   });
   const group = await new MachineGroup(recorder).bootstrap();

@@ -114,7 +114,7 @@ test('wrong definitions do not compile', () => {
     // @ts-expect-error A query has no context.
     defineMachine({ state, commands, queries: { get: (_s, _n: number, _c: object) => 0 } }),
     // @ts-expect-error No command has this name.
-    defineMachine({ state, commands, introducedIn: { rum: 1 } }),
+    defineMachine({ state, commands, freesMemory: ['rum'] }),
     // @ts-expect-error No command has this name.
     defineMachine({ state, commands, schemas: { rum: z.string() } }),
     // @ts-expect-error The handler does not accept the schema's output.

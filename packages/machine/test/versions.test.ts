@@ -1,4 +1,4 @@
-/** Tests `introducedIn` and `migrate`. */
+/** Tests new commands and migrations during an upgrade. */
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { until } from '../../core/test/cluster.ts';
@@ -14,7 +14,6 @@ const v3 = defineMachine({
   state,
   commands: { add, addNew: add },
   queries: { count: ({ events }) => events.length },
-  introducedIn: { addNew: 3, count: 2 },
   migrate: {
     2: ({ events }, { slot }) => events.push(`2 in ${slot}`),
     3: ({ events }, { slot }) => events.push(`3 in ${slot}`),

@@ -1,5 +1,6 @@
 /** Tests what CommandFeed writes to the ring, and when it holds commands back. */
 import { expect, test } from 'vitest';
+import { initialGroupSettings } from '../codec/group-settings.ts';
 import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../codec/batch.ts';
 import { LocalApplication } from '../application/local-application.ts';
@@ -76,7 +77,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
             staged.add(subBatchBallot, subBatch);
             records.push(`commands in ${subBatchBallot.round}`);
           } else if (kind === progressRecordKind)
-            records.push(`executed ${decodeProgress(bytes).executedThrough}`);
+            records.push(`executed ${decodeProgress(bytes, initialGroupSettings).executedThrough}`);
           else if (kind === readRecordKind) records.push(`read ${decodeNumber(bytes)}`);
           else if (kind === cancelReadRecordKind) records.push(`cancel ${decodeNumber(bytes)}`);
         })

@@ -18,13 +18,11 @@ import { ActiveFeatures } from './active-features.ts';
 import { checksumOf } from './checksums.ts';
 import {
   DefinitionManifest,
-  fieldsOf,
   incompatible,
   offlineContext,
   stateHooks,
   upgradeGuide,
 } from './manifest.ts';
-import { conformFields } from './state-fields.ts';
 
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
@@ -88,10 +86,9 @@ export class MachineRelease implements Release {
   /** Makes a migrated initial state the one that the group started from. False if that is unknown. */
   tryConformInitialState(): boolean {
     const { manifest } = this.active;
-    if (manifest === undefined) return false;
-    if (this.#definition.save === undefined)
-      conformFields(this.#machine.state, fieldsOf(manifest), this.#classes);
-    return true;
+    const { state, stateVersion } = this.#machine;
+    if (manifest !== undefined) this.#own.conform(state, manifest, stateVersion);
+    return manifest !== undefined;
   }
 
   checksumState(valuesMax: number): StateChecksum | undefined {

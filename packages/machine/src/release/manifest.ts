@@ -15,17 +15,23 @@ import type { ClassTable } from '../values/class-table.ts';
 import { conformFields, describeFields, type Fields, findChanges } from './state-fields.ts';
 
 /** The hooks that can change the state, or cause slots that do. */
-export const stateHooks = ['beginSlot', 'endSlot', 'sessionEnded', 'timeReset', 'wakeAtMs'] as const;
+export const stateHooks = [
+  'beginSlot',
+  'endSlot',
+  'sessionEnded',
+  'timeReset',
+  'wakeAtMs',
+] as const;
 
 export const upgradeGuide = 'see docs/guide/upgrades.md';
 const fieldPrefix = 'field ';
 const customSave = 'hook save';
 
 /** Returns the entries of one kind, such as `class`, without that prefix. */
-export const namesOf = (entries: readonly string[], kind: string): string[] =>
+const namesOf = (entries: readonly string[], kind: string): string[] =>
   entries.filter((entry) => entry.startsWith(`${kind} `)).map((e) => e.slice(kind.length + 1));
 
-export function fieldsOf({ requirements }: Manifest): Fields {
+function fieldsOf({ requirements }: Manifest): Fields {
   const split = (entry: string, at: number) => [entry.slice(0, at), entry.slice(at + 2)] as const;
   return new Map(namesOf(requirements, 'field').map((e) => split(e, e.lastIndexOf(': '))));
 }
@@ -97,7 +103,7 @@ export class DefinitionManifest {
     const changes = findChanges(state, fields, classes);
     let change = changes.find(({ kind }) => kind !== 'added');
     if (change === undefined && changes.length > 0) {
-      conformFields(state, fields, classes);
+      conformFields(state, fields, changes, classes);
       this.#migrate(state, version, codeVersion);
       const inNewGroup = describeFields(this.#initialStateAt(codeVersion), classes);
       change = findChanges(state, inNewGroup, classes).find(({ kind }) => kind === 'removed');
@@ -112,6 +118,14 @@ export class DefinitionManifest {
         change.problem,
       `${undo}set \`version\` to ${next}, and change the field in \`migrate: { ${next}(state) {} }\``,
     );
+  }
+
+  /** Makes an initial state at `version` the one that a group with this manifest started from. */
+  conform(state: unknown, group: Manifest, version: number): void {
+    if (this.#definition.save !== undefined) return;
+    const fields = fieldsOf(group);
+    const added = findChanges(this.#initialStateAt(version), fields, this.#classes);
+    conformFields(state, fields, added, this.#classes);
   }
 
   #initialStateAt(version: number): unknown {

@@ -109,18 +109,25 @@ export function findChanges(state: unknown, fields: Fields, classes: ClassTable)
 }
 
 /**
- * Deletes the fields of an initial state that `fields` lacks, and puts the others in its order. The
- * result is the state that the group started from, whichever release created `state`.
+ * Deletes the `added` fields from an initial state, and puts the others in the order of `fields`.
+ * The result is the state that the group started from, whichever release created `state`.
  */
-export function conformFields(state: unknown, fields: Fields, classes: ClassTable): void {
+export function conformFields(
+  state: unknown,
+  fields: Fields,
+  added: readonly FieldChange[],
+  classes: ClassTable,
+): void {
   const ranks = new Map([...fields.keys()].map((path, rank) => [path, rank]));
+  // A migration may derive a key from its context, so the description may not have that key.
+  const rankOf = ([path]: [string, string]): number => ranks.get(path) ?? ranks.size;
   for (const { isListed, path, value } of sharedFields(state, fields, classes)) {
     if (!isListed) continue;
     const object = value as PlainObject;
     const children = childrenOf(path, object);
     const kept = children
-      .filter(([child]) => ranks.has(child))
-      .sort(([a], [b]) => (ranks.get(a) as number) - (ranks.get(b) as number));
+      .filter(([child]) => !added.some((field) => field.path === child))
+      .sort((a, b) => rankOf(a) - rankOf(b));
     if (children.every((child, i) => child === kept[i])) continue;
     const descriptors = Object.getOwnPropertyDescriptors(object);
     for (const [, key] of children) Reflect.deleteProperty(object, key);
