@@ -63,18 +63,24 @@ export class ItemTable {
     this.#prepare(`DELETE FROM item WHERE ${where}`).run(parameter);
   }
 
-  /** Returns the first matching item. Throws RSL_LOG_CORRUPT if its checksum is wrong. */
+  /**
+   * Returns the first matching item. Throws RSL_LOG_CORRUPT if its checksum is wrong, except that
+   * a corrupt `outcomes` item, which is only advisory, is returned without content.
+   */
   find(where: string, parameter: number) {
     const row = this.#queryRow(`SELECT * FROM item WHERE ${where} LIMIT 1`, parameter);
     if (row === undefined) return undefined;
     const { bytes, position, slot } = row;
-    if (checksumOf(row) !== row.checksum) throw this.corruption(`bad checksum in item ${position}`);
-    return { position, slot, content: deserialize(bytes) as unknown };
+    if (checksumOf(row) === row.checksum)
+      return { position, slot, content: deserialize(bytes) as unknown };
+    if (row.kind === 'outcomes') return { position, slot, content: undefined };
+    throw this.corruption(`bad checksum in item ${position}`);
   }
 
-  /** Returns the highest stored slot at or above `from`, or 0 if there is none. */
+  /** Returns the highest slot with a value, at or above `from`, or 0 if there is none. */
   lastSlot(from: number): number {
-    return this.#queryRow('SELECT max(slot) AS slot FROM item WHERE slot >= ?', from)?.slot ?? 0;
+    const sql = "SELECT max(slot) AS slot FROM item WHERE slot >= ? AND kind != 'outcomes'";
+    return this.#queryRow(sql, from)?.slot ?? 0;
   }
 
   /** Returns an ID that differs between this file and any copy of it. */

@@ -57,7 +57,8 @@ class SqliteLogStore implements LogStore {
     let promised = zeroBallot;
     for (let item = next(0); item !== undefined; item = next(item.position)) {
       if (item.slot !== null && item.slot < this.#header.firstSlot) continue;
-      const record = item.content as LogRecord;
+      const record = item.content as LogRecord | undefined;
+      if (record === undefined) continue;
       promised = higherBallot(promised, promiseOf(record));
       visit(record);
     }
@@ -77,7 +78,8 @@ class SqliteLogStore implements LogStore {
     if (from < this.#header.firstSlot) throw new LogTruncatedError(from, this.#header.firstSlot);
     const values: StoredValue[] = [];
     for (let slot = from, totalBytes = 0; slot <= to; slot += 1) {
-      const item = this.#table.find('slot = ? ORDER BY kind, position DESC', slot);
+      const where = "slot = ? AND kind != 'outcomes' ORDER BY kind, position DESC";
+      const item = this.#table.find(where, slot);
       const record = item?.content as LogRecord | undefined;
       if (record?.kind !== 'vote' && record?.kind !== 'decided') break;
       const { ballot, value } =
@@ -144,7 +146,7 @@ class SqliteLogStore implements LogStore {
     if (record.kind === 'decided-through') {
       header.decidedThrough = Math.max(header.decidedThrough, record.slot);
     }
-    const slot = record.kind === 'vote' || record.kind === 'decided' ? record.slot : null;
+    const slot = 'slot' in record && record.kind !== 'decided-through' ? record.slot : null;
     this.#table.put(header.position, record.kind, slot, record);
   }
 }

@@ -13,6 +13,7 @@ import { layout } from './layout.ts';
 import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
 import { resolveOptions } from './options.ts';
 import { ballotOf, readRecord, type RecordHeader, writeKindAndValue } from './record.ts';
+import { readRecordHeader, recordBytesOf } from './record.ts';
 import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
 import type { RingChunk } from './scan.ts';
 
@@ -125,9 +126,8 @@ function copyRecords(
     }
     // Clear the flag that `readChunks` sets on corrupt values, so that it is not written to the new
     // log. A corrupt value will still fail its checksum there.
-    forEachRecord(memory, bytes, position, (_, { at }) => {
+    for (let at = 0; at < bytes; at += recordBytesOf(readRecordHeader(memory, at).length))
       memory.bytes[at + layout.flagsAt] = 0;
-    });
     // `growNvmLog` sets the real first slot and the metadata after the copy.
     const firstSlot = 1;
     const noMetadata = undefined;

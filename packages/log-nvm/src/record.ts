@@ -26,9 +26,11 @@ const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'identity',
   'divergence',
   'migration',
+  'outcomes',
 ];
 const voteKind = 2;
 const decidedKind = 3;
+const outcomesKind = kinds.indexOf('outcomes') + 1;
 /** The kind of the record that holds the log's identity. It is stored outside the ring buffer. */
 export const identityKind = kinds.indexOf('identity') + 1;
 
@@ -109,6 +111,10 @@ export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
 /** True for a vote or a decided value, unless its slot was too large to read. */
 export const isSlotRecord = ({ kind, slot }: RecordHeader): boolean =>
   (kind === voteKind || kind === decidedKind) && slot >= 0;
+
+/** True for an `outcomes` record with a corrupt value, which is dropped and is not damage. */
+export const isCorruptOutcomes = ({ kind, isValueCorrupt }: RecordHeader): boolean =>
+  kind === outcomesKind && isValueCorrupt;
 
 /** Returns the ballot of a vote record, or undefined for any other kind of record. */
 export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>

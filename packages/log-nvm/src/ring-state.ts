@@ -22,7 +22,7 @@ const spansPerRing = 64;
 /** Consecutive records that are reclaimed together. */
 interface Span {
   readonly position: number; // The byte position of the first record.
-  /** The highest slot with a value in this span, or 0. */
+  /** The highest slot with a value or an `outcomes` record in this span, or 0. */
   maxSlot: Slot;
   /** The log's metadata, such as the promise, as it was at the start of this span. */
   metadata: readonly LogRecord[];
@@ -72,6 +72,7 @@ export class RingState {
     }
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return false;
+    if (record.kind === 'outcomes') span.maxSlot = Math.max(span.maxSlot, record.slot);
     // A promise made under an earlier store ID is not binding.
     if (record.kind !== 'promise' || !this.hasOldStoreId(position))
       this.acceptor.metadata.apply(record);

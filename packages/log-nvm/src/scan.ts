@@ -4,7 +4,7 @@ import { type ByteView, byteViewOf } from '@rsl/storage';
 import type { Gap } from './identity.ts';
 import { layout } from './layout.ts';
 import type { CommittedState, NativeLog } from './native-log.ts';
-import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts';
+import { isCorruptOutcomes, recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts';
 
 const chunkBytes = 1024 * 1024;
 
@@ -94,7 +94,10 @@ export function forEachRestoredRecord(
   );
 }
 
-/** Visits the records in the first `bytes` of `memory`, which starts at `position` in the ring. */
+/**
+ * Visits the records in the first `bytes` of `memory`, which starts at `position` in the ring.
+ * Skips padding and corrupt `outcomes` records.
+ */
 export function forEachRecord(
   memory: ByteView,
   bytes: number,
@@ -103,7 +106,7 @@ export function forEachRecord(
 ): void {
   for (let offset = 0; offset < bytes; ) {
     const header = readRecordHeader(memory, offset);
-    if (header.kind !== layout.padKind) visit(memory, header, position + offset);
+    if (header.kind !== layout.padKind && !isCorruptOutcomes(header)) visit(memory, header, position + offset);
     offset += recordBytesOf(header.length);
   }
 }

@@ -1,4 +1,4 @@
-/** The log records that must survive truncation: everything except votes and decided values. */
+/** The log records that must survive truncation: all but votes, decided values and `outcomes`. */
 import type { Ballot, Slot } from '@rsl/core';
 import { compareBallots, type LogRecord } from '@rsl/core/protocol';
 
@@ -46,7 +46,7 @@ export class MetadataRecords {
     this.#promise = undefined;
   }
 
-  /** Updates the metadata from `record`. Votes and decided values are ignored. */
+  /** Updates the metadata from `record`. Ignores the kinds that truncation discards. */
   apply(record: LogRecord): void {
     switch (record.kind) {
       case 'promise':

@@ -37,6 +37,8 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
       return record.vote.value.bytes;
     case 'decided':
       return record.value.bytes;
+    case 'outcomes':
+      return record.bytes;
     case 'configuration':
     case 'bootstrap':
       return membershipToJson(record.membership);
@@ -73,6 +75,8 @@ export class RecordCodec {
         return this.writeFields(view, at, zeroBallot, record.slot, record.value.checksum);
       case 'decided-through':
         return this.writeFields(view, at, zeroBallot, record.slot);
+      case 'outcomes':
+        return this.writeFields(view, at, zeroBallot, record.slot, crc32(value));
       case 'start': {
         const { nonce, count } = record;
         requires(() => nonce >= 0 && nonce < nonceEnd, 'stored-1: a nonce fits 48 bits');
@@ -111,7 +115,7 @@ export class RecordCodec {
 
   /**
    * Decodes the record whose header is at `header.at`. Returns undefined if the value is malformed
-   * or `kind` is not a kind of `LogRecord`. The result refers to `bytes`, without copying them.
+   * or `kind` is not a kind of `LogRecord`. A slot's value is a view of `bytes`, not a copy.
    */
   decode(
     view: DataView,
@@ -131,6 +135,8 @@ export class RecordCodec {
         return { kind, slot, value: { bytes, checksum } };
       case 'decided-through':
         return { kind, slot };
+      case 'outcomes':
+        return { kind, slot, bytes: new Uint8Array(bytes) };
       case 'configuration':
       case 'bootstrap': {
         const membership = membershipFromJson(bytes);

@@ -111,7 +111,7 @@ export class MemoryDisk {
     this.#rebuildAcceptor();
     const replay = this.#acceptor.startReplay(visit);
     for (const record of this.records)
-      if (!isValueRecord(record) || record.slot >= this.firstSlot) replay.visit(record);
+      if (!endsWithSlot(record) || record.slot >= this.firstSlot) replay.visit(record);
     replay.finish();
   }
 
@@ -127,7 +127,7 @@ export class MemoryDisk {
     const retained: LogRecord[] = [];
     const replay = this.#acceptor.startReplay((record) => retained.push(record));
     for (const record of this.records) {
-      const isRetained = isValueRecord(record)
+      const isRetained = endsWithSlot(record)
         ? record.slot >= this.firstSlot
         : !compactedKinds.has(record.kind) || metadata.includes(record);
       if (isRetained) replay.visit(record);
@@ -168,9 +168,10 @@ export class MemoryDisk {
   }
 
   /**
-   * Simulates the loss of the last `count` records. Only `vote`, `decided` and `decided-through`
-   * records are lost, because a real store has a second copy of the others. A value also survives
-   * if a remaining `decided-through` record covers its slot. Call this while the log is closed.
+   * Simulates the loss of the last `count` records. Only `vote`, `decided`, `decided-through` and
+   * `outcomes` records are lost, because a real store has a second copy of the others. A value also
+   * survives if a remaining `decided-through` record covers its slot. Call this while the log is
+   * closed.
    */
   loseTail(count: number): void {
     const { voteBounds } = this.#acceptor;
@@ -180,7 +181,7 @@ export class MemoryDisk {
     const slots = new Set<Slot>();
     for (const record of tail) {
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
-      else if (record.kind !== 'decided-through') this.records.push(record);
+      else if (record.kind !== 'decided-through' && record.kind !== 'outcomes') this.records.push(record);
     }
     this.records.push({ kind: 'promise', ballot: voteBounds.ballot });
     this.#acceptor.applyLostTail(voteBounds);
@@ -252,6 +253,9 @@ export function valueBytesOf(records: readonly LogRecord[]): number {
 }
 
 const isValueRecord = (record: LogRecord) => record.kind === 'vote' || record.kind === 'decided';
+
+/** True for the records that are deleted when their slot is truncated. */
+const endsWithSlot = (record: LogRecord) => isValueRecord(record) || record.kind === 'outcomes';
 
 type ValueRecord = Extract<LogRecord, { kind: 'vote' | 'decided' }>;
 

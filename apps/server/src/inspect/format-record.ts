@@ -10,6 +10,8 @@ export function formatRecord(record: LogRecord): string {
     case 'vote':
     case 'decided':
       return formatValueRecord(record);
+    case 'outcomes':
+      return `outcomes, slot ${record.slot}, ${record.bytes.length} bytes`;
     case 'promise':
       return `promise, ballot ${formatBallot(record.ballot)}`;
     case 'configuration':
@@ -57,6 +59,7 @@ function formatValueRecord(record: Extract<LogRecord, { kind: 'vote' | 'decided'
 }
 
 export function recordToJson(record: LogRecord): object {
+  if (record.kind === 'outcomes') return { ...record, bytes: record.bytes.length };
   if (record.kind !== 'vote' && record.kind !== 'decided') return record;
   const { value, ...fields } = record;
   return { ...fields, lost: value === undefined };

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { membershipToJson } from '../codec/membership-json.ts';
 import { CorruptionError } from '../errors/errors.ts';
-import type { LogRecord } from '../paxos/log-record.ts';
+import type { LogRecord, OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StoredValue } from '../ports/log-store.ts';
 import type { LogSummary } from './log-summary.ts';
@@ -10,6 +10,8 @@ import { appendDurably } from './migrated-log.ts';
 
 const batchBytesMax = 256 * 1024;
 const batchSlotsMax = 1024;
+/** At about 4 KiB per `outcomes` record at most, this many are about `batchBytesMax`. */
+const batchOutcomesMax = 64;
 
 /** Called with the last slot of each batch. */
 type OnBatch = (slot: Slot) => void;
@@ -34,7 +36,15 @@ export async function copyLog(
     onBatch(through);
   }
   await appendDurably(target.log, [{ kind: 'decided-through', slot: decidedThrough }]);
+  // Copy these last. A log frees its oldest space first, so the record of a high slot would keep
+  // all the values after it from being freed.
+  const outcomes = findMissingOutcomes(source, target);
+  for (let i = 0; i < outcomes.length; i += batchOutcomesMax)
+    await appendDurably(target.log, outcomes.slice(i, i + batchOutcomesMax));
 }
+
+const findMissingOutcomes = (source: LogSummary, target: LogSummary): OutcomesRecord[] =>
+  [...source.outcomes].filter(([key]) => !target.outcomes.has(key)).map(([, record]) => record);
 
 const toRecord = ({ ballot, slot, value }: StoredValue): LogRecord =>
   ballot === undefined
@@ -62,6 +72,8 @@ export async function findDifference(
   const [expected, actual] = [propertiesToCompare(source), propertiesToCompare(target)];
   for (const name of Object.keys({ ...expected, ...actual }))
     if (!isDeepStrictEqual(expected[name], actual[name])) return name;
+  const [missing] = findMissingOutcomes(source, target);
+  if (missing !== undefined) return `outcomes record of slot ${missing.slot}`;
   for await (const { values, from, through } of readBatches(source, 1)) {
     const copies: StoredValue[] = [];
     for (const { ballot, slot, value } of values) {

@@ -4,7 +4,7 @@
  */
 import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type { LogRecord, LogRecordKind, LogMigration } from '../paxos/log-record.ts';
+import type { LogRecord, LogRecordKind, LogMigration, OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { applyMigration } from './migrated-log.ts';
@@ -21,6 +21,8 @@ export interface LogSummary {
   readonly startCount: number;
   /** The slots that have a value. */
   readonly slots: SlotRanges;
+  /** The distinct `outcomes` records of the slots that are not truncated, keyed by content. */
+  readonly outcomes: ReadonlyMap<string, OutcomesRecord>;
   /** The current record of each kind that has no field above, such as `configuration`. */
   readonly metadata: ReadonlyMap<LogRecordKind, LogRecord>;
 }
@@ -28,6 +30,7 @@ export interface LogSummary {
 export async function summarizeLog(log: LogStore, location: string): Promise<LogSummary> {
   const slots = new SlotRanges();
   const metadata = new Map<LogRecordKind, LogRecord>();
+  const outcomes = new Map<string, OutcomesRecord>();
   const totals = { isEmpty: true, promised: zeroBallot, decidedThrough: 0 };
   let migration: LogMigration | undefined;
   const rawInfo = await log.recover((record) => {
@@ -39,13 +42,18 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
     else if (record.kind === 'decided-through')
       totals.decidedThrough = Math.max(totals.decidedThrough, record.slot);
     else if (record.kind === 'migration') migration = record.migration;
+    else if (record.kind === 'outcomes') outcomes.set(contentOf(record), record);
     else if (rankOf(record) >= rankOf(metadata.get(record.kind))) metadata.set(record.kind, record);
   });
+  for (const [key, { slot }] of outcomes) if (slot < rawInfo.firstSlot) outcomes.delete(key);
   const lastStart = metadata.get('start');
   const startCount = lastStart?.kind === 'start' ? lastStart.count : 0;
   const info = applyMigration(rawInfo, migration, startCount);
-  return { log, location, info, migration, startCount, slots, metadata, ...totals };
+  return { log, location, info, migration, startCount, slots, outcomes, metadata, ...totals };
 }
+
+const contentOf = ({ slot, bytes }: OutcomesRecord): string =>
+  `${slot} ${Buffer.from(bytes).toString('latin1')}`;
 
 /**
  * Returns a number that orders records of the same kind. The record with the highest number is the

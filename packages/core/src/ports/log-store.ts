@@ -79,6 +79,11 @@ export interface StoredValue {
  * Never restore a lost `decided-through` record. Suppose that the replica voted for A and later for
  * B in slot 7, and B was decided. If the vote for B is lost, "decided through 7" would select A.
  *
+ * An `outcomes` record is kept until its `slot` is truncated, and must not occupy space forever
+ * after that. Several may have the same `slot`, which may already be truncated when they are
+ * appended. They have no effect on `read` or `lastSlot`. They are advisory: if the bytes of one are
+ * corrupt or torn, the store drops that record alone, reports no damage, and opens normally.
+ *
  * `@rsl/testing` tests these requirements, but does not simulate a crash between writes.
  */
 export interface LogStore {
@@ -86,6 +91,9 @@ export interface LogStore {
    * Visits, in append order, every record except those of slots below `firstSlot`. The newest
    * record of a slot wins. Called once, before any other method. Must stream the log rather than
    * load it whole. A value's bytes are valid only during `visit`.
+   *
+   * Visits every `outcomes` record whose `slot` is at least `firstSlot`, and may visit older ones.
+   * These records may come in any order and more than once, and `visit` may keep their bytes.
    */
   recover(visit: (record: LogRecord) => void): Promise<LogInfo>;
   /**

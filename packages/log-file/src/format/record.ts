@@ -72,9 +72,11 @@ const kinds: readonly FileRecord['kind'][] = [
   'lost-tail',
   'divergence',
   'migration',
+  'outcomes',
 ];
 
 export const lostTailKind = kinds.indexOf('lost-tail') + 1;
+export const outcomesKind = kinds.indexOf('outcomes') + 1;
 export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
@@ -308,13 +310,14 @@ export const lostTailRecords = (bounds: VoteBounds | undefined): LostTailRecord[
   bounds === undefined ? [] : [{ kind: 'lost-tail', ...bounds }];
 
 /**
- * Decodes a record. Returns undefined if it is malformed or of an internal kind. Paxos values are
- * views of `bytes`, not copies.
+ * Decodes a record. Returns undefined if it is malformed, is of an internal kind, or is an
+ * `outcomes` record that fails its checksum. Paxos values are views of `bytes`, not copies.
  */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,
 ): LogRecord | undefined {
+  if (stored.kind === outcomesKind && !isValueIntact(bytes, stored)) return undefined;
   const value = bytes.subarray(stored.valueAt, stored.valueAt + stored.length);
   return codec.decode(view, stored, kinds[stored.kind - 1], value);
 }

@@ -173,7 +173,7 @@ export async function readChunk({ segment, values, end }: Chunk): Promise<Stored
   });
 }
 
-async function readRange(file: string, from: number, to: number): Promise<Uint8Array> {
+export async function readRange(file: string, from: number, to: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(to - from);
   const handle = await fs.open(file, 'r');
   try {

@@ -17,6 +17,7 @@ import {
   isSlotRecord,
   lostTailKind,
   lostTailRecords,
+  outcomesKind,
   voteBoundsOf,
   type WriteGroupHeader,
   type StoredRecord,
@@ -74,7 +75,9 @@ export class LogState extends SegmentCatalog {
   }
 
   oldestNeededSegment(): number {
-    const oldest = this.segments.find((segment) => segment.maxSlot >= this.firstSlot);
+    const oldest = this.segments.find(
+      (segment) => Math.max(segment.maxSlot, segment.maxOutcomesSlot) >= this.firstSlot,
+    );
     return Math.min(oldest?.sequence ?? Number.POSITIVE_INFINITY, this.current.sequence);
   }
 
@@ -127,6 +130,10 @@ export class LogState extends SegmentCatalog {
       if (isSlotRecord(record)) {
         const isLost = corruptOffsets?.has(record.at) ?? false;
         this.#applyValue(segment, valueLocationOf(record, memory, groupAt, header), isLost);
+        return true;
+      }
+      if (record.kind === outcomesKind) {
+        segment.maxOutcomesSlot = Math.max(segment.maxOutcomesSlot, record.slot);
         return true;
       }
       if (record.kind === lostTailKind) {

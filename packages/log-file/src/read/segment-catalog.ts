@@ -67,7 +67,7 @@ export abstract class SegmentCatalog {
   /** Returns the metadata records with which to start a new segment after a lost tail. */
   abstract recordsAfterLostTail(marker: EndMarker): RecordsByOwner;
 
-  /** Returns the sequence number of the oldest segment whose slot values are still needed. */
+  /** Returns the sequence number of the oldest segment whose records are still needed. */
   abstract oldestNeededSegment(): number;
 
   /** Builds a new segment's first write group, which repeats the metadata of older segments. */

@@ -11,6 +11,7 @@ import {
   readWriteGroupHeader,
   type WriteGroupHeader,
   isValueIntact,
+  outcomesKind,
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
@@ -195,7 +196,11 @@ export interface WriteGroupDamage {
   readonly corruptRecords: ReadonlySet<number> | undefined;
 }
 
-/** Verifies the checksums of a write group's records. Returns undefined if all are intact. */
+/**
+ * Verifies the checksums of a write group's records. Returns undefined if all are intact. Skips the
+ * values of `outcomes` records, which must not invalidate their write group even if it may be torn.
+ * `decodeRecord` verifies those values.
+ */
 export function findDamage(
   memory: ByteView,
   at: number,
@@ -205,7 +210,7 @@ export function findDamage(
   let isMetadataCorrupt = false;
   const corruptRecords = new Set<number>();
   const areHeadersValid = forEachRecord(memory, at, header, (record) => {
-    if (isValueIntact(memory.bytes, record)) return true;
+    if (record.kind === outcomesKind || isValueIntact(memory.bytes, record)) return true;
     const suffix = isSlotRecord(record) ? ` of slot ${record.slot}` : '';
     firstProblem ??= {
       problem: `a value${suffix} fails its checksum`,

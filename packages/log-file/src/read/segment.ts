@@ -13,6 +13,8 @@ export class Segment {
   end: number = blockBytes;
   minSlot: Slot = Number.POSITIVE_INFINITY;
   maxSlot: Slot = 0;
+  /** The highest slot of an `outcomes` record. `minSlot` and `maxSlot` cover only values. */
+  maxOutcomesSlot: Slot = 0;
   /** Maps slots to file offsets. Undefined if evicted to save memory; rebuilt on demand. */
   table: SlotIndex | undefined = new SlotIndex();
   /** The number of reads in progress. While there are any, the file is not deleted or recycled. */

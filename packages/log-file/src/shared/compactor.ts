@@ -18,13 +18,15 @@ import {
   ballotAt,
   blockBytes,
   buildWriteGroup,
+  decodeRecord,
   forEachRecord,
   isSlotRecord,
+  outcomesKind,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { SegmentReader } from '../read/segment-reader.ts';
 import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
-import { recordBytesOf, type RecordOwner } from './record-owner.ts';
+import { recordBytesOf, recordKeyOf, type RecordOwner } from './record-owner.ts';
 import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
@@ -48,8 +50,10 @@ interface RecordCopy {
   /** The replica that the record belongs to. */
   readonly owner: RecordOwner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** Where the original record is. Undefined for `lost-vote` and `lost-decided` records. */
+  /** Where the original record is, if it is an intact vote or decided value. */
   readonly from: SourceLocation | undefined;
+  /** The original's key in `owner.outcomes`, if it is an `outcomes` record. */
+  readonly outcomesKey?: string;
 }
 
 /**
@@ -190,7 +194,13 @@ export class Compactor {
     const offset = header.offset + valueAt - writeGroupAt;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
-    if (isSlotRecord(stored) && !isCorrupt) {
+    if (kind === outcomesKind) {
+      const outcomesKey = recordKeyOf(sequence, header.offset + stored.at - writeGroupAt);
+      if (!owner.outcomes.has(outcomesKey)) return;
+      const record = decodeRecord(memory, stored);
+      if (record?.kind !== 'outcomes') return owner.releaseOutcomes(outcomesKey); // It is corrupt.
+      this.#addCopy({ owner, record, from: undefined, outcomesKey }, recordBytesOf(stored));
+    } else if (isSlotRecord(stored) && !isCorrupt) {
       if (!isLiveAt(owner, slot, from)) return;
       const value = { bytes: memory.bytes.slice(valueAt, valueAt + length), checksum };
       const record: RecordCopy['record'] =
@@ -237,13 +247,17 @@ export class Compactor {
     await new Promise<void>((resolve, reject) => {
       this.#context.appender.append(writeGroup, (error) => (error ? reject(error) : resolve()));
     });
+    // If a crash precedes the segment's removal, both copies count as live until their truncation.
+    for (const { owner, outcomesKey } of copies)
+      if (outcomesKey !== undefined) owner.releaseOutcomes(outcomesKey);
     requires(
       () => copies.every(({ owner, record, from }) => !from || !isLiveAt(owner, record.slot, from)),
       'file-11: a copied value is no longer live at its old location',
     );
   }
 
-  #mayCopy({ owner, record: { slot }, from }: RecordCopy): boolean {
+  #mayCopy({ owner, record: { slot }, from, outcomesKey }: RecordCopy): boolean {
+    if (outcomesKey !== undefined) return owner.outcomes.has(outcomesKey);
     if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {
       this.#hasSkippedRecord = true;
       return false;

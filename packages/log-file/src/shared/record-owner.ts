@@ -19,6 +19,10 @@ import type { OwnerEntry } from '../format/shared-record.ts';
 export const recordBytesOf = ({ length }: { readonly length: number }): number =>
   recordHeaderBytes + length;
 
+/** Identifies a record by the location of its header. Empty values can share an offset. */
+export const recordKeyOf = (segment: number, headerOffset: number): string =>
+  `${segment} ${headerOffset}`;
+
 export class RecordOwner {
   /** The owner ID, which is stored in the header of each of this replica's records. */
   readonly id: number;
@@ -41,13 +45,15 @@ export class RecordOwner {
    */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
+  /** The `outcomes` records that are still needed, by `recordKeyOf`, in log order. */
+  readonly outcomes = new Map<string, SlotIndexEntry>();
   readonly appendLocations = new AppendLocations();
   /**
    * The number of the segment file that holds the replica's first append. It is Infinity if the
    * replica has never appended, and 0 if the segment is unknown.
    */
   #firstSegment: number;
-  /** The space that the values in `index` take in the log. */
+  /** The space that the records in `index` and `outcomes` take in the log. */
   liveBytes = 0;
   /** The appends that are not yet durable, oldest first. */
   readonly pendingAppends: (readonly LogRecord[])[] = [];
@@ -129,10 +135,22 @@ export class RecordOwner {
       () => !relocated || mayRelocateOver(this.index.find(slot), ballot),
       'file-10: compaction copies only the current value of a slot',
     );
-    this.liveBytes += recordBytesOf(value);
-    this.#bytesBySegment.add(value.segment, recordBytesOf(value));
+    this.#addBytes(value);
     const unneeded = this.index.put(value);
     if (unneeded !== undefined) this.#subtractBytes(unneeded);
+  }
+
+  applyOutcomes(key: string, entry: SlotIndexEntry): void {
+    if (entry.slot < this.durableFirstSlot) return;
+    this.outcomes.set(key, entry);
+    this.#addBytes(entry);
+  }
+
+  /** Frees the space of an `outcomes` record that is truncated, corrupt or durably copied. */
+  releaseOutcomes(key: string): void {
+    const entry = this.outcomes.get(key);
+    if (entry !== undefined) this.#subtractBytes(entry);
+    this.outcomes.delete(key);
   }
 
   /** Records a corrupt value. The slot counts as damaged unless `index` holds an intact value. */
@@ -157,6 +175,12 @@ export class RecordOwner {
     this.durableFirstSlot = before;
     this.acceptor.truncate(before);
     this.index.dropBefore(before, (value) => this.#subtractBytes(value));
+    for (const [key, { slot }] of this.outcomes) if (slot < before) this.releaseOutcomes(key);
+  }
+
+  #addBytes(value: SlotIndexEntry): void {
+    this.liveBytes += recordBytesOf(value);
+    this.#bytesBySegment.add(value.segment, recordBytesOf(value));
   }
 
   #subtractBytes(value: SlotIndexEntry): void {

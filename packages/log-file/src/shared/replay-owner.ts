@@ -1,10 +1,12 @@
 /** Replays the records of one replica (the owner) from a log that many replicas share. */
 import timers from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
 import { CorruptionError } from '@rsl/core';
 import type { LogRecordVisitor, SlotIndexEntry } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
-import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
+import { type LocatedValue, coalesceReads, readChunk, readRange } from '../read/log-reader.ts';
 import { decodeRecord, forEachRecord, isSlotRecord, isLogRecordKind } from '../format/record.ts';
+import { outcomesKind } from '../format/record.ts';
 import { withPinnedSegments, type Segment } from '../read/segment.ts';
 import { WriteGroupReader, type LoadedWriteGroup } from '../read/write-group-reader.ts';
 import type { RecordOwner } from './record-owner.ts';
@@ -25,15 +27,19 @@ export async function replayOwnerRecords(
   const oldestSequence = (segments[0] as Segment).sequence;
   owner.appendLocations.dropBefore(oldestSequence);
   const locations = owner.appendLocations.toArray();
-  const relocatedValues = [...owner.index.values()].filter(
-    ({ relocated, slot }) => relocated && slot >= acceptor.firstSlot,
-  );
+  const locateRelocated = (entries: Iterable<SlotIndexEntry>): LocatedValue[] =>
+    [...entries]
+      .filter(({ relocated, slot }) => relocated && slot >= acceptor.firstSlot)
+      .map((location) => ({ segment: state.segmentAt(location.segment), location }));
+  const relocatedValues = locateRelocated(owner.index.values());
+  const relocatedOutcomes = locateRelocated(owner.outcomes.values());
   await withPinnedSegments(segments, async () => {
     // If some of the owner's records were in segment files that have been deleted, replay the
     // metadata from memory. Do this first, so that newer records override it.
     if (owner.hasAppendsBefore(oldestSequence))
       for (const record of acceptor.metadata.records()) visit(record);
-    await replayRelocated(state, relocatedValues, visit);
+    await replayRelocated(relocatedValues, visit);
+    await replayRelocatedOutcomes(relocatedOutcomes, visit);
     await replayAppends(segments, owner, locations, visit);
     // If the end of the log was lost, recovery restored the metadata from a separate copy. That
     // copy may be newer than the records above, so replay it last.
@@ -44,17 +50,28 @@ export async function replayOwnerRecords(
 
 /** Replays the values that compaction moved out of older segments. */
 async function replayRelocated(
-  state: SharedLogState,
-  relocatedValues: readonly SlotIndexEntry[],
+  locatedValues: readonly LocatedValue[],
   visit: LogRecordVisitor,
 ): Promise<void> {
-  const locatedValues = relocatedValues.map(
-    (location): LocatedValue => ({ segment: state.segmentAt(location.segment), location }),
-  );
   for (const chunk of coalesceReads(locatedValues)) {
     for (const { slot, ballot, value } of await readChunk(chunk)) {
       if (ballot === undefined) visit({ kind: 'decided', slot, value });
       else visit({ kind: 'vote', slot, vote: { ballot, value } });
+    }
+  }
+}
+
+/** Replays the `outcomes` records that compaction moved, except for the corrupt ones. */
+async function replayRelocatedOutcomes(
+  located: readonly LocatedValue[],
+  visit: LogRecordVisitor,
+): Promise<void> {
+  for (const { segment, values, end } of coalesceReads(located)) {
+    const start = values[0]?.offset ?? end;
+    const chunk = await readRange(segment.file, start, end);
+    for (const { slot, offset, length, checksum } of values) {
+      const bytes = chunk.slice(offset - start, offset - start + length);
+      if (crc32(bytes) === checksum) visit({ kind: 'outcomes', slot, bytes });
     }
   }
 }
@@ -109,6 +126,7 @@ function replayAppend(
       }
     }
     const record = decodeRecord(memory, stored);
+    if (record === undefined && stored.kind === outcomesKind) return true; // It is corrupt.
     if (record === undefined) throw new CorruptionError(file, offset, 'malformed record');
     if (!(isFromOldStoreId && record.kind === 'promise')) visit(record);
     return true;

@@ -9,7 +9,7 @@ import type { Ballot, Slot } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
-import { ballotOf } from '../read/log-state.ts';
+import { ballotOf, valueLocationOf } from '../read/log-state.ts';
 import { type EndMarker, endMarkerRecords, type RecordsByOwner } from '../format/end-marker.ts';
 import type { WriteGroup, FileRecord, WriteGroupHeader, StoredRecord } from '../format/record.ts';
 import {
@@ -21,11 +21,12 @@ import {
   isLogRecordKind,
   lostTailKind,
   lostTailRecords,
+  outcomesKind,
   voteBoundsOf,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { LiveBytes } from './live-bytes.ts';
-import { RecordOwner } from './record-owner.ts';
+import { recordKeyOf, RecordOwner } from './record-owner.ts';
 import {
   decodeOwner,
   firstSlotKind,
@@ -198,6 +199,10 @@ export class SharedLogState extends SegmentCatalog {
         const { sequence } = segment;
         owner.applyValue({ slot, ballot, segment: sequence, offset, length, checksum, relocated });
       }
+    } else if (kind === outcomesKind) {
+      const key = recordKeyOf(segment.sequence, header.offset + record.at - writeGroupAt);
+      const location = valueLocationOf(record, memory, writeGroupAt, header);
+      owner.applyOutcomes(key, { ...location, segment: segment.sequence, relocated });
     } else if (kind === firstSlotKind) {
       owner.applyTruncation(slot);
       if (owner.durableFirstSlot >= owner.acceptor.firstSlot)

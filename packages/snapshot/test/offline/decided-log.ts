@@ -24,6 +24,7 @@ export function toDecidedLog(log: StandaloneLog, group = 'feedfacefeedface'): De
     firstSlot,
     decidedThrough,
     skippedSlots: [],
+    outcomes: [],
     read: async (from, to, onValue) => {
       for (const { slot, value } of await log.read(from, to)) await onValue(slot, value);
     },

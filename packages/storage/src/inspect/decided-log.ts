@@ -11,7 +11,7 @@ import {
   type Slot,
 } from '@rsl/core';
 import { checkOptionNames, checkLogIsUsable, type OptionNames } from '@rsl/core/internal';
-import type { DecidedLog, Value } from '@rsl/core/protocol';
+import type { DecidedLog, OutcomesRecord, Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
   InspectableLog,
@@ -43,14 +43,16 @@ export async function readDecidedLog(
   options: DecidedLogOptions,
 ): Promise<DecidedLog> {
   checkOptionNames(options, optionNames);
-  const { knownThrough, locations, store } = await scanValues(log, options);
-  return new ScannedLog(log, store, locations, knownThrough);
+  const scan = await scanValues(log, options);
+  return new ScannedLog(log, scan, scan.knownThrough);
 }
 
 export interface ValueScanResult {
   readonly identity: LogReport['identity'];
   readonly store: InspectedStore;
   readonly locations: SlotLocations;
+  /** Includes the records of truncated slots that are still in the log. */
+  readonly outcomes: readonly OutcomesRecord[];
   /** Every slot up to this one is known to be decided. */
   readonly knownThrough: Slot;
 }
@@ -62,6 +64,7 @@ export async function scanValues(
   visit: (record: InspectedRecord['record']) => void = () => {},
 ): Promise<ValueScanResult> {
   const locations = new SlotLocations();
+  const outcomes: OutcomesRecord[] = [];
   const { damage, identity, stores } = await log.inspect({
     onProgress,
     visit: (writeGroup) => {
@@ -69,7 +72,9 @@ export async function scanValues(
         locations.add(slot, writeGroup.file, offset, kind === 'decided'),
       );
       for (const entry of writeGroup.records) {
-        if (group === undefined || entry.group === group) visit(entry.record);
+        if (group !== undefined && entry.group !== group) continue;
+        if (entry.record.kind === 'outcomes') outcomes.push(entry.record);
+        visit(entry.record);
       }
     },
   });
@@ -83,7 +88,7 @@ export async function scanValues(
   await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
-  return { identity, store, locations, knownThrough };
+  return { identity, store, locations, outcomes, knownThrough };
 }
 
 function selectStore(
@@ -112,14 +117,14 @@ function forEachSlotValue(
 export class ScannedLog implements DecidedLog {
   readonly location: string;
   readonly decidedThrough: Slot;
+  readonly outcomes: readonly OutcomesRecord[];
   readonly #log: InspectableLog;
   readonly #store: InspectedStore;
   readonly #locations: SlotLocations;
 
   constructor(
     log: InspectableLog,
-    store: InspectedStore,
-    locations: SlotLocations,
+    { store, locations, outcomes }: ValueScanResult,
     decidedThrough: Slot,
   ) {
     this.location = log.location;
@@ -127,6 +132,7 @@ export class ScannedLog implements DecidedLog {
     this.#store = store;
     this.#locations = locations;
     this.decidedThrough = decidedThrough;
+    this.outcomes = outcomes.filter(({ slot }) => slot >= store.firstSlot);
   }
 
   /** The group's name, as given in the replica's options. */

@@ -43,7 +43,7 @@ export async function readSurvivorLog(
   const { snapshot } = options;
   const votes = new TailVotes();
   const scan = await scanValues(source, options, (record) => votes.apply(record));
-  const { identity, knownThrough: logKnownThrough, locations, store } = scan;
+  const { identity, knownThrough: logKnownThrough, store } = scan;
   if (identity?.successor !== undefined) throw abandonedStoreError(location, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);
   const knownThrough = Math.max(logKnownThrough, snapshot?.slot ?? 0);
@@ -51,6 +51,6 @@ export async function readSurvivorLog(
   const omittedSlots = votes.countAfter(assumedThrough);
   // If the snapshot is ahead of the log, skip the slots that it covers: their votes may be stale.
   const firstSlot = knownThrough > logKnownThrough ? knownThrough + 1 : store.firstSlot;
-  const log = new ScannedLog(source, { ...store, firstSlot }, locations, assumedThrough);
+  const log = new ScannedLog(source, { ...scan, store: { ...store, firstSlot } }, assumedThrough);
   return Object.assign(log, { knownThrough, omittedSlots });
 }

@@ -12,6 +12,7 @@ import {
   slotsOf,
 } from './log-store-fixture.ts';
 import { logStoreIdentityCases } from './log-store-identity-cases.ts';
+import { logStoreOutcomesCases } from './log-store-outcomes-cases.ts';
 import { logStoreProbeCases } from './log-store-probe-cases.ts';
 import { logStoreReadCases } from './log-store-read-cases.ts';
 import { logStoreWriteCases } from './log-store-write-cases.ts';
@@ -24,6 +25,7 @@ export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
   ...logStoreWriteCases,
   ...logStoreReadCases,
   ...logStoreIdentityCases,
+  ...logStoreOutcomesCases,
   ...logStoreProbeCases,
 ].map(withStoreCleanup);
 
