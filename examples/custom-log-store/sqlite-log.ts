@@ -56,9 +56,8 @@ class SqliteLogStore implements LogStore {
     const next = (after: number) => this.#table.find('position > ? ORDER BY position', after);
     let promised = zeroBallot;
     for (let item = next(0); item !== undefined; item = next(item.position)) {
-      if (item.slot !== null && item.slot < this.#header.firstSlot) continue;
       const record = item.content as LogRecord | undefined;
-      if (record === undefined) continue;
+      if (record === undefined || (item.slot ?? Infinity) < this.#header.firstSlot) continue;
       promised = higherBallot(promised, promiseOf(record));
       visit(record);
     }
@@ -79,8 +78,7 @@ class SqliteLogStore implements LogStore {
     const values: StoredValue[] = [];
     for (let slot = from, totalBytes = 0; slot <= to; slot += 1) {
       const where = "slot = ? AND kind != 'outcomes' ORDER BY kind, position DESC";
-      const item = this.#table.find(where, slot);
-      const record = item?.content as LogRecord | undefined;
+      const record = this.#table.find(where, slot)?.content as LogRecord | undefined;
       if (record?.kind !== 'vote' && record?.kind !== 'decided') break;
       const { ballot, value } =
         record.kind === 'vote' ? record.vote : { ballot: undefined, value: record.value };

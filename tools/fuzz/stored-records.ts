@@ -25,6 +25,8 @@ export const decided = (slot: number): LogRecord => ({
   value: valueFor(slot),
 });
 
+export const outcomes: LogRecord = { kind: 'outcomes', slot: 2, bytes: Uint8Array.of(4, 5, 6) };
+
 const paths = { commitFile: '/x', from: 'a', to: 'b' };
 const counts = { position: 4, startCount: 1, positionOffset: 4 };
 const lostTail = { through: 3, ballot };
@@ -44,6 +46,7 @@ export const metadataRecords: readonly LogRecord[] = [
     kind: 'migration',
     migration: { phase: 'active', store, ownStore: store, lostTail, ...paths, ...counts },
   },
+  outcomes,
 ];
 
 /** A checksum with this value is not repaired, so that an input can also describe damage. */

@@ -106,7 +106,8 @@ export function forEachRecord(
 ): void {
   for (let offset = 0; offset < bytes; ) {
     const header = readRecordHeader(memory, offset);
-    if (header.kind !== layout.padKind && !isCorruptOutcomes(header)) visit(memory, header, position + offset);
+    if (header.kind !== layout.padKind && !isCorruptOutcomes(header))
+      visit(memory, header, position + offset);
     offset += recordBytesOf(header.length);
   }
 }

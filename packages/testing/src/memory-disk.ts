@@ -181,7 +181,8 @@ export class MemoryDisk {
     const slots = new Set<Slot>();
     for (const record of tail) {
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
-      else if (record.kind !== 'decided-through' && record.kind !== 'outcomes') this.records.push(record);
+      else if (record.kind !== 'decided-through' && record.kind !== 'outcomes')
+        this.records.push(record);
     }
     this.records.push({ kind: 'promise', ballot: voteBounds.ballot });
     this.#acceptor.applyLostTail(voteBounds);

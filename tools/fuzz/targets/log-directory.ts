@@ -23,6 +23,7 @@ import { createSharedFileLog } from '../../../packages/log-file/src/shared/share
 import * as logs from '../../../packages/log-file/test/records.ts';
 import { byteViewOf, unknownFileId } from '../../../packages/storage/src/index.ts';
 import { ballot, damagedChecksum, decided, joinParts, metadataRecords } from '../stored-records.ts';
+import { outcomes } from '../stored-records.ts';
 import { repairChecksum, resized, splitParts, store, successor, vote } from '../stored-records.ts';
 import { type FuzzTarget, hasCode } from '../target.ts';
 
@@ -136,7 +137,7 @@ function encodeSample({ flagBits, damagedGroup, position = 6, identity }: Sample
     { kind: 'lost-decided', slot: 6 },
   ];
   const segments = [
-    [metadata, [vote(1), vote(2), ...metadataRecords.slice(3, 5)], [decided(2)]],
+    [metadata, [vote(1), vote(2), ...metadataRecords.slice(3, 5)], [decided(2), outcomes]],
     [metadata, [vote(3), vote(4), corrupt], [decided(3), ...(isShared ? sharedOnly : [])]],
   ];
   let previousEnd = 0;

@@ -13,7 +13,7 @@ import { readRing } from '../../../packages/log-nvm/src/ring-state.ts';
 import type { LogRecord } from '../../../packages/core/src/protocol.ts';
 import { byteViewOf, unknownFileId } from '../../../packages/storage/src/index.ts';
 import { ballot, decided, joinParts, metadataRecords, resized } from '../stored-records.ts';
-import { splitParts, store, successor, vote } from '../stored-records.ts';
+import { outcomes, splitParts, store, successor, vote } from '../stored-records.ts';
 import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 const lineBytes = nvm.recordBytesOf(0);
@@ -94,7 +94,14 @@ const log: Decoder = {
     [plainIdentity, fullIdentity].map((sample) =>
       joinParts([
         areas.encodeMetadataArea(sample, metadataRecords.slice(0, 2)),
-        encodeRecords([vote(1), vote(2), decided(2), ...metadataRecords.slice(3, 7), vote(3)]),
+        encodeRecords([
+          vote(1),
+          vote(2),
+          decided(2),
+          ...metadataRecords.slice(3, 7),
+          outcomes,
+          vote(3),
+        ]),
       ]),
     ),
   async run(input, measure) {

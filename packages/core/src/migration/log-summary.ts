@@ -4,7 +4,12 @@
  */
 import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type { LogRecord, LogRecordKind, LogMigration, OutcomesRecord } from '../paxos/log-record.ts';
+import type {
+  LogRecord,
+  LogRecordKind,
+  LogMigration,
+  OutcomesRecord,
+} from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { applyMigration } from './migrated-log.ts';

@@ -107,6 +107,30 @@ test('a copy of a migrated log becomes a new acceptor', async () => {
   expect(target.store).not.toBe(expected?.store);
 });
 
+const outcomesBatches = 2;
+const outcomes = Array.from({ length: 100 }, (_, i) => ({
+  kind: 'outcomes' as const,
+  slot: 1_000 + (i % 3),
+  bytes: Uint8Array.of(i),
+}));
+
+test('copies each outcomes record once, even if the migration starts over', async () => {
+  const { from, pair, source, target } = await setUp();
+  source.persist([...outcomes, ...outcomes]);
+  await interrupt(pair, reopenStep + outcomesBatches);
+  await stateOf(from); // Using the source invalidates the first copy.
+  await migrate(pair);
+  expect(target.records.filter(({ kind }) => kind === 'outcomes')).toEqual(outcomes);
+});
+
+test('refuses a target that has lost an outcomes record', async () => {
+  const { pair, source, target } = await setUp();
+  source.persist(outcomes);
+  await interrupt(pair, reopenStep + outcomesBatches);
+  target.records = target.records.filter((record) => record !== outcomes[1]);
+  await expect(migrate(pair)).rejects.toThrow('the outcomes record of slot 1001 differs');
+});
+
 test('refuses a source with a corrupt vote', async () => {
   const { pair, source } = await setUp();
   source.damage(4);

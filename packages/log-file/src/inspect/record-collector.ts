@@ -109,7 +109,8 @@ export class RecordCollector {
       const record = this.#applyRecord(segment, stored, memory, header, isCorrupt);
       const summary = this.#summaries.get(stored.ownerId);
       // A corrupt `outcomes` record is not damage: recovery drops it, and a crash can cause it.
-      if (record === undefined && summary !== undefined && stored.kind === outcomesKind) return true;
+      if (record === undefined && summary !== undefined && stored.kind === outcomesKind)
+        return true;
       if (record === undefined || summary === undefined) {
         this.#damage.add(file, offset, 'malformed record');
       } else records.push({ record, group: summary.group, offset, copied: stored.relocated });
