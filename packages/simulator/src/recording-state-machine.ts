@@ -61,6 +61,7 @@ export class RecordingStateMachine implements StateMachine {
   /** The group's application version as of `slot`. */
   groupVersion = 1;
   readonly version: number;
+  readonly release: StateMachine['release'];
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
   declare readonly open?: NonNullable<StateMachine['open']>;
   #timeResetSlot = 0;
@@ -79,6 +80,7 @@ export class RecordingStateMachine implements StateMachine {
     this.#onExecuted = onExecuted;
     this.#onState = onState;
     this.version = machine.version ?? 1;
+    this.release = machine.release;
     const open = machine.open?.bind(machine);
     if (open !== undefined) {
       const { digest = 0, slot = 0 } = previous ?? {};

@@ -201,6 +201,7 @@ export class SimGroup {
     const { stateMachine } = this.environment.plan.options;
     const machine = stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
     this.checkers.versions.onStart(id, machine.version ?? 1);
+    this.checkers.outcomes.canMachineRefuse = machine.release !== undefined;
     return machine;
   }
 

@@ -22,6 +22,8 @@ export class OutcomeChecker {
   #inheritedCount = 0;
   /** True once a group that replaces this one has acknowledged a command. */
   isSuperseded = false;
+  /** True if the state machine has a `release`, and so refuses inactive commands by itself. */
+  canMachineRefuse = false;
 
   get acknowledged(): number {
     return this.#acknowledged.size;
@@ -84,9 +86,10 @@ export class OutcomeChecker {
 
   onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
     const { code, outcome } = error;
-    // An unreadable command is reported as `not-executed`, but may still be in `#executed`, because
-    // the simulator records a command before the state machine decodes it.
-    if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
+    // A command that the state machine refuses is reported as `not-executed`, but may still be in
+    // `#executed`, because the simulator records a command before the state machine decodes it.
+    const isInactive = code === 'RSL_VERSION_NOT_ACTIVE' && this.canMachineRefuse;
+    if ((isInactive || code === 'RSL_COMMAND_UNREADABLE') && this.#executed.has(commandId)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);
       return check(isExecuted, () => `command ${commandId} threw, but was not executed`);

@@ -3,7 +3,8 @@
  * `MachineChecker`. A *step* is one batch of commands or one call of a hook. A *finding* is a
  * failed check.
  */
-import type { Batch, BatchResults, SessionId, Slot, SlotContext, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, GroupSettings, Release, SessionId } from '@rsl/core';
+import type { Slot, SlotContext, StateMachine } from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
 import { Finding, showError } from './failure.ts';
 import {
@@ -19,9 +20,11 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
   readonly version: number;
+  readonly release: Release;
   readonly #checker: MachineChecker;
   readonly #onFinding: (finding: unknown) => void;
   isRestored = false;
+  settings: GroupSettings | undefined;
   #stateVersion = 1;
   #slot: Slot = 0;
   #stepsInSlot = 0;
@@ -32,6 +35,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     this.instance = checker.createInstance();
     this.replica = replica;
     this.version = this.instance.version ?? 1;
+    this.release = observeSettings(this.instance.release, (settings) => (this.settings = settings));
     this.#checker = checker;
     this.#onFinding = onFinding;
   }
@@ -161,6 +165,22 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     }
   }
 }
+
+/** Returns a view of `release` that also reports the settings that it has accepted. */
+const observeSettings = (release: Release, report: (settings: GroupSettings) => void): Release => ({
+  manifestAt: (version) => release.manifestAt(version),
+  onGroupSettings(settings) {
+    release.onGroupSettings(settings);
+    report(settings);
+  },
+  onBlockedFeatures: (reasons) => release.onBlockedFeatures(reasons),
+  rehearseUpgrade: (context) => release.rehearseUpgrade(context),
+  get resultsChecksum() {
+    return release.resultsChecksum;
+  },
+  checksumState: (valuesMax) => release.checksumState(valuesMax),
+  describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
+});
 
 async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;

@@ -3,7 +3,7 @@
  * commands or calls one hook. The checker records the outcome on the first replica that runs a
  * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
-import { isRslError, type Slot } from '@rsl/core';
+import { type GroupSettings, isRslError, type Slot } from '@rsl/core';
 import type { MachineInstance, MachineWarning } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import { Finding, show, showError } from './failure.ts';
@@ -28,6 +28,8 @@ export interface InstanceUnderTest {
   readonly isRestored: boolean;
   /** True once the state has been migrated to the machine's latest version. */
   readonly isMigrated: boolean;
+  /** The group's settings, as the replica last announced them to the instance. */
+  readonly settings: GroupSettings | undefined;
 }
 
 /** A value, and the replica that produced it. */
@@ -39,6 +41,7 @@ interface Observed<T> {
 
 export interface StepRecord {
   readonly step: Step;
+  readonly settings: GroupSettings | undefined;
   results?: Observed<readonly Result[]>;
   wakeAtMs?: Observed<number | undefined>;
   state?: Observed<SavedState>;
@@ -97,7 +100,7 @@ export class MachineChecker {
     live: boolean,
   ): [StepRecord, Result[]] {
     const isFirstRun = !this.#records.has(key);
-    const record = this.#records.get(key) ?? { step };
+    const record = this.#records.get(key) ?? { step, settings: subject.settings };
     this.#records.set(key, record);
     const results = runStep(step, subject.instance, live);
     this.#compareResults(subject, record, results);
@@ -288,7 +291,10 @@ export class MachineChecker {
     const replay = (live: boolean): number => {
       const instance = this.createInstance();
       const output = new SavedState();
+      let settings: GroupSettings | undefined;
       for (const record of this.#records.values()) {
+        if (record.settings !== undefined && record.settings !== settings)
+          instance.release.onGroupSettings((settings = record.settings));
         for (const { bytes } of runStep(record.step, instance, live)) output.add(bytes);
         if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
         if (record === last) break;

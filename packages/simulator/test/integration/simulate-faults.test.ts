@@ -137,7 +137,6 @@ test('a custom state machine gets its version, its command versions and time res
     version: 2,
     state: () => ({}),
     commands: { record: (_, __: undefined, { version }) => void seen.versions.add(version) },
-    introducedIn: { record: 2 },
     timeReset: () => void (seen.timeResets += 1),
   });
   const codec = machineCodec();

@@ -119,7 +119,6 @@ describe('a correct machine passes', () => {
         2: (state) => void (state.history = []),
         3: (state) => void state.history?.push(state.count),
       },
-      introducedIn: { record: 3, last: 3 },
       commands: {
         add: (state) => (state.count += 1),
         record: (state) => void state.history?.splice(0, 1, state.count),
