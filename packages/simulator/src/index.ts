@@ -37,6 +37,7 @@ export { type MachineFailureKind, SimulationFailedError } from './user-machine/f
 export type {
   GeneratedCall,
   MachineReport,
+  PreviousRelease,
   SimulateMachineOptions,
 } from './user-machine/options.ts';
 export { simulateMachine } from './user-machine/simulate-machine.ts';

@@ -3,7 +3,7 @@
  * clients that belong to it. A run has a second group if the operator restores or recovers the
  * first.
  */
-import type { RetiredError, RslError, StateMachine } from '@rsl/core';
+import type { ReplayMismatchError, RetiredError, RslError, StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
@@ -154,7 +154,7 @@ export class SimGroup {
         renewsLostStores,
         ...(lease === undefined ? {} : { lease }),
       },
-      stateMachine: (version) => this.#createMachine(id, version),
+      stateMachine: (version) => this.#createMachine(process, version),
       on: this.#eventsOf(() => process),
     });
     this.checkers.snapshots.watch(process, (run) => this.checkers.runGuarded(run));
@@ -164,11 +164,14 @@ export class SimGroup {
   #eventsOf(self: () => SimProcess): SimProcessEvents {
     const { checkers } = this;
     const { timeline, trace } = this.environment;
+    const checkIsUnchanged = (action: string): void =>
+      checkers.runGuarded(() => this.faults.carelessDeploy.checkIsUnchanged(self(), action));
     return {
       executed: (executed, commands) => {
         const { id, stateMachine } = self();
         trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
         if (injectedDeviationOf(stateMachine)) this.faults.divergence.observe(self());
+        checkIsUnchanged(`execute slot ${executed.slot}`);
         checkers.onExecuted(id, executed, commands);
       },
       persisted: (record) => {
@@ -182,7 +185,10 @@ export class SimGroup {
         !this.faults.election.shouldDropFrame(from.id, self().id, frame) &&
         admitFrame(this.faults.context, from, self(), frame),
       starting: () => this.faults.network.beforeStart(self()),
-      started: () => checkers.wastedBytes.onRestart(),
+      started: () => {
+        checkers.wastedBytes.onRestart();
+        if (self().replica?.ended.aborted === false) checkIsUnchanged('start');
+      },
       beforeEffect: (effect) => this.faults.process.beforeEffect(self(), effect),
       stopped: (error) => this.#onStopped(self(), error),
       exited: () => {
@@ -195,11 +201,14 @@ export class SimGroup {
     };
   }
 
-  #createMachine(id: number, version: number): StateMachine {
+  #createMachine(process: SimProcess, version: number): StateMachine {
+    const { id } = process;
     const onDeviation = (deviation: Deviation): void =>
       this.faults.divergence.onDeviation(id, deviation);
-    const { stateMachine } = this.environment.plan.options;
-    const machine = stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
+    const isEdited = this.faults.carelessDeploy.takeEdit(process);
+    const machine =
+      this.operator.deploys.createMachine(process) ??
+      new SimMachine({ id, version, onDeviation, isEdited });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     this.checkers.outcomes.canMachineRefuse = machine.release !== undefined;
     return machine;
@@ -249,7 +258,11 @@ export class SimGroup {
 
   #handleExpectedStop(process: SimProcess, error: RslError): boolean {
     if (error.code === 'RSL_DIVERGED') return this.faults.divergence.handleStop(process);
+    if (error.code === 'RSL_REPLAY_MISMATCH')
+      return this.faults.carelessDeploy.handleMismatch(process, error as ReplayMismatchError);
     if (error.code !== 'RSL_INCOMPATIBLE') return process.isExpected(error);
+    if (this.environment.plan.options.previousStateMachine !== undefined)
+      return this.operator.deploys.handleIncompatible(process);
     return this.operator.upgrades.handleIncompatible(process, error);
   }
 

@@ -68,6 +68,8 @@ export interface SimMachineOptions {
   readonly version: number;
   /** Called if this instance executes a command differently from the correct replicas. */
   readonly onDeviation: (deviation: Deviation) => void;
+  /** True if a careless edit of the code changes the outcomes of this slot. */
+  readonly isEdited?: (slot: Slot) => boolean;
 }
 
 export class SimMachine implements StateMachine {
@@ -77,6 +79,8 @@ export class SimMachine implements StateMachine {
   /** The replicated times at which the pending timers are due. */
   #timersMs: readonly number[] = [];
   deviation: Deviation | undefined;
+  /** The first slot whose outcomes `isEdited` has changed. */
+  editedSlot: Slot | undefined;
 
   constructor(options: SimMachineOptions) {
     this.#options = options;
@@ -113,6 +117,12 @@ export class SimMachine implements StateMachine {
     let result = `${slot}.${offset}`;
     try {
       if (instruction !== undefined) result += this.#runInstruction(instruction, slot, isWanted);
+      else if (this.#options.isEdited?.(slot) === true) {
+        this.editedSlot ??= slot;
+        // Errors are always recorded. An old result is wanted only for that, or for a session.
+        if (!isWanted || batch.session(offset) !== undefined) throw new RangeError('edited code');
+        result += ' from edited code';
+      }
     } catch (exception) {
       return pushException(exception, slot, codec, results);
     }
@@ -186,3 +196,7 @@ interface SavedState {
 /** Returns how a state differs from the correct one, if an injected fault has made it differ. */
 export const injectedDeviationOf = (machine: StateMachine | undefined): Deviation | undefined =>
   machine instanceof SimMachine ? machine.deviation : undefined;
+
+/** Returns the first slot whose outcomes a careless deploy has changed on this instance. */
+export const editedSlotOf = (machine: StateMachine | undefined): Slot | undefined =>
+  machine instanceof SimMachine ? machine.editedSlot : undefined;

@@ -1,5 +1,5 @@
 /** The options of a simulation, and the settings that its seed derives from them. */
-import { defaultTimings, type StateMachine, type Timings } from '@rsl/core';
+import { defaultTimings, InvalidOptionError, type StateMachine, type Timings } from '@rsl/core';
 import type { SnapshotsOptions } from '@rsl/snapshot';
 import type { SeededRandom } from '@rsl/testing';
 import type { Workload } from './client-turn.ts';
@@ -23,6 +23,11 @@ export interface SimulationOptions extends ResourceOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. The default hashes its commands. */
   readonly stateMachine?: (replica: number) => StateMachine;
+  /**
+   * If set, the group starts on this state machine. After the first round, the operator upgrades it
+   * to `stateMachine` under faults, with a rollback in between if the seed is odd.
+   */
+  readonly previousStateMachine?: (replica: number) => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
   /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
@@ -87,17 +92,24 @@ const sizeLimitNames = ['commandBytesMax', 'frameBytesMax'];
 
 export function planSimulation(options: SimulationOptions, seed: SeededRandom): SimulationPlan {
   const { faults = {}, limits = {}, soakMsMax = 0, stateMachine, workload } = options;
+  const isUpgrade = options.previousStateMachine !== undefined;
+  if (isUpgrade && (stateMachine === undefined || options.safetyOnly === true))
+    throw new InvalidOptionError(
+      'previousStateMachine',
+      'needs `stateMachine` and no `safetyOnly`',
+    );
   // The labels passed to `fork` are arbitrary. They only seed independent random streams.
   const random = seed.fork('group');
   const hasBuiltInMachine = stateMachine === undefined && workload === undefined;
   const resources = new ResourcePlan(options, hasBuiltInMachine, seed);
   const faultProfile = chooseFaultProfile(seed.fork('mix'), faults, {
     builtInMachine: hasBuiltInMachine,
+    replicaLoss: !isUpgrade,
     limitsChange: !resources.boundaryLimits && sizeLimitNames.every((name) => !(name in limits)),
   });
   const replicas = options.replicas ?? random.pick([3, 3, 5]);
   const canLoseMajority = hasDataLossFaults(faultProfile) || faultProfile.divergence > 0;
-  const safetyOnly = options.safetyOnly ?? (canLoseMajority && random.chance(15));
+  const safetyOnly = options.safetyOnly ?? (canLoseMajority && !isUpgrade && random.chance(15));
   const isSoak = soakMsMax > 0;
   const chosen = { ...randomTimings(random, isSoak), ...options.timings };
   chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen);

@@ -15,6 +15,8 @@ export type OperatorStep =
   | 'renewals'
   | 'listsCorrected'
   | 'rollingRestarts'
+  | 'upgrades'
+  | 'rollbacks'
   | 'checkedStops'
   | 'exitsOnHungDisks'
   | 'duplicateStartsRefused'
@@ -61,6 +63,8 @@ export interface SimulationReport {
   readonly version: number;
   /** How many times a replica stopped because its application version was too low. */
   readonly incompatibleStops: number;
+  /** How many times a replica stopped because edited code changed the outcomes of a slot. */
+  readonly replayMismatches: number;
   /** How often `resetTime` corrected the group's time after a quorum of clocks ran ahead. */
   readonly timeResets: number;
   /** How many replicas diverged, and in what way. All zero without the `divergence` fault. */

@@ -119,6 +119,7 @@ export class Simulation {
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     await this.#runRound();
     if (!this.safetyOnly) await this.#runDisaster();
+    if (options.previousStateMachine !== undefined) await this.#runUpgrade();
     while (this.#needsAnotherRound()) await this.#runRound();
     await checkStates(this.processes);
     await this.#group.faults.divergence.run();
@@ -170,6 +171,14 @@ export class Simulation {
     await successor.create();
     await this.#runRound(1_000 + random.nextInt(4_000));
     await disaster.bringBackOldNodes(successor, recover);
+  }
+
+  async #runUpgrade(): Promise<void> {
+    const random = this.#random.fork('upgrade');
+    const recover = (): Promise<void> =>
+      runRecoveryPhase(this.#group, this.#externalClients, random);
+    await this.#group.operator.deploys.run(recover);
+    await this.#runRound();
   }
 
   /** Sets a timer that may become due only after the group has suspended its heartbeats. */
@@ -242,6 +251,7 @@ export class Simulation {
       voterCounts: configurations.map((membership) => votersOf(membership).length),
       version: this.checkers.versions.version,
       incompatibleStops: sum(({ operator }) => operator.upgrades.incompatibleStops),
+      replayMismatches: sum(({ faults }) => faults.carelessDeploy.refusedCount),
       timeResets: sum(({ faults }) => faults.clock.timeResets),
       divergence: this.#group.faults.divergence.counts,
       frames: trace.frameCount,

@@ -10,7 +10,7 @@ import { check } from './check.ts';
 import { coversTruncatedSlots, slotOfSnapshot } from '../nodes/data-directory.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
-import { injectedDeviationOf } from '../sim-machine.ts';
+import { editedSlotOf, injectedDeviationOf } from '../sim-machine.ts';
 
 /** Snapshot activity during one simulation. */
 export interface SnapshotCounts {
@@ -83,6 +83,9 @@ export class SnapshotChecker {
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
     return (event, summary) =>
       runGuarded(() => {
+        check(editedSlotOf(process.stateMachine) === undefined, () => {
+          return `replica ${process.id} ${event} a state after changing the outcomes of a slot`;
+        });
         if (injectedDeviationOf(process.stateMachine) !== undefined) {
           // An injected fault has made this replica diverge, so the state may be wrong. Exempt it
           // from the checks, both now and when a replica loads it.

@@ -74,6 +74,7 @@ export const faultKinds = {
   hungDisk: 'the writes of one or two nodes never complete',
   brokenLink: 'some links of a node lose all packets, or the full-size ones, for a long time',
   vanishedClient: "a client's host loses power, and none of its connections is closed",
+  carelessDeploy: 'one member, or all, restart with code that gives other results for old slots',
 } as const;
 
 /** The name of a kind of fault. */
@@ -97,6 +98,7 @@ const disasterKinds: readonly FaultKind[] = ['restore', 'majorityLoss'];
 /** These faults need the simulator's default state machine and workload. */
 const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
+  'carelessDeploy',
   'throwingCommand',
   'divergence',
   'exclusiveCommand',
@@ -158,23 +160,27 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
 export function chooseFaultProfile(
   random: SeededRandom,
   faults: Partial<FaultProfile> | 'none',
-  supports: { readonly builtInMachine: boolean; readonly limitsChange: boolean },
+  supports: Readonly<Record<'builtInMachine' | 'limitsChange' | 'replicaLoss', boolean>>,
 ): FaultProfile {
   if (faults === 'none') return faultFreeProfile;
-  const unavailable = supports.builtInMachine ? [] : [...builtInMachineKinds];
-  if (!supports.limitsChange) unavailable.push('limitsChange');
+  /** The reason for each kind of fault that this run cannot inject. */
+  const unavailable = new Map<string, string>();
+  for (const kind of supports.builtInMachine ? [] : builtInMachineKinds)
+    unavailable.set(kind, 'needs the default state machine and workload');
+  if (!supports.limitsChange) {
+    const reason = 'cannot be combined with `boundaryLimits`, or with size limits in `limits`';
+    unavailable.set('limitsChange', reason);
+  }
+  if (!supports.replicaLoss)
+    unavailable.set('replicaLoss', 'cannot be combined with an upgrade, which needs every voter');
   for (const [kind, level] of Object.entries(faults)) {
     if (!Object.hasOwn(faultKinds, kind))
       throw new InvalidOptionError(`faults.${kind}`, `is unknown; ${suggestName(kind, kinds)}`);
     if (![0, 1, 2, 3].includes(level))
       throw new InvalidOptionError(`faults.${kind}`, `must be 0, 1, 2 or 3, got ${String(level)}`);
-    if (level === 0 || !unavailable.includes(kind as FaultKind)) continue;
-    const reason =
-      kind === 'limitsChange'
-        ? 'cannot be combined with `boundaryLimits`, or with size limits in `limits`'
-        : 'needs the default state machine and workload';
-    throw new InvalidOptionError(`faults.${kind}`, reason);
+    const reason = unavailable.get(kind);
+    if (level > 0 && reason !== undefined) throw new InvalidOptionError(`faults.${kind}`, reason);
   }
-  const disabled = Object.fromEntries(unavailable.map((kind) => [kind, 0]));
+  const disabled = Object.fromEntries([...unavailable.keys()].map((kind) => [kind, 0]));
   return { ...randomFaultProfile(random), ...disabled, ...faults };
 }

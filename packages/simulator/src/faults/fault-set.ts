@@ -6,6 +6,7 @@ import { largeCommandBytesMax } from '../operator/upgrades.ts';
 import type { SimulationPlan } from '../simulation-plan.ts';
 import type { Timeline } from '../timeline.ts';
 import { BandwidthFaults } from './bandwidth-faults.ts';
+import { CarelessDeployFaults } from './careless-deploy-faults.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DataLossFaults } from './data-loss-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
@@ -39,6 +40,7 @@ export class FaultSet {
   readonly transfer: TransferFaults;
   readonly clock: ClockFaults;
   readonly election: ElectionFaults;
+  readonly carelessDeploy: CarelessDeployFaults;
   readonly divergence: DivergenceFaults;
 
   constructor({ checkers, clients, context, isMember, plan, timeline }: FaultSetOptions) {
@@ -58,6 +60,7 @@ export class FaultSet {
     this.clock = new ClockFaults(context, checkers.time, timings);
     this.transfer = new TransferFaults(context, checkers, random.fork('moves'));
     this.election = new ElectionFaults(context, timings, random.fork('elections'), timeline.fail);
+    this.carelessDeploy = new CarelessDeployFaults(context);
     this.divergence = new DivergenceFaults({
       faultContext: context,
       checkers,
@@ -81,10 +84,12 @@ export class FaultSet {
     this.clock.tick();
     this.election.tick();
     this.forgery.tick();
-    // With some replicas diverged, the group may not tolerate the failure of a disk.
+    // With some replicas diverged, the group may not tolerate the failure of a disk. A diverged
+    // replica also disregards its record of outcomes, and so need not notice a careless deploy.
     if (this.divergence.hasStarted) return;
     this.disk.tick();
     this.dataLoss.tick();
+    this.carelessDeploy.tick();
   }
 
   /** Ends the fault phase and all faults, and starts the processes that are down. */
@@ -97,6 +102,7 @@ export class FaultSet {
     this.disk.heal();
     this.clock.heal();
     this.election.heal();
+    this.carelessDeploy.heal();
     for (const process of this.context.processes) if (!process.isUp) process.start();
   }
 }

@@ -3,7 +3,7 @@
  * durable. At each start, checks that the log still has all of it.
  */
 import type { Ballot, Factory, Slot, StoreId } from '@rsl/core';
-import type { LogInfo, LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
+import type { LogInfo, LogRecord, LogStore, OutcomesRecord, StoredValue } from '@rsl/core/protocol';
 import { compareBallots, formatBallot, higherBallot, zeroBallot } from '@rsl/core/protocol';
 import { valueBytesOf } from '@rsl/testing/internal';
 import { check } from '../checkers/check.ts';
@@ -11,6 +11,8 @@ import { check } from '../checkers/check.ts';
 /** What a log holds, according to its records. */
 class LogContents {
   values = new Map<Slot, StoredValue>();
+  /** The slots whose outcomes are recorded. */
+  recordedSlots = new Set<Slot>();
   promise: Ballot = zeroBallot;
   configuration = 0;
   decidedThrough: Slot = 0;
@@ -22,6 +24,7 @@ class LogContents {
     else if (record.kind === 'configuration') this.configuration = record.membership.number;
     else if (record.kind === 'decided-through') this.decidedThrough = record.slot;
     else if (record.kind === 'lease') this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
+    else if (record.kind === 'outcomes') for (const s of slotsOf(record)) this.recordedSlots.add(s);
     const stored = storedValueOf(record);
     if (stored === undefined) return;
     this.lastSlot = Math.max(this.lastSlot, stored.slot);
@@ -72,6 +75,10 @@ export class ObservedLog {
     return this.#contents.values;
   }
 
+  hasOutcomesOf(slot: Slot): boolean {
+    return this.#contents.recordedSlots.has(slot);
+  }
+
   get lastSlot(): Slot {
     return this.#contents.lastSlot;
   }
@@ -118,6 +125,7 @@ export class ObservedLog {
     const { firstSlot, mayBeBeyondRepair, position, store } = this;
     Object.assign(copy, { firstSlot, mayBeBeyondRepair, position, store });
     Object.assign(copy.#contents, this.#contents, { values: new Map(this.values) });
+    copy.#contents.recordedSlots = new Set(this.#contents.recordedSlots);
     copy.#isChangingStore = this.#isChangingStore;
     copy.#damageCount = this.#damageCount;
     copy.#damageCountAtLastStart = this.#damageCountAtLastStart;
@@ -180,6 +188,8 @@ export class ObservedLog {
     this.firstSlot = Math.max(this.firstSlot, before);
     // Do not count up to `before`, which may be trillions of slots ahead in a restored group.
     for (const slot of this.values.keys()) if (slot < before) this.#contents.values.delete(slot);
+    const { recordedSlots } = this.#contents;
+    for (const slot of recordedSlots) if (slot < before) recordedSlots.delete(slot);
   }
 
   async #changeStoreId(log: LogStore, on: LogEvents): Promise<StoreId> {
@@ -232,6 +242,10 @@ export class ObservedLog {
     expectKept(recovered.configuration >= confirmed.configuration, () => 'its configuration');
     expectKept(recovered.leaseMs >= confirmed.leaseMs, () => 'its longest lease');
     expectKept(info.position >= this.position, () => `its writes up to number ${this.position}`);
+    for (const slot of confirmed.recordedSlots) {
+      const isExcused = this.hasNewDamage || slot < this.firstSlot;
+      expectKept(recovered.recordedSlots.has(slot) || isExcused, () => `the outcomes of ${slot}`);
+    }
     for (const { ballot, slot, value } of confirmed.values.values()) {
       if (slot < this.firstSlot) continue;
       const found = recovered.values.get(slot);
@@ -258,6 +272,12 @@ function storedValueOf(record: LogRecord): StoredValue | undefined {
   if (record.kind === 'vote') return { slot: record.slot, ...record.vote };
   if (record.kind !== 'decided') return undefined;
   return { slot: record.slot, ballot: undefined, value: record.value };
+}
+
+/** The record has its last slot at offset 4, a header of 20 bytes, and then 4 bytes per slot. */
+function slotsOf({ bytes }: OutcomesRecord): Slot[] {
+  const last = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(4, true));
+  return Array.from({ length: (bytes.length - 20) / 4 }, (_, i) => last - i);
 }
 
 function withValue(record: LogRecord, value: StoredValue['value']): LogRecord {

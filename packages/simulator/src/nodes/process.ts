@@ -89,9 +89,10 @@ export class SimProcess {
   readonly options: SimProcessOptions;
   /** The limits with which the process was last started. */
   limits: Limits;
-  // The next start uses the following six settings.
+  // The next start uses the following seven settings.
   nextLimits: Limits;
   nextVersion = 1;
+  groupVersionMax: number | undefined;
   electionOptions: ElectionOptions = {};
   address: string;
   /** If set, `members` lists this address for the node, which listens on `address` all the same. */
@@ -222,6 +223,7 @@ export class SimProcess {
 
   #nodeOptionsOf(running: HostProcess): Omit<NodeOptions, 'machine'> {
     const { node, on } = this.options;
+    const { groupVersionMax } = this;
     const endpoint = tcpEndpoint({ listen: this.address, allowPlaintext: true });
     const isAlive = (): boolean => !running.isKilled;
     return {
@@ -231,6 +233,7 @@ export class SimProcess {
       group: groupName,
       members: { ...this.startedPeers, [this.id]: this.outdatedAddress ?? this.address },
       ...(this.outdatedAddress === undefined ? {} : { listen: this.address }),
+      ...(groupVersionMax === undefined ? {} : { groupVersionMax }),
       dataDir,
       limits: withInternalOptions(this.limits),
       clock: running,

@@ -4,6 +4,7 @@
  */
 import { AddressChanges } from './address-changes.ts';
 import { Backups } from './backups.ts';
+import { Deploys } from './deploys.ts';
 import { GroupCreation } from './group-creation.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { OperatorContext, type OperatorOptions } from './operator-context.ts';
@@ -18,6 +19,7 @@ export class Operator {
   readonly creation: GroupCreation;
   readonly membership: MembershipChanges;
   readonly upgrades: Upgrades;
+  readonly deploys: Deploys;
   readonly backups: Backups;
   readonly #addresses: AddressChanges;
   readonly #restarts: Restarts;
@@ -28,6 +30,7 @@ export class Operator {
     this.creation = new GroupCreation(context);
     this.membership = new MembershipChanges(context);
     this.upgrades = new Upgrades(context);
+    this.deploys = new Deploys(context);
     this.backups = new Backups(context);
     this.#addresses = new AddressChanges(context);
     this.#restarts = new Restarts(context);

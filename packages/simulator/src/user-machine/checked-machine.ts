@@ -4,7 +4,7 @@
  * failed check.
  */
 import type { Batch, BatchResults, GroupSettings, Release, SessionId } from '@rsl/core';
-import type { Slot, SlotContext, StateMachine } from '@rsl/core';
+import { isRslError, type Slot, type SlotContext, type StateMachine } from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
 import { Finding, showError } from './failure.ts';
 import {
@@ -19,6 +19,7 @@ import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
+  readonly isPrevious: boolean;
   readonly version: number;
   readonly release: Release;
   readonly #checker: MachineChecker;
@@ -26,16 +27,22 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   isRestored = false;
   settings: GroupSettings | undefined;
   #stateVersion = 1;
+  #areHooksActive = true;
   #slot: Slot = 0;
   #stepsInSlot = 0;
   /** The step that led to the current state. Unknown right after a restore. */
   #lastStep: StepRecord | undefined;
 
-  constructor(checker: MachineChecker, replica: number, onFinding: (finding: unknown) => void) {
-    this.instance = checker.createInstance();
+  constructor(
+    checker: MachineChecker,
+    { isPrevious, replica }: Pick<InstanceUnderTest, 'isPrevious' | 'replica'>,
+    onFinding: (finding: unknown) => void,
+  ) {
+    this.instance = checker.createInstance({ isPrevious });
+    this.isPrevious = isPrevious;
     this.replica = replica;
     this.version = this.instance.version ?? 1;
-    this.release = observeSettings(this.instance.release, (settings) => (this.settings = settings));
+    this.release = observeSettings(this.instance.release, (settings) => this.#onSettings(settings));
     this.#checker = checker;
     this.#onFinding = onFinding;
   }
@@ -43,6 +50,22 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   /** True once the state has been migrated to the machine's latest version. */
   get isMigrated(): boolean {
     return this.#stateVersion === this.version;
+  }
+
+  get isUpToDate(): boolean {
+    return !this.isPrevious && this.isMigrated && this.#areHooksActive;
+  }
+
+  /** The context of the last step. Undefined right after a restore. */
+  get context(): Step['context'] | undefined {
+    return this.#lastStep?.step.context;
+  }
+
+  #onSettings(settings: GroupSettings): void {
+    this.settings = settings;
+    const { requirements: own } = this.instance.release.manifestAt(settings.applicationVersion);
+    const active = settings.manifest?.requirements ?? own;
+    this.#areHooksActive = own.every((name) => !name.startsWith('hook ') || active.includes(name));
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -136,6 +159,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     const loaded = new SavedState();
     for (const chunk of received) loaded.add(chunk);
     const failure = await this.instance.load(toAsync(received), version).catch((cause: unknown) => {
+      if (isRslError(cause, 'RSL_INCOMPATIBLE')) throw cause;
       const message = `Restoring the state from a snapshot threw ${showError(cause)}`;
       return new Finding('snapshot', message, { cause });
     });
@@ -153,14 +177,14 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
 
   /**
    * Calls `run`. If it throws, reports the error to the simulation before the replica can handle
-   * it. Then rethrows the error to stop the replica.
+   * it. Then rethrows the error to stop the replica. The operator judges RSL_INCOMPATIBLE.
    */
   #reportErrors<T>(run: () => T): T {
     try {
       return run();
     } catch (error) {
       if (error instanceof Finding && this.#slot > 0) error.slot = this.#slot;
-      this.#onFinding(error);
+      if (!isRslError(error, 'RSL_INCOMPATIBLE')) this.#onFinding(error);
       throw error;
     }
   }
@@ -182,6 +206,6 @@ const observeSettings = (release: Release, report: (settings: GroupSettings) => 
   describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
 });
 
-async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+export async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
 }

@@ -11,6 +11,7 @@ import type { Slot } from '@rsl/core';
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
  * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
  * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
+ * - `upgrade`: the machine cannot replace the `previous` one, or behaves differently from it.
  * - `test`: the `command`, `query` or `invariant` option is itself wrong.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.
@@ -22,6 +23,7 @@ export type MachineFailureKind =
   | 'snapshot'
   | 'query'
   | 'timer'
+  | 'upgrade'
   | 'test'
   | 'vacuous'
   | 'replication';

@@ -54,21 +54,26 @@ const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
     cause,
   });
 
-/** Generates commands until one passes schema validation, and returns its encoding. */
+/**
+ * Generates commands from the state of `instance` until one passes the schema validation in
+ * `encode`, and returns its encoding. Throws RSL_VERSION_NOT_ACTIVE if `encode` does.
+ */
 export function generateCommand(
   generator: Generate,
   random: SeededRandom,
   instance: MachineInstance,
+  encode: (call: Invocation) => Uint8Array,
 ): Uint8Array {
   let cause: unknown;
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const call = generate('command', generator, random, instance);
     try {
-      const bytes = instance.codec.encodeCommand(call);
+      const bytes = encode(call);
       const { commandBytesMax } = defaultLimits;
       if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
       throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
     } catch (error) {
+      if (isRslError(error, 'RSL_VERSION_NOT_ACTIVE')) throw error;
       if (!isRslError(error, 'RSL_INVALID_ARGUMENT')) throw unsendableFinding(call, error);
       cause = error;
     }

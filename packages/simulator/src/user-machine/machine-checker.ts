@@ -12,6 +12,7 @@ import type { AnyMachine, AnyOptions } from './options.ts';
 import { SavedState, snapshotFailureFinding } from './saved-state.ts';
 import {
   checkResult,
+  decodeCall,
   exceptionFinding,
   type Result,
   runStep,
@@ -26,8 +27,10 @@ export interface InstanceUnderTest {
   readonly replica: number;
   /** True if the state comes from a snapshot. */
   readonly isRestored: boolean;
-  /** True once the state has been migrated to the machine's latest version. */
-  readonly isMigrated: boolean;
+  /** True if this is an instance of the release from which the group is upgraded. */
+  readonly isPrevious: boolean;
+  /** True if this is the machine under test, and the group runs all its migrations and hooks. */
+  readonly isUpToDate: boolean;
   /** The group's settings, as the replica last announced them to the instance. */
   readonly settings: GroupSettings | undefined;
 }
@@ -37,6 +40,7 @@ interface Observed<T> {
   readonly value: T;
   readonly replica: number;
   readonly isRestored: boolean;
+  readonly isPrevious: boolean;
 }
 
 export interface StepRecord {
@@ -60,7 +64,7 @@ const shownCommandsMax = 10;
 
 export class MachineChecker {
   readonly options: AnyOptions;
-  readonly #machine: AnyMachine;
+  readonly machine: AnyMachine;
   readonly #random: SeededRandom;
   /** The steps in execution order, keyed by slot and by the step's number within that slot. */
   readonly #records = new Map<string, StepRecord>();
@@ -72,17 +76,20 @@ export class MachineChecker {
   /** The messages that the machine has passed to `onWarning`. They do not fail the run. */
   readonly warnings = new Set<string>();
   queryCount = 0;
+  /** False once a slot has ended without a comparison of the states. */
+  hasComparedAllStates = true;
 
   constructor(machine: AnyMachine, options: AnyOptions, random: SeededRandom) {
-    this.#machine = machine;
+    this.machine = machine;
     this.options = options;
     this.#random = random;
   }
 
-  createInstance(): MachineInstance {
+  createInstance({ isPrevious = false } = {}): MachineInstance {
+    const machine = (isPrevious ? this.options.previous?.machine : undefined) ?? this.machine;
     const onWarning = ({ message }: MachineWarning): void => void this.warnings.add(message);
     try {
-      return this.#machine.create({ checks: true, onWarning });
+      return machine.create({ checks: true, onWarning });
     } catch (cause) {
       if (isRslError(cause, 'RSL_UNSUPPORTED_VALUE')) throw snapshotFailureFinding(cause);
       throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
@@ -99,8 +106,8 @@ export class MachineChecker {
     step: Step,
     live: boolean,
   ): [StepRecord, Result[]] {
-    const isFirstRun = !this.#records.has(key);
     const record = this.#records.get(key) ?? { step, settings: subject.settings };
+    const isFirstRun = record.results === undefined;
     this.#records.set(key, record);
     const results = runStep(step, subject.instance, live);
     this.#compareResults(subject, record, results);
@@ -113,12 +120,13 @@ export class MachineChecker {
     if (isFirstRun) {
       this.#comparisonBudgetBytes += comparedBytesPerSlot;
       record.comparesState = this.#comparisonBudgetBytes > 0;
+      this.hasComparedAllStates &&= record.comparesState;
     }
     const saved =
       record.comparesState === true ? this.saveAndCompareState(subject, record) : undefined;
     if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
     this.#compareWakeTime(subject, record);
-    if (!subject.isMigrated) return;
+    if (!subject.isUpToDate) return;
     const when = `after slot ${record.step.context.slot}`;
     this.#checkInvariant(subject, when, isFirstRun ? saved : undefined);
     if (isFirstRun) this.#recordQuery(subject, record, saved);
@@ -245,7 +253,7 @@ export class MachineChecker {
       const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
       throw new Finding('snapshot', `The state does not survive a snapshot: ${difference}.`);
     }
-    if (!subject.isMigrated) return;
+    if (!subject.isUpToDate) return;
     try {
       this.#checkInvariant(subject, 'after it restored a snapshot');
     } catch (error) {
@@ -261,17 +269,23 @@ export class MachineChecker {
     return records.findLast(({ state }) => state?.value.equals(saved))?.step.context.slot;
   }
 
-  /** Returns a `Finding` that attributes a mismatch to either a snapshot or nondeterminism. */
+  /** Returns a `Finding` that attributes a mismatch to an upgrade, a snapshot or nondeterminism. */
   #mismatchFinding(
     subject: InstanceUnderTest,
     record: StepRecord,
     first: Observed<unknown>,
     describe: (labels: readonly [string, string]) => string,
   ): Finding {
+    const { slot } = record.step.context;
+    if (first.isPrevious !== subject.isPrevious) {
+      const difference = describe([releaseLabelOf(first), releaseLabelOf(subject)]);
+      const message = `The next release changes history: at slot ${slot}, ${difference}.`;
+      return new Finding('upgrade', `${message}\n${upgradeAdvice}`);
+    }
     const onFirst = labelOf(first);
     const onThis = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
-    const difference = `at slot ${record.step.context.slot}, ${describe([onFirst, onThis])}`;
-    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
+    const difference = `at slot ${slot}, ${describe([onFirst, onThis])}`;
+    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(subject, record))
       return new Finding(
         'snapshot',
         `The state does not survive a snapshot: ${difference}.\n${snapshotAdvice}`,
@@ -287,16 +301,17 @@ export class MachineChecker {
    * through `last` on two new instances, one with `context.live` set and one without, and returns
    * true if they behave identically.
    */
-  #isRepeatable(last: StepRecord): boolean {
+  #isRepeatable({ isPrevious }: InstanceUnderTest, last: StepRecord): boolean {
     const replay = (live: boolean): number => {
-      const instance = this.createInstance();
+      const instance = this.createInstance({ isPrevious });
       const output = new SavedState();
       let settings: GroupSettings | undefined;
       for (const record of this.#records.values()) {
         if (record.settings !== undefined && record.settings !== settings)
           instance.release.onGroupSettings((settings = record.settings));
         for (const { bytes } of runStep(record.step, instance, live)) output.add(bytes);
-        if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
+        if (record.query !== undefined && !isPrevious)
+          output.add(runQuery(instance, record.query.call));
         if (record === last) break;
       }
       if (last.step.hook !== 'endSlot') instance.endSlot?.({ ...last.step.context, live });
@@ -310,13 +325,11 @@ export class MachineChecker {
     }
   }
 
-  /** Yields the name of every executed command, and whether it threw an ApplicationError. */
-  *outcomes({ codec }: MachineInstance): Generator<[name: string, isRejected: boolean]> {
+  /** Yields the name of every executed command, and the code of its error if it failed. */
+  *outcomes(instance: MachineInstance): Generator<[name: string, errorCode: string | undefined]> {
     for (const { step, results } of this.#records.values())
-      for (const [i, { errorCode }] of results?.value.entries() ?? []) {
-        const call = codec.decodeCommand?.(step.commands[i] as Uint8Array);
-        yield [call?.name ?? '', errorCode !== undefined];
-      }
+      for (const [i, { errorCode }] of results?.value.entries() ?? [])
+        yield [decodeCall(instance, step.commands[i] as Uint8Array).name, errorCode];
   }
 
   /** Describes the most recent commands and hooks up to slot `through`, one per line. */
@@ -349,9 +362,16 @@ const snapshotAdvice =
   'the machine uses. Look for a field that `save` or `load` omits, a variable or WeakMap outside ' +
   'the state, and a comparison by identity with an object outside the state.';
 
-function observe<T>({ isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
-  return { value, replica, isRestored };
+const upgradeAdvice =
+  'Both releases must do the same until the group has the new version. Raise `version`, and keep ' +
+  'the old behavior if `context.version` is lower; see docs/guide/upgrades.md.';
+
+function observe<T>({ isPrevious, isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
+  return { value, replica, isRestored, isPrevious };
 }
+
+const releaseLabelOf = ({ isPrevious }: Pick<InstanceUnderTest, 'isPrevious'>): string =>
+  `in the ${isPrevious ? 'previous' : 'next'} release`;
 
 const labelOf = ({
   isRestored,

@@ -19,7 +19,7 @@ export type GeneratedCall<Calls> = {
  * not change the state. They see only states that have been migrated to the machine's `version`.
  * For a seed to reproduce a run, `command` and `query` must depend only on their arguments.
  */
-export interface SimulateMachineOptions<M> {
+export interface SimulateMachineOptions<M, P = M> {
   /**
    * Returns a random command. `state` is the state of the replica that receives the command, and
    * may be out of date by the time the command executes. Commands that fail schema validation are
@@ -33,6 +33,11 @@ export interface SimulateMachineOptions<M> {
    * of commands), and after each restore from a snapshot.
    */
   readonly invariant?: (state: State<M>) => unknown;
+  /**
+   * The release that is in production. If set, the group starts on it, and is then upgraded and
+   * rolled back under faults. See docs/guide/testing.md.
+   */
+  readonly previous?: PreviousRelease<P>;
   /**
    * Runs the seeds from 1 to this number. Defaults to 3. The environment variable `RSL_SEEDS`
    * overrides this option.
@@ -55,6 +60,19 @@ export interface SimulateMachineOptions<M> {
   readonly faults?: Partial<FaultProfile> | 'none';
 }
 
+/** The release from which `simulateMachine` upgrades the group. */
+export interface PreviousRelease<P> {
+  readonly machine: P;
+  /**
+   * Returns a command that a client of this release would send. `state` has the shape of this
+   * release. By default, the main `command` option is used, and gets a migrated copy of the state.
+   */
+  readonly command?: (
+    random: SeededRandom,
+    state: State<NoInfer<P>>,
+  ) => GeneratedCall<Commands<NoInfer<P>>>;
+}
+
 /** How many times a command executed. `rejected` counts the times it threw an ApplicationError. */
 export interface CommandCounts {
   readonly succeeded: number;
@@ -72,6 +90,11 @@ export interface MachineReport<M = Machine> {
   readonly restores: number;
   /** How often a replica copied a snapshot from a peer. */
   readonly transfers: number;
+  /** How often a replica restarted from the `previous` release to the next one, and back. */
+  readonly upgrades: number;
+  readonly rollbacks: number;
+  /** How many commands the machine refused with RSL_VERSION_NOT_ACTIVE during an upgrade. */
+  readonly refused: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
   /**
@@ -90,6 +113,7 @@ const optionNames: OptionNames<AnyOptions> = {
   command: true,
   query: true,
   invariant: true,
+  previous: true,
   seeds: true,
   seed: true,
   durationMs: true,
@@ -104,9 +128,9 @@ const seedsMax = 1_000_000;
  * Throws RSL_INVALID_OPTION for an invalid option. `Simulation` validates the entries of `faults`.
  */
 export function checkOptions(machine: AnyMachine, options: AnyOptions): void {
-  if (typeof machine?.create !== 'function')
-    throw new InvalidOptionError('machine', 'expected the value that defineMachine returned');
+  checkMachine('machine', machine);
   checkOptionNames(options, optionNames);
+  if (options.previous !== undefined) checkPrevious(options.previous);
   for (const name of ['command', 'query', 'invariant'] as const) {
     const type = typeof options[name];
     const mustBeFunction = name === 'command' || type !== 'undefined';
@@ -118,6 +142,19 @@ export function checkOptions(machine: AnyMachine, options: AnyOptions): void {
   if (replicas !== undefined) checkInteger('replicas', replicas, 3, 9);
   if (faults !== 'none' && (typeof faults !== 'object' || faults === null))
     throw new InvalidOptionError('faults', `expected 'none' or an object, got ${String(faults)}`);
+}
+
+function checkMachine(option: string, machine: AnyMachine): void {
+  if (typeof machine?.create !== 'function')
+    throw new InvalidOptionError(option, 'expected the value that defineMachine returned');
+}
+
+function checkPrevious(previous: PreviousRelease<AnyMachine>): void {
+  checkMachine('previous.machine', previous?.machine);
+  checkOptionNames(previous, { machine: true, command: true }, 'previous.');
+  const type = typeof previous.command;
+  if (type !== 'function' && type !== 'undefined')
+    throw new InvalidOptionError('previous.command', `expected a function, got ${type}`);
 }
 
 export function seedsOf(options: AnyOptions): number[] {

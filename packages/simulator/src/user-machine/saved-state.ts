@@ -53,7 +53,7 @@ export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>
   instance.save(instance.version ?? 1) as Iterable<Uint8Array>;
 
 /** Decodes an instance of any class as a plain object that shows the class's name. */
-class PlainObjectClassTable extends ClassTable {
+export class PlainObjectClassTable extends ClassTable {
   override instantiate(name: string): object {
     return Object.defineProperty({}, Symbol.toStringTag, { value: name });
   }

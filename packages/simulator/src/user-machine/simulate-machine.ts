@@ -1,15 +1,16 @@
 /** Runs a machine from `defineMachine` in a `Simulation`, one seed after the other. */
-import { defaultLimits, InvalidOptionError } from '@rsl/core';
+import { defaultLimits, InvalidOptionError, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import type { Workload } from '../client-turn.ts';
-import type { RemoteWorkload } from '../external-clients.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
+import { CheckFailedError } from '../checkers/check.ts';
 import { StuckTimerError } from '../checkers/timers.ts';
 import { CheckedMachine } from './checked-machine.ts';
+import { CommandSource } from './command-source.ts';
 import { Finding, showError, SimulationFailedError } from './failure.ts';
-import { generateCommand, operationNamesOf } from './generators.ts';
+import { operationNamesOf } from './generators.ts';
 import { MachineChecker } from './machine-checker.ts';
 import {
   type AnyMachine,
@@ -22,15 +23,15 @@ import {
 
 /**
  * Runs a group of replicas of `machine` on random commands, in simulated time, under crashes,
- * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. See
- * docs/guide/testing.md.
+ * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. With the
+ * option `previous`, the group is upgraded to `machine`. See docs/guide/testing.md.
  *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.
  */
-export function simulateMachine<M extends Machine>(
+export function simulateMachine<M extends Machine, P extends Machine = M>(
   machine: M,
-  options: SimulateMachineOptions<NoInfer<M>>,
+  options: SimulateMachineOptions<NoInfer<M>, P>,
 ): Promise<MachineReport<M>>;
 export async function simulateMachine(
   machine: AnyMachine,
@@ -39,24 +40,23 @@ export async function simulateMachine(
   checkOptions(machine, options);
   const seeds = seedsOf(options);
   const instance = createFirstInstance(machine, options, seeds[0] as number);
-  if (instance.open !== undefined) {
-    const reason =
-      'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +
-      '`open`, whose `state` creates an empty store in memory';
-    throw new InvalidOptionError('machine', reason);
-  }
+  if (options.previous !== undefined)
+    createFirstInstance(options.previous.machine, options, seeds[0] as number, 'previous.machine');
   const counts = new Map(
     operationNamesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
   );
   const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
+  const upgradeTotals = { upgrades: 0, rollbacks: 0, refused: 0 };
   const faults: Record<string, number> = {};
   const warnings = new Set<string>();
   for (const seed of seeds) {
     const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
-    const report = await runSeed(seed, checker, instance, machine);
-    for (const [name, isRejected] of checker.outcomes(instance)) {
+    const source = new CommandSource(checker);
+    const report = await runSeed(seed, checker, source, instance);
+    for (const [name, errorCode] of checker.outcomes(instance)) {
       const count = counts.get(name);
-      if (count !== undefined) count[isRejected ? 'rejected' : 'succeeded'] += 1;
+      if (errorCode === 'RSL_VERSION_NOT_ACTIVE') upgradeTotals.refused += 1;
+      else if (count !== undefined) count[errorCode === undefined ? 'succeeded' : 'rejected'] += 1;
     }
     for (const [kind, count] of Object.entries(report.faults))
       faults[kind] = (faults[kind] ?? 0) + count;
@@ -65,27 +65,41 @@ export async function simulateMachine(
     totals.queries += checker.queryCount;
     totals.restores += report.snapshots.loads + report.snapshots.installs;
     totals.transfers += report.snapshots.fetches;
+    upgradeTotals.upgrades += report.operator.upgrades ?? 0;
+    upgradeTotals.rollbacks += report.operator.rollbacks ?? 0;
+    upgradeTotals.refused += source.refusedCount;
   }
   return {
     seeds,
     ...totals,
+    ...upgradeTotals,
     commands: Object.fromEntries(counts),
     faults,
     warnings: [...warnings],
   };
 }
 
-/** Creates an instance. Throws SimulationFailedError if the machine's initial state is invalid. */
+/**
+ * Creates an instance. Throws SimulationFailedError if the machine's initial state is invalid, and
+ * RSL_INVALID_OPTION for `option` if the machine cannot be simulated.
+ */
 function createFirstInstance(
   machine: AnyMachine,
   options: AnyOptions,
   seed: number,
+  option = 'machine',
 ): MachineInstance {
+  let instance: MachineInstance;
   try {
-    return new MachineChecker(machine, options, new SeededRandom(seed)).createInstance();
+    instance = new MachineChecker(machine, options, new SeededRandom(seed)).createInstance();
   } catch (finding) {
     throw new SimulationFailedError(finding as Finding, seed, []);
   }
+  if (instance.open === undefined) return instance;
+  const reason =
+    'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +
+    '`open`, whose `state` creates an empty store in memory';
+  throw new InvalidOptionError(option, reason);
 }
 
 /**
@@ -94,31 +108,61 @@ function createFirstInstance(
 async function runSeed(
   seed: number,
   checker: MachineChecker,
+  source: CommandSource,
   instance: MachineInstance,
-  { classes }: AnyMachine,
 ): Promise<SimulationReport> {
-  const command = commandSourceOf(checker.options.command);
+  const { previous } = checker.options;
   const onFinding = (finding: unknown): void => simulation.fail(finding);
+  const factoryOf = (isPrevious: boolean) => (replica: number) =>
+    new CheckedMachine(checker, { replica, isPrevious }, onFinding);
   const simulation: Simulation = new Simulation({
     ...groupOptionsOf(checker.options),
     seed,
-    stateMachine: (replica) => new CheckedMachine(checker, replica, onFinding),
-    workload: createWorkload(command),
-    remoteWorkload: { command, classes },
+    stateMachine: factoryOf(/* isPrevious */ false),
+    ...(previous && { previousStateMachine: factoryOf(/* isPrevious */ true) }),
+    workload: createWorkload(source),
+    remoteWorkload: {
+      command: (random, machine) => source.next(random, machine as CheckedMachine),
+      classes: { ...previous?.machine.classes, ...checker.machine.classes },
+    },
   });
   try {
     return await simulation.run();
   } catch (error) {
-    const finding = toFinding(error, simulation.checkers.outcomes.executed);
+    const { executed } = simulation.checkers.outcomes;
+    const finding = refusalOf(error, checker) ?? toFinding(error, executed, source);
     throw new SimulationFailedError(finding, seed, checker.lastCommands(instance, finding.slot));
   }
 }
 
+/** The errors with which a replica refuses to run a release. */
+const refusalCodes: readonly string[] = [
+  'RSL_INCOMPATIBLE',
+  'RSL_INVALID_OPTION',
+  'RSL_UPGRADE_FAILED',
+];
+
+/** Returns a `Finding` if the run failed because a replica refused the user's code. */
+function refusalOf(error: unknown, checker: MachineChecker): Finding | undefined {
+  const cause = error instanceof CheckFailedError ? error.cause : undefined;
+  if (!(cause instanceof RslError)) return undefined;
+  // The checker would have noticed a true mismatch first, unless it skipped the slot's state.
+  const isMismatch = cause.code === 'RSL_REPLAY_MISMATCH' && !checker.hasComparedAllStates;
+  if (!isMismatch && !refusalCodes.includes(cause.code)) return undefined;
+  const message = `A replica refused to run the code, with ${cause.code}: ${cause.message}.`;
+  if (checker.options.previous !== undefined) return new Finding('upgrade', message, { cause });
+  return new Finding(isMismatch ? 'nondeterminism' : 'exception', message, { cause });
+}
+
 /** Converts the error of a failed run to a `Finding`. */
-function toFinding(cause: unknown, executedCount: number): Finding {
+function toFinding(cause: unknown, executedCount: number, source: CommandSource): Finding {
   if (cause instanceof Finding) return cause;
   if (cause instanceof StuckTimerError)
     return new Finding('timer', `A timer is stuck: ${cause.message}.`, { cause });
+  if (executedCount === 0 && source.refusedCount > 0) {
+    const message = 'The previous release has none of the generated commands';
+    return new Finding('vacuous', `${message}; generate some in \`previous.command\`.`, { cause });
+  }
   if (executedCount === 0) {
     const message = `No command executed, so nothing was tested: ${showError(cause)}`;
     return new Finding('vacuous', message, { cause });
@@ -157,7 +201,8 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     durationMs,
     replicas,
     clients: 3,
-    faultPhaseMs: 3_000,
+    // An upgrade adds phases of its own.
+    faultPhaseMs: options.previous === undefined ? 3_000 : 1_000,
     safetyOnly: false,
     faults: faults === 'none' ? faults : { ...defaultFaults, ...faults },
     limits: {
@@ -195,23 +240,19 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
   };
 }
 
-/** Generates no command while the state still has the shape of an older machine version. */
-const commandSourceOf =
-  (generator: AnyOptions['command']): RemoteWorkload['command'] =>
-  (random, stateMachine) => {
-    const { instance, isMigrated } = stateMachine as CheckedMachine;
-    return isMigrated ? generateCommand(generator, random, instance) : undefined;
-  };
-
-function createWorkload(command: RemoteWorkload['command']): Workload {
+function createWorkload(source: CommandSource): Workload {
   return async (turn) => {
-    const { random, stateMachine } = turn;
-    if (!(stateMachine as CheckedMachine).isMigrated) return;
-    const next = (): Uint8Array => command(random, stateMachine) as Uint8Array;
+    const { random } = turn;
+    const machine = turn.stateMachine as CheckedMachine;
+    await source.prepare(machine);
     const roll = random.nextInt(100);
+    const length = roll < 60 ? 1 : 2 + random.nextInt(6);
+    const commands = Array.from({ length }, () => source.next(random, machine) ?? []).flat();
+    const [first] = commands;
+    if (first === undefined) return;
     // Use short TTLs, so that some sessions expire.
-    if (roll < 30) await turn.proposeInSession(next(), random.pick([1_000, 1_000, 5_000]));
-    else if (roll < 60) await turn.propose(next());
-    else await turn.proposeMany(Array.from({ length: 2 + random.nextInt(6) }, next));
+    if (roll < 30) await turn.proposeInSession(first, random.pick([1_000, 1_000, 5_000]));
+    else if (roll < 60) await turn.propose(first);
+    else await turn.proposeMany(commands);
   };
 }

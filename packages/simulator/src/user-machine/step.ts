@@ -10,9 +10,10 @@ import {
   RslError,
   type SlotContext,
 } from '@rsl/core';
-import type { MachineInstance } from '@rsl/machine';
-import { NondeterminismError, StateChangedError } from '@rsl/machine/internal';
+import type { Invocation, MachineInstance } from '@rsl/machine';
+import { MachineCodec, NondeterminismError, StateChangedError } from '@rsl/machine/internal';
 import { Finding, show, showCall, showError } from './failure.ts';
+import { PlainObjectClassTable } from './saved-state.ts';
 
 export interface Step {
   readonly context: Omit<SlotContext, 'live'>;
@@ -68,7 +69,8 @@ export interface Result {
 
 /**
  * Runs a step and returns the results of its commands. On an unexpected exception, throws a
- * `Finding`: an error that the simulation reports to the user.
+ * `Finding`: an error that the simulation reports to the user. Passes on RSL_INCOMPATIBLE, which is
+ * the correct way for outdated code to stop.
  */
 export function runStep(step: Step, instance: MachineInstance, live: boolean): Result[] {
   const results: Result[] = [];
@@ -91,8 +93,11 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
   try {
     step.run(instance, live, collector);
   } catch (exception) {
-    const source = `${step.hook ?? 'A hook or command'}, in slot ${step.context.slot},`;
-    throw finding ?? exceptionFinding(source, exception, 'This stops every replica.');
+    if (isRslError(exception, 'RSL_INCOMPATIBLE')) throw exception;
+    const { slot } = step.context;
+    const source = `${step.hook ?? 'A hook or command'}, in slot ${slot},`;
+    const ran = `The slot ran ${instance.release.describeSlotsAfter(slot - 1)}.`;
+    throw finding ?? exceptionFinding(source, exception, `This stops every replica. ${ran}`);
   }
   if (finding !== undefined) throw finding;
   return results;
@@ -114,8 +119,19 @@ export function exceptionFinding(source: string, cause: unknown, advice: string)
   return new Finding('exception', `${source} threw ${showError(cause)}\n${advice}`, { cause });
 }
 
-export const showEncodedCall = ({ codec }: MachineInstance, bytes: Uint8Array): string =>
-  showCall(codec.decodeCommand?.(bytes) ?? { name: 'unknown' });
+const anyClassCodec = new MachineCodec(new PlainObjectClassTable());
+
+/** Decodes a call, even one that holds a class of another release. */
+export function decodeCall({ codec }: MachineInstance, bytes: Uint8Array): Invocation {
+  try {
+    return codec.decodeCommand?.(bytes) as Invocation;
+  } catch {
+    return anyClassCodec.decodeCommand(bytes);
+  }
+}
+
+export const showEncodedCall = (instance: MachineInstance, bytes: Uint8Array): string =>
+  showCall(decodeCall(instance, bytes));
 
 export function showResult({ codec }: MachineInstance, bytes: Uint8Array): string {
   try {
@@ -129,13 +145,13 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
 
 /**
  * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
- * RslError, and counts as a valid result.
+ * RslError, and counts as a valid result. So does the refusal of a command that is not active.
  */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
   } catch (cause) {
-    if (!(cause instanceof RslError)) return;
+    if (!(cause instanceof RslError) || cause.code === 'RSL_VERSION_NOT_ACTIVE') return;
     const source = showEncodedCall(instance, call);
     const message = `The result of ${source} cannot be sent to its caller: ${cause.message}`;
     throw new Finding('exception', message, { cause });

@@ -125,6 +125,11 @@ test('the version rises when all voters support it, and older replicas then stop
   );
 });
 
+test('replicas refuse code that changes old results, and start with the previous code', async () => {
+  const goal = ({ replayMismatches }: SimulationReport): boolean => replayMismatches >= 3;
+  await simulateUntil({ carelessDeploy: 3 }, [goal], { clients: 4 });
+});
+
 test('a group keeps working while its replicas restart with other size limits', async () => {
   const hasChangedOften = ({ faults }: { faults: Record<string, number> }): boolean =>
     (faults['limitsChange'] ?? 0) > 1;
