@@ -375,7 +375,16 @@ export function isErrorField([key, value]: readonly [string, unknown]): boolean 
   // With a key such as "1000", an object has room for 1,000 items.
   if (/^\d/.test(key) || key === 'name' || key === 'code' || key === 'outcome') return false;
   const items: readonly unknown[] = Array.isArray(value) ? value : [value];
-  return items.every((item) => typeof item === 'string' || isNumber(item));
+  return items.every(key === 'issues' ? isIssue : isStringOrNumber);
+}
+
+const isStringOrNumber = (value: unknown): boolean => typeof value === 'string' || isNumber(value);
+
+/** True for an item of `InvalidArgumentError.issues`. */
+function isIssue(value: unknown): boolean {
+  if (!isObject(value) || Object.keys(value).length !== 2) return false;
+  const { message, path } = value;
+  return typeof message === 'string' && Array.isArray(path) && path.every(isStringOrNumber);
 }
 
 /** `JSON.stringify` turns these numbers into other values. */

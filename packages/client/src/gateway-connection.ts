@@ -6,7 +6,7 @@ import {
   type ReadLevel,
   type Replica,
   type Role,
-  RslError,
+  QueryFailedError, RslError,
   sessionLimits,
 } from '@rsl/core';
 import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
@@ -502,7 +502,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   ): Promise<void> {
     const { query, replica, share } = this.#context;
     if (query === undefined)
-      throw new RslError('RSL_QUERY_FAILED', 'this replica does not support queries');
+      throw new QueryFailedError('this replica does not support queries');
     const barrierOptions = { ...options, signal: this.#abort.signal };
     await replica.barrier(consistency, barrierOptions);
     // Run the queries only once earlier messages have been sent. A small request can have a large
@@ -604,7 +604,7 @@ export class GatewayConnection implements ClientConnectionEvents {
         return true;
       }
       const reason = `the response is too large: ${error.message}`;
-      const tooLarge = new RslError('RSL_QUERY_FAILED', reason, { cause: error });
+      const tooLarge = new QueryFailedError(reason, { cause: error });
       const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
       if (bytes !== undefined) return this.#send({ ...message, bytes });
       return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
@@ -657,6 +657,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
 function memoryBytesOf(message: ClientMessage): number {
   if ('subBatch' in message) return messageOverheadBytes + message.subBatch.length;
+  if ('error' in message) return messageOverheadBytes + JSON.stringify(message.error).length;
   return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
 }
 

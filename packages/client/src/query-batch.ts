@@ -4,7 +4,7 @@
  * query has an empty result, and its error is in a second sub-batch that follows the results.
  */
 import { inspect } from 'node:util';
-import { RslError } from '@rsl/core';
+import { QueryFailedError, RslError } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
 import { decodeSubBatch, SubBatchWriter } from '@rsl/core/internal';
@@ -55,7 +55,7 @@ export function executeQueryBatch(
 }
 
 const queryFailedError = (thrown: unknown): RslError =>
-  new RslError('RSL_QUERY_FAILED', thrown instanceof Error ? String(thrown) : inspect(thrown), {
+  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), {
     cause: thrown,
   });
 

@@ -22,6 +22,7 @@ import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import { withExceptionLog } from './query-exceptions.ts';
 import { WorkShare } from './work-share.ts';
 
 /** Options for `serveClients`. */
@@ -135,7 +136,7 @@ class Gateway<C, R> implements ClientServer {
     this.#listener = listener;
     this.#users = options.users;
     const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
-    const query = stateMachine?.query?.bind(stateMachine);
+    const query = stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();

@@ -1,13 +1,16 @@
 /** Converts errors to and from the form that is sent to clients, keeping their class and fields. */
 import {
+  CommandExceptionError,
   ConnectError,
   CorruptionError,
   DivergedError,
   errorCodes,
   IllegalChangeError,
+  InvalidArgumentError,
   InvalidOptionError,
   LogTruncatedError,
   OverloadedError,
+  QueryFailedError,
   RetiredError,
   RslError,
   type RslErrorCode,
@@ -23,13 +26,16 @@ import { isErrorField, type WireError } from './client-messages.ts';
  * of @rsl/core into the bundle of a client.
  */
 const classes: Readonly<Record<string, unknown>> = {
+  CommandExceptionError,
   ConnectError,
   CorruptionError,
   DivergedError,
   IllegalChangeError,
+  InvalidArgumentError,
   InvalidOptionError,
   LogTruncatedError,
   OverloadedError,
+  QueryFailedError,
   RetiredError,
   RslError,
   SnapshotCorruptError,

@@ -9,12 +9,13 @@ export { decodeMembership, encodeMembership } from './codec/membership-codec.ts'
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
 export type { Capabilities } from './codec/status-codec.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
+export { ExceptionLogLimit } from './errors/exception-log-limit.ts';
 export {
   abortedError,
-  commandExceptionError,
   commandUnreadableError,
   frameError,
   listenError,
+  messageOf,
   snapshotGoneError,
 } from './errors/errors.ts';
 export {

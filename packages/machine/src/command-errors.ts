@@ -1,9 +1,9 @@
 /**
  * Turns the failure of a command into its result, and records the failure so that replicas can
- * compare it. The simulator's state machine uses the same functions.
+ * compare it. The simulator's state machine uses the same functions. Also reports failed hooks.
  */
-import type { BatchResults, Slot } from '@rsl/core';
-import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
+import { type BatchResults, CommandExceptionError, type Slot, StateMachineFailedError } from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
@@ -42,6 +42,7 @@ export function pushApplicationError(
 /** Fails a command whose handler threw something other than an ApplicationError. */
 export function pushException(
   exception: unknown,
+  command: string,
   slot: Slot,
   codec: ResultEncoder,
   results: BatchResults,
@@ -49,11 +50,22 @@ export function pushException(
   // Leave out the exception's message, which varies with the Node version and the bundler. Both the
   // result and the recorded error must be the same on all replicas: sessions cache results in the
   // replicated state, and replicas compare their errors.
-  const error = commandExceptionError(slot, exception);
-  const name = errorNameOf(exception);
-  if (name === undefined) results.recordError(error.code, error);
-  else results.recordError(name, exception);
-  results.push(codec.encodeResult(resultKinds.exception, slot), error);
+  const error = new CommandExceptionError(command, slot, { cause: exception });
+  results.recordError(errorNameOf(exception) ?? error.code, error);
+  results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
+}
+
+/**
+ * Runs a hook, or the migration to the version `source`. Turns an exception into the error that
+ * stops the replica, which names the hook or migration.
+ */
+export function stopOnException<T>(source: string | number, slot: Slot, run: () => T): T {
+  try {
+    return run();
+  } catch (exception) {
+    const kind = typeof source === 'number' ? 'migration to version' : 'hook';
+    throw new StateMachineFailedError(slot, exception, `the ${kind} ${source}`);
+  }
 }
 
 /** Returns an Error's name, or undefined for other values and if reading the name throws. */

@@ -1,6 +1,7 @@
 /** Creates the initial state of a replica, and refuses one that could make replicas differ. */
 import { types } from 'node:util';
-import { InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, isRslError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import type { ClassTable } from './values/class-table.ts';
 import { saveState, StateLoader } from './values/state-codec.ts';
 import { compareStates, entriesOf, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
@@ -13,7 +14,13 @@ const createdStates = new WeakSet<object>();
  * makes only one call, because `create` may open a database.
  */
 export function createState(create: () => unknown): object {
-  const state = checkSynchronous('state', create());
+  let state: unknown;
+  try {
+    state = checkSynchronous('state', create());
+  } catch (cause) {
+    if (isRslError(cause)) throw cause;
+    throw new InvalidOptionError('state', `threw: ${messageOf(cause)}`, { cause });
+  }
   if (!isObject(state)) {
     const reason = `must return an object that commands can change, got ${String(state)}`;
     throw new InvalidOptionError('state', reason);

@@ -5,8 +5,8 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
-import { ApplicationError, type CommandCodec, isRslError, RslError } from '@rsl/core';
-import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
+import { ApplicationError, type CommandCodec, CommandExceptionError, isRslError, RslError } from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import {
@@ -28,7 +28,7 @@ export type { Invocation };
 export const resultKinds = {
   value: 0,
   applicationError: 1, // The value is { code, message, data }.
-  exception: 2, // The value is the slot. Error messages are omitted: they vary by Node version.
+  exception: 2, // The value is { command, slot }. The message is omitted: it varies by runtime.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
 } as const;
@@ -218,8 +218,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
-    if (kind === resultKinds.exception && typeof value === 'number')
-      throw commandExceptionError(value);
+    const { command, slot } = (value ?? {}) as Record<string, unknown>;
+    if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
+      throw new CommandExceptionError(command, slot);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
   }
 

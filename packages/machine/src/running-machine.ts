@@ -8,6 +8,7 @@ import {
   type BatchResults,
   type Heap,
   InvalidOptionError,
+  QueryFailedError,
   type Replica,
   type Role,
   RslError,
@@ -15,6 +16,7 @@ import {
   type Slot,
   type SlotContext,
   type StateMachine,
+  StateMachineFailedError,
   type StoredPosition,
 } from '@rsl/core';
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
@@ -30,7 +32,7 @@ import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
-import { pushApplicationError, pushException, pushDecodeError } from './command-errors.ts';
+import { pushApplicationError, pushException, pushDecodeError, stopOnException } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
@@ -219,8 +221,9 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
-    const result = this.#checks === undefined ? run() : runDeterministically(name, run);
-    checkSynchronous(name, result);
+    const result = stopOnException(name === 'migrate' ? index : name, slot.slot, () =>
+      checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run)),
+    );
     if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
     this.#isMutatingState = false;
   }
@@ -286,8 +289,9 @@ export class RunningMachine implements StateMachine {
     } catch (exception) {
       if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
-      if (this.#definition.onException === 'stop') throw exception;
-      pushException(exception, batch.slot, this.codec, results);
+      if (this.#definition.onException === 'stop')
+        throw new StateMachineFailedError(batch.slot, exception, `the command ${handler.name}`);
+      pushException(exception, handler.name, batch.slot, this.codec, results);
       return callFailed;
     }
   }
@@ -309,7 +313,9 @@ export class RunningMachine implements StateMachine {
     const definition = this.#definition;
     if (definition.wakeAtMs === undefined) return undefined;
     const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
-    return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
+    return stopOnException('wakeAtMs', this.#slot, () =>
+      this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read),
+    );
   }
 
   backlog(): readonly number[] {
@@ -319,7 +325,8 @@ export class RunningMachine implements StateMachine {
       return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
     }
     const read = (): number => backlog.call(this.#definition, this.#state);
-    return [this.#checks?.runReadOnly('backlog', this.#state, read) ?? read()];
+    const check = (): number => this.#checks?.runReadOnly('backlog', this.#state, read) ?? read();
+    return [stopOnException('backlog', this.#slot, check)];
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
@@ -379,12 +386,11 @@ export class RunningMachine implements StateMachine {
     const handler = this.#queries.get(name);
     const { run, version } = handler;
     if (this.#isStateReleased)
-      throw new RslError('RSL_QUERY_FAILED', 'the replica has yet to load a snapshot; use another');
+      throw new QueryFailedError('the replica has yet to load a snapshot; use another');
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
-      throw new RslError(
-        'RSL_QUERY_FAILED',
+      throw new QueryFailedError(
         'the replica has stopped in the middle of a slot; use another',
       );
     if (version > this.#stateVersion) {
@@ -400,9 +406,7 @@ export class RunningMachine implements StateMachine {
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new RslError('RSL_QUERY_FAILED', `the query ${name} threw ${textOf(cause)}`, {
-          cause,
-        });
+        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause, query: name });
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }
@@ -484,7 +488,8 @@ const unknownCommandError = (reason: string, options?: ErrorOptions): Error =>
   );
 
 const reusedInstanceError = (slot: Slot): Error =>
-  new Error(
+  new RslError(
+    'RSL_INVALID_MACHINE',
     `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
       'has used it. Call create() for each start of each replica',
   );

@@ -1,6 +1,7 @@
 /** Validates the argument of a command with its schema, before the command enters the log. */
 import { type Context, createContext, Script } from 'node:vm';
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { type ArgumentIssue, InvalidArgumentError, RslError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import { ClassTable } from './values/class-table.ts';
 import { propertyPath } from './values/contents.ts';
 import { readValue } from './values/value-codec.ts';
@@ -13,34 +14,68 @@ export function validateArgument(handler: Handler, args: unknown): unknown {
   return handler.schema === undefined ? args : applySchema(handler, args);
 }
 
+/** These limits keep an error small, because a few bytes from a client can cause it. */
+const issuesMax = 50;
+const issuesLengthMax = 4_000;
+const messageLengthMax = 200;
+const pathStepsMax = 16;
+const keyLengthMax = 64;
+/** How many issues the error's message repeats. */
 const shownIssuesMax = 5;
+
+interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
 
 /** Returns the schema's output. Throws RSL_INVALID_ARGUMENT. */
 function applySchema({ name, schema }: Handler, args: unknown): unknown {
-  let result;
+  let issues: ArgumentIssue[] | undefined;
   try {
-    result = schema?.['~standard'].validate(args) ?? { value: args };
+    const result = schema?.['~standard'].validate(args) ?? { value: args };
+    if (!discardIfPromise(result)) {
+      if (result.issues === undefined) return result.value;
+      issues = boundedIssuesOf(result.issues);
+    }
   } catch (cause) {
-    throw new RslError('RSL_INVALID_ARGUMENT', `the schema of ${name} threw ${String(cause)}`, {
-      cause,
-    });
+    throw schemaFailedError(name, `threw: ${messageOf(cause).slice(0, messageLengthMax)}`, { cause });
   }
-  if (discardIfPromise(result)) {
+  if (issues === undefined) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
-    const reason =
+    const problem =
       'is asynchronous, or one of its functions threw; a schema must be synchronous to keep ' +
-      'commands in order, and must report invalid input without throwing';
-    throw new InvalidOptionError(`schemas.${name}`, reason);
+      'commands in order, and should report invalid input without throwing';
+    throw schemaFailedError(name, problem);
   }
-  if (result.issues === undefined) return result.value;
-  const issues = result.issues.slice(0, shownIssuesMax).map(({ message, path = [] }) => {
-    const keys = path.map((step) => (typeof step === 'object' ? step.key : step));
-    const steps = keys.map((key) =>
-      typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`,
-    );
-    return `args${steps.join('')}: ${message.slice(0, 200)}`;
+  const shown = issues.slice(0, shownIssuesMax).map(({ message, path }) => {
+    const steps = path.map((key) => (typeof key === 'string' ? propertyPath(key) : `[${key}]`));
+    return `args${steps.join('')}: ${message}`;
   });
-  throw new RslError('RSL_INVALID_ARGUMENT', `invalid argument for ${name}: ${issues.join('; ')}`);
+  throw new InvalidArgumentError(`invalid argument for ${name}: ${shown.join('; ')}`, issues);
+}
+
+function schemaFailedError(name: string, problem: string, options?: ErrorOptions): RslError {
+  const message = `the schema of ${name} ${problem}`;
+  return new InvalidArgumentError(message, [{ message, path: [] }], options);
+}
+
+/** Copies the first issues, in a form that JSON can represent. */
+function boundedIssuesOf(found: readonly SchemaIssue[]): ArgumentIssue[] {
+  const issues: ArgumentIssue[] = [];
+  let length = 0;
+  for (const { message, path = [] } of found.slice(0, issuesMax)) {
+    const keys = Array.from(path.slice(0, pathStepsMax), (step) => {
+      const key = typeof step === 'object' && step !== null ? step.key : step;
+      // Adding 0 turns -0 into 0.
+      if (typeof key === 'number' && Number.isFinite(key)) return key + 0;
+      return String(key).slice(0, keyLengthMax);
+    });
+    const issue = { message: String(message).slice(0, messageLengthMax), path: keys };
+    length += JSON.stringify(issue).length;
+    if (length > issuesLengthMax && issues.length > 0) break;
+    issues.push(issue);
+  }
+  return issues;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Detects when a user function that must be synchronous returns a promise. */
 import { types } from 'node:util';
+import { RslError } from '@rsl/core';
 
 /**
  * Returns true if `value` is a promise or has a `then` method. A native promise is discarded: if it
@@ -15,10 +16,11 @@ export function discardIfPromise(value: unknown): value is PromiseLike<unknown> 
   return true;
 }
 
-/** Returns `result`. Throws a TypeError if the function `name` has returned a promise. */
+/** Returns `result`. Throws RSL_INVALID_MACHINE if the function `name` has returned a promise. */
 export function checkSynchronous<T>(name: string, result: T): T {
   if (!discardIfPromise(result)) return result;
-  throw new TypeError(
+  throw new RslError(
+    'RSL_INVALID_MACHINE',
     `${name} returned a promise, but must be synchronous. Do the I/O in the caller, and pass its ` +
       'result as an argument',
   );

@@ -114,7 +114,7 @@ export class SimMachine implements StateMachine {
     try {
       if (instruction !== undefined) result += this.#runInstruction(instruction, slot, isWanted);
     } catch (exception) {
-      return pushException(exception, slot, codec, results);
+      return pushException(exception, 'instruction', slot, codec, results);
     }
     results.push(isWanted ? codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }

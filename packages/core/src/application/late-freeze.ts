@@ -9,6 +9,7 @@
  * The check covers only synchronous code, so it may miss a late freeze in an async generator or a
  * stream.
  */
+import { RslError } from '../errors/errors.ts';
 
 let latestSaveNumber = 0;
 /** The number of the save whose iterator is running right now, or 0. */
@@ -26,7 +27,8 @@ export class ChangeStamp {
   /** Throws if a save is running, and the map has changed since that save began. */
   checkUnchangedSinceSaveBegan(): void {
     if (runningSaveNumber === 0 || this.#saveNumber < runningSaveNumber) return;
-    throw new Error(
+    throw new RslError(
+      'RSL_INVALID_MACHINE',
       'save() read a SnapshotMap that commands had changed since the save began, so the snapshot ' +
         'was discarded. Freeze every map before save() yields its first chunk.',
     );

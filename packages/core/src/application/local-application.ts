@@ -4,17 +4,20 @@
  *
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
+import { isNativeError } from 'node:util/types';
 import { requires } from '@rsl/contracts';
 import type { Alarm } from '../api/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
+  CommandExceptionError,
   commandUnreadableError,
   DivergedError,
   OverloadedError,
   RslError,
 } from '../errors/errors.ts';
+import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
 import { logFullError } from '../errors/log-full.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Limits } from '../limits.ts';
@@ -73,8 +76,6 @@ type ApplicationEngine = Pick<
   'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'onSlowExecution' | 'wake'
 >;
 
-/** The minimum interval between log lines about exceptions, since any client can cause them. */
-const exceptionLogIntervalMs = 1_000;
 const overloadLogIntervalMs = 10_000;
 const engineChannel = 0;
 
@@ -99,8 +100,8 @@ export class LocalApplication implements Application, ProposalSink {
   /** Each layer's alarms other than divergences, keyed by the layer's channel. */
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
+  readonly #exceptionLogLimit = new ExceptionLogLimit();
   #timerAlarm: Alarm | undefined;
-  #exceptionLoggedAtMs = -Infinity;
   #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
@@ -365,13 +366,16 @@ export class LocalApplication implements Application, ProposalSink {
     };
   }
 
-  #onException(err: unknown, code: string, { live, slot }: SlotContext): void {
+  #onException(error: unknown, code: string, { live, slot }: SlotContext): void {
     const { clock, logger } = this.#options;
     this.#counts.commandExceptions += 1;
-    if (!live || clock.nowMs() - this.#exceptionLoggedAtMs < exceptionLogIntervalMs) return;
-    this.#exceptionLoggedAtMs = clock.nowMs();
+    const named = error instanceof CommandExceptionError ? error : undefined;
+    const command = named?.command;
+    if (!live || !this.#exceptionLogLimit.tryLog(command, clock.nowMs())) return;
+    // Log the exception itself if it has a stack, because few loggers follow `cause`.
+    const err = isNativeError(named?.cause) ? named.cause : error;
     const total = this.#counts.commandExceptions;
-    logger.warn({ slot, code, err, total }, 'a command failed with an exception');
+    logger.warn({ command, slot, code, err, total }, 'a command failed with an exception');
   }
 
   /** Executes a decided slot. `live` is false while the log is replayed at startup. */

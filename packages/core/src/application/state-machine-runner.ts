@@ -188,6 +188,7 @@ export class StateMachineRunner {
     try {
       return this.timers.wakeAtMs;
     } catch (error) {
+      if (error instanceof StateMachineFailedError) throw error;
       throw new StateMachineFailedError(this.executedThrough, error);
     }
   }

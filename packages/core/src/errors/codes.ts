@@ -87,9 +87,10 @@ const descriptions = {
     action: 'Do not retry the command. Read the state to see its effect.',
   },
   RSL_QUERY_FAILED: {
+    class: 'QueryFailedError',
     outcome: 'none',
     meaning: 'The state machine does not support queries, or failed to answer this one.',
-    action: 'See the message for the underlying error.',
+    action: "See the message. If the query threw, the replica's log has the stack.",
   },
   RSL_QUERY_ABANDONED: {
     outcome: 'none',
@@ -116,16 +117,32 @@ const descriptions = {
     action: 'Use the same codec as the replicas, and only values that the codec supports.',
   },
   RSL_INVALID_ARGUMENT: {
+    class: 'InvalidArgumentError',
     outcome: 'not-executed',
-    meaning: "The command's schema rejected its argument.",
-    action: 'Correct the parts of the argument that the message lists.',
+    meaning: "The command's schema rejected its argument, threw, or returned a promise.",
+    action: 'Correct the parts of the argument that `issues` lists.',
   },
   RSL_UNSUPPORTED_VALUE: {
     outcome: 'not-executed',
     meaning: 'A value in the state, in an argument or in a query result cannot be encoded.',
     action: 'Replace the value at the path in the message, or add its class to `classes`.',
   },
+  RSL_INVALID_MACHINE: {
+    outcome: 'none',
+    meaning:
+      "The state machine's code broke a rule. For example, a command read the clock or returned " +
+      'a promise, or a query changed the state. This is usually the `cause` of another error.',
+    action: 'Change the function that the message names; see docs/guide/machines.md.',
+  },
+  RSL_SIMULATION_FAILED: {
+    outcome: 'none',
+    meaning:
+      '`simulateMachine` found a bug. The error is a `SimulationFailedError` from ' +
+      '`@rsl/simulator`, with the fields `kind` and `seed`.',
+    action: 'Replay the seed that the message names; see docs/guide/testing.md.',
+  },
   RSL_COMMAND_EXCEPTION: {
+    class: 'CommandExceptionError',
     outcome: 'executed',
     meaning:
       'The handler of a command threw an exception other than ' +

@@ -161,8 +161,8 @@ export class ApplicationError extends Error {
   }
 }
 
-/** Describes any thrown value. Never throws. */
-function messageOf(cause: unknown): string {
+/** Returns the message of an error, or describes any other thrown value. Never throws. */
+export function messageOf(cause: unknown): string {
   try {
     const message: unknown = cause instanceof Error ? cause.message : cause;
     return typeof message === 'string' ? message : inspect(message);
@@ -171,13 +171,60 @@ function messageOf(cause: unknown): string {
   }
 }
 
+/** One problem that a schema found in an argument. */
+export interface ArgumentIssue {
+  readonly message: string;
+  /** The keys that lead to the invalid value, as in `['items', 0]`. Empty for the whole argument. */
+  readonly path: readonly (string | number)[];
+}
+
+/** A command's schema rejected its argument, or threw. */
+export class InvalidArgumentError extends RslError {
+  override readonly name = 'InvalidArgumentError';
+  /** The first issues: at most 50, with about 4,000 characters in all. Long texts are cut off. */
+  readonly issues: readonly ArgumentIssue[];
+  constructor(message: string, issues: readonly ArgumentIssue[], options?: ErrorOptions) {
+    super('RSL_INVALID_ARGUMENT', message, options);
+    this.issues = issues;
+  }
+}
+
+/** A command's handler threw. `cause` is the exception, if the caller is on the replica. */
+export class CommandExceptionError extends RslError {
+  override readonly name = 'CommandExceptionError';
+  /** The name of the command. */
+  readonly command: string;
+  readonly slot: number;
+  /** Omit `thrown` if the exception is no longer available. */
+  constructor(command: string, slot: number, thrown?: { readonly cause: unknown }) {
+    const detail = thrown ? messageOf(thrown.cause).slice(0, 500) : "see the replicas' logs";
+    const message = `the command ${command} threw an exception in slot ${slot}: ${detail}`;
+    super('RSL_COMMAND_EXCEPTION', message, thrown);
+    this.command = command;
+    this.slot = slot;
+  }
+}
+
+/** A query was not answered. */
+export class QueryFailedError extends RslError {
+  override readonly name = 'QueryFailedError';
+  /** The name of the query, if its handler threw. */
+  readonly query: string | undefined;
+  constructor(message: string, options?: ErrorOptions & { readonly query?: string }) {
+    super('RSL_QUERY_FAILED', message, options);
+    this.query = options?.query;
+  }
+}
+
 /** The state machine failed while executing `slot`, and the replica stopped. */
 export class StateMachineFailedError extends RslError {
   override readonly name = 'StateMachineFailedError';
   readonly slot: number;
-  constructor(slot: number, cause: unknown) {
+  /** `source` names the part that failed, as in `the hook endSlot`. */
+  constructor(slot: number, cause: unknown, source?: string) {
+    const where = source === undefined ? `slot ${slot}` : `slot ${slot}, in ${source}`;
     const message =
-      `the state machine failed at slot ${slot}: ${messageOf(cause)}. This recurs on every ` +
+      `the state machine failed at ${where}: ${messageOf(cause)}. This recurs on every ` +
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
       `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';
@@ -316,13 +363,6 @@ export function snapshotGoneError(
   const name =
     'slot' in snapshot ? `of slot ${snapshot.slot}` : `with digest ${snapshot.digest.slice(0, 64)}`;
   return new RslError('RSL_SNAPSHOT_GONE', `the snapshot ${name} was deleted or replaced`);
-}
-
-/** RSL_COMMAND_EXCEPTION: a handler threw. `cause` is the exception, if it is still available. */
-export function commandExceptionError(slot: number, cause?: unknown): RslError {
-  const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
-  const message = `the command threw an exception in slot ${slot}: ${detail}`;
-  return new RslError('RSL_COMMAND_EXCEPTION', message, cause === undefined ? {} : { cause });
 }
 
 /** RSL_COMMAND_UNREADABLE: the state machine's codec cannot decode the command. */

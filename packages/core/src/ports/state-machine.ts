@@ -75,7 +75,8 @@ export interface BatchResults {
    * before pushing the command's result, whether or not the result is wanted.
    *
    * - `code` is compared instead of the result, so the error's message may change between versions.
-   * - `exception` is logged and counted. Pass it if the failure was unexpected.
+   * - `exception` is logged and counted. Pass it if the failure was unexpected. Wrap it in a
+   *   `CommandExceptionError` to have the command's name logged too.
    * - `part` says which operation failed, in a command that has several, such as a transaction. If
    *   you pass `part`, the result is compared too, so leave the error's message out of the result.
    */

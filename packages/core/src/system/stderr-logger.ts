@@ -1,6 +1,6 @@
 /** The default `Logger`, which writes warnings and errors to stderr. */
 import { inspect } from 'node:util';
-import { InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, RslError, type RslErrorCode } from '../errors/errors.ts';
 import { guardLogger } from './guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
 
@@ -8,7 +8,10 @@ import type { Logger } from '../ports/logger.ts';
 const linesPerWindowMax = 50;
 const windowMs = 10_000;
 const lineLengthMax = 2_000;
+/** Shorter than a line, so that a long error message leaves room for the fields. */
+const causesLengthMax = 1_500;
 const causesMax = 4;
+const stackLengthMax = 2_000;
 /** Lines are dropped while `process.stderr` has this much output that it could not write yet. */
 const queuedBytesMax = 1024 * 1024;
 
@@ -37,7 +40,8 @@ class LevelWriter {
     const text = `rsl ${this.#level}${source}: ${message}${describeFields(fields, message)}`;
     // Replace control characters. Some of the text comes from peers and clients, which must not be
     // able to forge log lines or send terminal escape sequences.
-    const line = text.slice(0, lineLengthMax).replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
+    const boundedText = text.slice(0, lineLengthMax) + describeStack(fields);
+    const line = boundedText.replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
     writeToStderr(`${new Date().toISOString()} ${line}${dropped}\n`, () => {
       this.#unreportedDrops += reportedDrops;
       this.#countDropped();
@@ -74,9 +78,35 @@ function describeFields(fields: object, message: string): string {
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${name}=${describeValue(value)}`);
     const texts = describeCauses(err, message).map((text) => `: ${text}`);
-    return texts.join('') + (pairs.length > 0 ? ` (${pairs.join(', ')})` : '');
+    return texts.join('').slice(0, causesLengthMax) + (pairs.length > 0 ? ` (${pairs.join(', ')})` : '');
   } catch {
     return ' (the details could not be printed)';
+  }
+}
+
+/** A line with one of these fields is about an exception in the application's code. */
+const handlerFields = ['command', 'query', 'listener'];
+/** An error with one of these codes has an unexpected exception as its `cause`. */
+const wrapperCodes: ReadonlySet<RslErrorCode> = new Set([
+  'RSL_COMMAND_EXCEPTION',
+  'RSL_INTERNAL',
+  'RSL_LOAD_FAILED',
+  'RSL_QUERY_FAILED',
+  'RSL_STATE_MACHINE_FAILED',
+]);
+
+/** Returns the stack frames of an unexpected exception. Other errors need only their message. */
+function describeStack(fields: { readonly err?: unknown }): string {
+  try {
+    const { err } = fields;
+    const isWrapper = err instanceof RslError && wrapperCodes.has(err.code);
+    if (!isWrapper && !handlerFields.some((name) => name in fields)) return '';
+    const { message, stack } = (isWrapper ? err.cause : err) as Error;
+    // Skip the message, because its lines may look like frames.
+    const frames = stack?.replace(message, '').match(/(?<=\n {4})at .*/g);
+    return frames ? ` stack: ${frames.join('; ').slice(0, stackLengthMax)}` : '';
+  } catch {
+    return '';
   }
 }
 
@@ -113,6 +143,8 @@ const createLogger = (source: string): Logger => ({
  * The default logger. It writes each warning and error to stderr as one line, and discards the
  * other levels. It never throws. Like `console.error`, it writes to `process.stderr`, which blocks
  * while a terminal is paused, a file system hangs, or a pipe shared with a child process is full.
+ *
+ * The line for an exception in the application's code ends with the exception's stack.
  *
  * Lines are dropped if stderr fails or has 1 MiB of output queued, or if the process logs more than
  * 50 warnings or 50 errors in 10 seconds. A later line says how many were dropped.

@@ -1,5 +1,6 @@
 /** Makes the global clocks and random sources throw while a state machine's code runs. */
 import nodeCrypto from 'node:crypto';
+import { RslError } from '@rsl/core';
 import { type Patch, withPatches } from './patch.ts';
 
 /**
@@ -24,7 +25,11 @@ export function runDeterministically<T>(name: string, run: () => T): T {
 }
 
 /** Thrown if a state machine uses a global clock or random source. */
-export class NondeterminismError extends Error {}
+export class NondeterminismError extends RslError {
+  constructor(message: string) {
+    super('RSL_INVALID_MACHINE', message);
+  }
+}
 
 function throwIfInMachine(call: string, advice: string): void {
   if (runningName === undefined) return;

@@ -2,7 +2,7 @@
  * Runs the development checks on one replica's machine; see docs/guide/machines.md. The checks have
  * budgets in entries and bytes, not in time, so a simulation finds the same mistakes on every run.
  */
-import { isRslError } from '@rsl/core';
+import { isRslError, RslError } from '@rsl/core';
 import type { ClassTable } from '../values/class-table.ts';
 import { saveState } from '../values/state-codec.ts';
 import type { AnyDefinition, CommandContext } from '../definition.ts';
@@ -145,7 +145,11 @@ export class MachineChecks {
 }
 
 /** Thrown if a read-only function changes the state. */
-export class StateChangedError extends Error {}
+export class StateChangedError extends RslError {
+  constructor(message: string) {
+    super('RSL_INVALID_MACHINE', message);
+  }
+}
 
 export function throwIfChanged(name: string, path: string | undefined): void {
   if (path === undefined) return;

@@ -2,6 +2,7 @@
  * A point-in-time view of a `SnapshotMap`. The view shares the map's shards, and keeps the old
  * value of each key that changes before the view has visited its shard.
  */
+import { RslError } from '@rsl/core';
 import { ensures } from '@rsl/contracts';
 import { type Key, sortedPositions } from './key-order.ts';
 
@@ -63,7 +64,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
 
   *[Symbol.iterator](): IterableIterator<[K, V]> {
     if (this.#hasBeenIterated || this.#isClosed)
-      throw new Error('a frozen map can be iterated only once');
+      throw new RslError('RSL_INVALID_MACHINE', 'a frozen map can be iterated only once');
     this.#hasBeenIterated = true;
     try {
       for (let items = this.takeItems(); items !== undefined; items = this.takeItems()) {

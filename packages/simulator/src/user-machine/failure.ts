@@ -1,6 +1,6 @@
 /** The error with which a simulation reports a bug in a machine from `defineMachine`. */
 import { inspect } from 'node:util';
-import type { Slot } from '@rsl/core';
+import { RslError, type Slot } from '@rsl/core';
 
 /**
  * What a simulation has found.
@@ -40,7 +40,7 @@ export class Finding extends Error {
 }
 
 /** Thrown by `simulateMachine`. `cause` is the original exception, or else the failed check. */
-export class SimulationFailedError extends Error {
+export class SimulationFailedError extends RslError {
   override readonly name = 'SimulationFailedError';
   readonly kind: MachineFailureKind;
   readonly seed: number;
@@ -53,7 +53,7 @@ export class SimulationFailedError extends Error {
       `This is seed ${seed}. To replay it, pass the option \`seed: ${seed}\`, or set ` +
         `RSL_SEED=${seed} in the environment.`,
     ];
-    super(paragraphs.join('\n\n'), { cause: finding.cause ?? finding });
+    super('RSL_SIMULATION_FAILED', paragraphs.join('\n\n'), { cause: finding.cause ?? finding });
     this.kind = finding.kind;
     this.seed = seed;
   }

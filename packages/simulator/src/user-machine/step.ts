@@ -84,8 +84,7 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
       errorCode = code;
       if (exception === undefined) return;
       const call = showEncodedCall(instance, step.commands[results.length] as Uint8Array);
-      const thrown = isRslError(exception, 'RSL_COMMAND_EXCEPTION') ? exception.cause : exception;
-      finding ??= exceptionFinding(`The command ${call}`, thrown, commandAdvice);
+      finding ??= exceptionFinding(`The command ${call}`, exception, commandAdvice);
     },
   };
   try {
@@ -102,7 +101,11 @@ const commandAdvice =
   'To reject a command, throw an ApplicationError before changing the state. Any other exception ' +
   'counts as a bug.';
 
-export function exceptionFinding(source: string, cause: unknown, advice: string): Finding {
+export function exceptionFinding(source: string, error: unknown, advice: string): Finding {
+  // The machine wraps the exceptions of commands, hooks and `state()`.
+  const codes = ['RSL_COMMAND_EXCEPTION', 'RSL_STATE_MACHINE_FAILED', 'RSL_INVALID_OPTION'];
+  const isWrapper = isRslError(error) && codes.includes(error.code) && 'cause' in error;
+  const cause = isWrapper ? error.cause : error;
   if (cause instanceof NondeterminismError)
     return new Finding('nondeterminism', `The machine is not deterministic: ${cause.message}.`, {
       cause,
