@@ -9,7 +9,7 @@ import {
   type ReadLevel,
   sessionLimits,
 } from '@rsl/core';
-import type { ClientConnector } from '@rsl/core/protocol';
+import { type ClientConnector, messageOf } from '@rsl/core/protocol';
 import {
   checkGroup,
   checkInteger,
@@ -181,7 +181,7 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   if (connectTo !== 'leader' && connectTo !== 'any') {
     throw new InvalidOptionError(
       'connectTo',
-      `expected 'leader' or 'any', got ${String(connectTo)}`,
+      `expected 'leader' or 'any', got ${messageOf(connectTo)}`,
     );
   }
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;

@@ -121,6 +121,10 @@ class RunningClient<C, R> implements Client<C, R> {
   constructor(options: ClientOptions<C, R>) {
     const resolved = validateClientOptions(options);
     const { clock = systemClock, random = systemRandom } = options;
+    if (typeof clock?.nowMs !== 'function')
+      throw new InvalidOptionError('clock', 'expected a Clock');
+    if (typeof random?.nextInt !== 'function')
+      throw new InvalidOptionError('random', 'expected a Random');
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
     this.#logger = logger;

@@ -6,7 +6,8 @@ import {
   type ReadLevel,
   type Replica,
   type Role,
-  QueryFailedError, RslError,
+  QueryFailedError,
+  RslError,
   sessionLimits,
 } from '@rsl/core';
 import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
@@ -501,8 +502,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     { role }: Principal,
   ): Promise<void> {
     const { query, replica, share } = this.#context;
-    if (query === undefined)
-      throw new QueryFailedError('this replica does not support queries');
+    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     const barrierOptions = { ...options, signal: this.#abort.signal };
     await replica.barrier(consistency, barrierOptions);
     // Run the queries only once earlier messages have been sent. A small request can have a large

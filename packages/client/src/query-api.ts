@@ -57,6 +57,8 @@ export class QueryApi {
     const { calls, target } = this.#options;
     const consistency = checkQueryOptions(options);
     const deadlineMs = calls.computeDeadline(options.timeoutMs);
+    if (!Array.isArray(queries as unknown))
+      throw new InvalidOptionError('queries', 'expected an array of Uint8Array');
     let bytes = 0;
     for (const query of queries) bytes += checkBytes(query).length;
     target.checkRoomForQueries(queries.length, bytes);

@@ -136,7 +136,8 @@ class Gateway<C, R> implements ClientServer {
     this.#listener = listener;
     this.#users = options.users;
     const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
-    const query = stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
+    const query =
+      stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();

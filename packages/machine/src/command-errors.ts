@@ -2,7 +2,12 @@
  * Turns the failure of a command into its result, and records the failure so that replicas can
  * compare it. The simulator's state machine uses the same functions. Also reports failed hooks.
  */
-import { type BatchResults, CommandExceptionError, type Slot, StateMachineFailedError } from '@rsl/core';
+import {
+  type BatchResults,
+  CommandExceptionError,
+  type Slot,
+  StateMachineFailedError,
+} from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 

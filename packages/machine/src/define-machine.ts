@@ -9,7 +9,7 @@ import {
   type OptionNames,
   suggestName,
 } from '@rsl/core/internal';
-import { coreModuleUrl, roles as allRoles } from '@rsl/core/protocol';
+import { coreModuleUrl, messageOf, roles as allRoles } from '@rsl/core/protocol';
 import { type Classes, ClassTable } from './values/class-table.ts';
 import { isEncodedLosslessly } from './values/tokens.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
@@ -34,7 +34,7 @@ export interface Machine<S = unknown, C = unknown, Q = unknown> {
   /**
    * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
    * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
-   * RSL_INVALID_OPTION if `state()` returns a shared object or varies between calls.
+   * RSL_INVALID_OPTION if `state()` throws, returns a shared object or varies between calls.
    */
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
   /** The definition's `classes`. A client needs them to send and receive class instances. */
@@ -59,8 +59,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly state: S;
   /**
    * Lets `edit` change the state in place, without replication, as `createSnapshot` does. Never
-   * call it on the machine of a replica. Rejects with RSL_INVALID_OPTION if `edit` returns a new
-   * state.
+   * call it on the machine of a replica. Rejects with RSL_INVALID_OPTION if `edit` throws or
+   * returns a new state.
    */
   editOffline(edit: (state: S) => unknown): Promise<void>;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
@@ -157,7 +157,7 @@ function checkDefinition(definition: AnyDefinition): void {
       );
   }
   if (onException !== 'reject' && onException !== 'stop') {
-    const reason = `expected reject or stop, got ${String(onException)}`;
+    const reason = `expected reject or stop, got ${messageOf(onException)}`;
     throw new InvalidOptionError('onException', reason);
   }
   checkVersions(definition);

@@ -18,8 +18,7 @@ export function createState(create: () => unknown): object {
   try {
     state = checkSynchronous('state', create());
   } catch (cause) {
-    if (isRslError(cause)) throw cause;
-    throw new InvalidOptionError('state', `threw: ${messageOf(cause)}`, { cause });
+    throw functionThrewError('state', cause);
   }
   if (!isObject(state)) {
     const reason = `must return an object that commands can change, got ${String(state)}`;
@@ -76,6 +75,20 @@ export function checkChangedInPlace(name: string, state: unknown, result: unknow
   if (!(hasAllKeys || hasField) || contains(state, result)) return;
   throw new InvalidOptionError(name, 'returned a new state; change the given state in place');
 }
+
+/** Lets `edit` change `state` in place. Rejects with RSL_INVALID_OPTION if it fails to. */
+export async function editState(state: object, edit: (state: unknown) => unknown): Promise<void> {
+  try {
+    checkChangedInPlace('edit', state, await edit(state));
+  } catch (cause) {
+    throw functionThrewError('edit', cause);
+  }
+}
+
+const functionThrewError = (option: string, cause: unknown): Error =>
+  isRslError(cause)
+    ? cause
+    : new InvalidOptionError(option, `threw: ${messageOf(cause)}`, { cause });
 
 /** True if `target` is reachable from `root`. */
 function contains(root: object, target: object): boolean {

@@ -5,7 +5,14 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
-import { ApplicationError, type CommandCodec, CommandExceptionError, isRslError, RslError } from '@rsl/core';
+import {
+  ApplicationError,
+  type CommandCodec,
+  CommandExceptionError,
+  InvalidOptionError,
+  isRslError,
+  RslError,
+} from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
@@ -57,6 +64,12 @@ export function callNameOf(bytes: Uint8Array): string {
   return name;
 }
 
+function checkInvocation(option: string, call: unknown): Invocation {
+  if (typeof (call as Partial<Invocation> | undefined)?.name === 'string')
+    return call as Invocation;
+  throw new InvalidOptionError(option, 'expected { name, args }, where name is a string');
+}
+
 /** Unpacks a call or a multicall, unless it has too many tokens. */
 function unpackCall(bytes: Uint8Array, start: number, end: number): unknown[] {
   if (tokenCountAt(bytes, start) > argumentTokensMax)
@@ -90,7 +103,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeCommand(call: Invocation): Uint8Array {
-    const { name, args } = call;
+    const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
     return packTokens(this.tokenizeCall(name, validArgs));
@@ -144,7 +157,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeQuery(query: unknown): Uint8Array {
-    const { name, args } = query as Invocation;
+    const { name, args } = checkInvocation('query', query);
     return packTokens(this.tokenizeCall(name, args));
   }
 

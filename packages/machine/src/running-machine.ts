@@ -32,11 +32,16 @@ import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
-import { pushApplicationError, pushException, pushDecodeError, stopOnException } from './command-errors.ts';
+import {
+  pushApplicationError,
+  pushException,
+  pushDecodeError,
+  stopOnException,
+} from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
+import { checkChangedInPlace, createPlainState, createState, editState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type CoalescedCalls,
@@ -136,7 +141,7 @@ export class RunningMachine implements StateMachine {
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
-    checkChangedInPlace('edit', this.#state, await edit(this.#state));
+    await editState(this.#state, edit);
   }
 
   async #open(): Promise<StoredPosition> {
@@ -153,6 +158,8 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
+    if (typeof proposer?.propose !== 'function')
+      throw new InvalidOptionError('proposer', 'expected a replica or a session');
     // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
     // session cannot use multicalls, because it numbers each command and caches each result.
     const target =
@@ -354,6 +361,8 @@ export class RunningMachine implements StateMachine {
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
+    if (typeof replica?.barrier !== 'function')
+      throw new InvalidOptionError('replica', 'expected a replica');
     // Any other state machine may be a wrapper around this instance.
     const running: unknown = Reflect.get(replica, 'stateMachine');
     if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
@@ -390,9 +399,7 @@ export class RunningMachine implements StateMachine {
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
-      throw new QueryFailedError(
-        'the replica has stopped in the middle of a slot; use another',
-      );
+      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
     if (version > this.#stateVersion) {
       throw new RslError(
         'RSL_VERSION_NOT_ACTIVE',
@@ -406,7 +413,10 @@ export class RunningMachine implements StateMachine {
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause, query: name });
+        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, {
+          cause,
+          query: name,
+        });
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
     }

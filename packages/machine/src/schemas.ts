@@ -38,7 +38,9 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
       issues = boundedIssuesOf(result.issues);
     }
   } catch (cause) {
-    throw schemaFailedError(name, `threw: ${messageOf(cause).slice(0, messageLengthMax)}`, { cause });
+    throw schemaFailedError(name, `threw: ${messageOf(cause).slice(0, messageLengthMax)}`, {
+      cause,
+    });
   }
   if (issues === undefined) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.

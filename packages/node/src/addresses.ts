@@ -15,8 +15,11 @@ const idMax = 65_535;
 /** The maximum number of addresses that a configuration can store for one member. */
 const addressesMax = 16;
 
-export const describeValue = (value: unknown): string =>
-  typeof value === 'string' ? `'${value}'` : Array.isArray(value) ? 'an array' : String(value);
+export function describeValue(value: unknown): string {
+  if (typeof value === 'string') return `'${value}'`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Array.isArray(value) ? 'an array' : 'an object';
+}
 
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !(Symbol.iterator in value);

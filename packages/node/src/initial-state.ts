@@ -24,24 +24,24 @@ export type BackupSource = Pick<offline.RestoreBackupOptions, 'backup'>;
 export async function createSnapshot<S>(
   options: NewNode & offline.NewContent<S>,
 ): Promise<offline.RestoredBackup> {
-  const { dataDir: _, ...rest } = options;
-  return offline.createSnapshot({ ...rest, ...(await targetOf(options)) });
+  const { dataDir: _, ...rest } = { ...options };
+  return offline.createSnapshot({ ...rest, ...(await targetOf({ ...options })) });
 }
 
 /** Fills `dataDir` with a verified copy of a snapshot, from which a new group starts. */
 export async function restoreBackup(
   options: NewNode & BackupSource,
 ): Promise<offline.RestoredBackup> {
-  const { dataDir: _, ...rest } = options;
-  return offline.restoreBackup({ ...rest, ...(await targetOf(options)) });
+  const { dataDir: _, ...rest } = { ...options };
+  return offline.restoreBackup({ ...rest, ...(await targetOf({ ...options })) });
 }
 
 /** Like `restoreBackup`, but applies `edit` or `transform` to the copied state. */
 export async function rewriteSnapshot<S>(
   options: NewNode & BackupSource & offline.ContentChange<S>,
 ): Promise<offline.RestoredBackup> {
-  const { dataDir: _, ...rest } = options;
-  return offline.rewriteSnapshot({ ...rest, ...(await targetOf(options)) });
+  const { dataDir: _, ...rest } = { ...options };
+  return offline.rewriteSnapshot({ ...rest, ...(await targetOf({ ...options })) });
 }
 
 async function targetOf({

@@ -28,7 +28,7 @@ export interface MigrateLogOptions
  * call this function again. See `migrateLog` in @rsl/core for the guarantees and errors.
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
-  const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = options;
+  const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = { ...options };
   if (typeof dataDir !== 'string' || !fs.existsSync(dataDir)) {
     const reason = `expected the node's existing directory, got ${describeValue(dataDir)}`;
     throw new core.InvalidOptionError('dataDir', reason);

@@ -1,5 +1,5 @@
 /** Converts file system errors and unknown thrown values to the library's error types. */
-import { RslError } from '@rsl/core';
+import { InvalidOptionError, RslError } from '@rsl/core';
 
 /** Wraps a failed system call in an RslError. Returns any other error unchanged. */
 export function toStorageError(file: string, cause: unknown): unknown {
@@ -19,6 +19,13 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
   } catch (error) {
     throw toStorageError(file, error);
   }
+}
+
+/** Throws RSL_INVALID_OPTION unless the file system would accept `path` as a path. */
+export function checkPath(option: string, path: unknown): void {
+  if (typeof path === 'string' && path !== '' && !path.includes('\0')) return;
+  const actual = typeof path === 'string' ? JSON.stringify(path) : typeof path;
+  throw new InvalidOptionError(option, `expected a path, got ${actual}`);
 }
 
 export const toError = (cause: unknown): Error =>

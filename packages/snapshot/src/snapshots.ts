@@ -176,6 +176,8 @@ class SnapshotsImpl implements Snapshots {
   }
 
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
+    if (typeof meta?.digest !== 'string')
+      throw new InvalidOptionError('meta', 'expected an item of `list`');
     return this.#runningService.open(meta);
   }
 

@@ -10,7 +10,7 @@ import type {
   SessionRelay,
   Session,
 } from '../api/api.ts';
-import { OverloadedError, RslError } from '../errors/errors.ts';
+import { InvalidOptionError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
@@ -80,6 +80,8 @@ export class LocalSession<C, R> implements Session<C, R> {
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void {
+    if (!Array.isArray(commands as unknown))
+      throw new InvalidOptionError('commands', 'expected an array of Uint8Array');
     const firstSessionSequence = this.#reserve(commands.length);
     const listener: ResultListener = {
       result: (i, bytes) => {

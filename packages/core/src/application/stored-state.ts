@@ -7,7 +7,7 @@
  * of the processes that sent its commands, so only one log has that batch in that slot. This
  * resembles the way in which Raft matches two logs by the term of one entry.
  */
-import { InvalidOptionError, type RslError } from '../errors/errors.ts';
+import { InvalidOptionError, messageOf, RslError } from '../errors/errors.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -31,7 +31,14 @@ export async function openPosition(
   machine: Pick<StateMachine, 'open'>,
 ): Promise<OpenedPosition | undefined> {
   if (machine.open === undefined) return undefined;
-  const opened = await machine.open();
+  let opened;
+  try {
+    opened = await machine.open();
+  } catch (cause) {
+    if (cause instanceof RslError) throw cause;
+    const message = `the state machine's open() threw: ${messageOf(cause)}`;
+    throw new RslError('RSL_LOAD_FAILED', message, { cause });
+  }
   const fields: OpenedPosition = typeof opened === 'number' ? { slot: opened } : { ...opened };
   const { slot, version, history } = fields;
   checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);

@@ -4,7 +4,7 @@
  * so updates are coalesced: at most one call to the engine is in flight.
  */
 import type { Engine } from '../boundary.ts';
-import { InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, messageOf } from '../errors/errors.ts';
 
 export class VotePayloadSender {
   readonly #engine: Pick<Engine, 'call'>;
@@ -20,7 +20,7 @@ export class VotePayloadSender {
     const value = Number.isSafeInteger(payload) ? BigInt(payload) : payload;
     if (typeof value !== 'bigint' || BigInt.asUintN(64, value) !== value) {
       const expected = 'a bigint from 0 to 2^64 - 1, or a number from 0 to 2^53 - 1';
-      throw new InvalidOptionError('payload', `expected ${expected}, got ${String(payload)}`);
+      throw new InvalidOptionError('payload', `expected ${expected}, got ${messageOf(payload)}`);
     }
     this.#latest = value;
     this.#sendIfChanged();

@@ -131,8 +131,9 @@ async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<
   usedMachines.add(machine);
   try {
     return await start();
-  } catch (error) {
-    if (codesBeforeReplay.has(asRslError(error).code)) usedMachines.delete(machine);
+  } catch (thrown) {
+    const error = asRslError(thrown);
+    if (codesBeforeReplay.has(error.code)) usedMachines.delete(machine);
     throw error;
   }
 }

@@ -15,6 +15,7 @@ export function checkInteger(
   const isInteger = typeof value === 'number' && Number.isSafeInteger(value);
   if (isInteger && value >= min && value <= max && value % step === 0) return value;
   const expected = `${step === 1 ? 'an integer' : `a multiple of ${step}`} from ${min} to ${max}`;
-  const actual = typeof value === 'string' ? JSON.stringify(value) : String(value);
+  const text = typeof value === 'object' && value !== null ? 'an object' : String(value);
+  const actual = typeof value === 'string' ? JSON.stringify(value) : text;
   throw new InvalidOptionError(option, `expected ${expected}, got ${actual}`);
 }

@@ -12,7 +12,7 @@ import type {
 import type { Placement } from '../codec/sub-batch.ts';
 import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
-import { InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError, messageOf } from '../errors/errors.ts';
 import {
   defaultPrimaryLimits,
   defaultSlowThresholds,
@@ -231,7 +231,7 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
   if (isolation !== 'thread') {
     throw new InvalidOptionError(
       'isolation',
-      `expected inline or thread, got ${String(isolation)}`,
+      `expected inline or thread, got ${messageOf(isolation)}`,
     );
   }
   if (clock === undefined && random === undefined) return;
@@ -259,6 +259,7 @@ function checkLayers(layers: readonly Layer[]): void {
 
 function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptions {
   for (const [name, slots] of Object.entries({ skip, unskip })) {
+    if (!Array.isArray(slots)) throw new InvalidOptionError(name, 'expected an array of slots');
     checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
     for (const slot of slots) checkInteger(name, slot, 1, Number.MAX_SAFE_INTEGER);
   }
@@ -270,7 +271,7 @@ function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptio
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {
-  if (!Array.isArray(peers as unknown))
+  if (!Array.isArray(peers as unknown) || peers.some((peer) => !peer))
     throw new InvalidOptionError(option, 'expected an array of { id, addresses }');
   if (peers.length > max) {
     throw new InvalidOptionError(option, `expected at most ${max} members, got ${peers.length}`);

@@ -35,7 +35,8 @@ export const allowsInternalOptions = (options: object): boolean => internalOptio
 /**
  * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
  * nested options, `prefix` (such as `'limits.'`) precedes the key in the message. The keys of
- * `internal` are accepted only if `options` comes from `withInternalOptions`.
+ * `internal` are accepted only if `options` comes from `withInternalOptions`. Also checks the type
+ * of `signal`, which means the same in all options.
  */
 export function checkOptionNames(
   options: unknown,
@@ -48,6 +49,7 @@ export function checkOptionNames(
     const prefixWithoutDot = prefix.slice(0, -1);
     throw new InvalidOptionError(prefixWithoutDot || 'options', `expected an object, got ${got}`);
   }
+  if ('signal' in known) checkSignal((options as { readonly signal?: unknown }).signal);
   for (const name in options) {
     if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
     const isInternal = name === internalOptionsKey || Object.hasOwn(internal ?? {}, name);
@@ -57,4 +59,13 @@ export function checkOptionNames(
       : `unknown option; ${suggestName(name, Object.keys(known))}`;
     throw new InvalidOptionError(`${prefix}${name}`, reason);
   }
+}
+
+/** A wrong signal would otherwise throw only after the call has started, inside the replica. */
+function checkSignal(signal: unknown): void {
+  if (signal === undefined) return;
+  // `instanceof` would refuse a signal from another `vm` context.
+  const { addEventListener, removeEventListener } = (signal ?? {}) as Partial<AbortSignal>;
+  if (typeof addEventListener === 'function' && typeof removeEventListener === 'function') return;
+  throw new InvalidOptionError('signal', 'expected an AbortSignal, such as `controller.signal`');
 }

@@ -5,6 +5,13 @@ import { checkSubBatch, commandOffsetsOf, type SubBatchHeader } from '../codec/s
 import { InvalidOptionError } from '../errors/errors.ts';
 import { type SessionId, sessionIdOf } from '../sessions/session-key.ts';
 
+/** Throws RSL_INVALID_OPTION unless `commands` has one of the two forms. */
+export function checkCommandList(commands: CommandList): void {
+  if (Array.isArray(commands)) return;
+  if (typeof commands === 'object' && commands !== null && isPacked(commands)) return;
+  throw new InvalidOptionError('commands', 'expected an array of Uint8Array');
+}
+
 export const commandCountOf = (commands: CommandList): number =>
   isPacked(commands) ? commands.offsets.length - 1 : commands.length;
 

@@ -13,7 +13,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { AwaitedResult } from './awaited-result.ts';
-import { commandCountOf } from './command-list.ts';
+import { checkCommandList, commandCountOf } from './command-list.ts';
 import { GuardedResultListener, type LatencySampler } from './guarded-results.ts';
 import type { ProposalTag } from './proposal-ring.ts';
 
@@ -117,6 +117,7 @@ export class ProposalApi<C, R> {
     options: { readonly timeoutMs?: number } = noOptions,
     tag?: ProposalTag,
   ): void {
+    checkCommandList(commands);
     checkCallOptions(options, proposeManyOptionNames);
     const deadlineMs = this.computeDeadline(options.timeoutMs);
     const listener = new GuardedResultListener(

@@ -78,7 +78,9 @@ function describeFields(fields: object, message: string): string {
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${name}=${describeValue(value)}`);
     const texts = describeCauses(err, message).map((text) => `: ${text}`);
-    return texts.join('').slice(0, causesLengthMax) + (pairs.length > 0 ? ` (${pairs.join(', ')})` : '');
+    return (
+      texts.join('').slice(0, causesLengthMax) + (pairs.length > 0 ? ` (${pairs.join(', ')})` : '')
+    );
   } catch {
     return ' (the details could not be printed)';
   }

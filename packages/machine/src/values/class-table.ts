@@ -66,6 +66,8 @@ export class ClassTable {
 
   /** Throws RSL_INVALID_OPTION for a class whose instances cannot be restored from their fields. */
   constructor(classes: Classes = {}) {
+    if (typeof classes !== 'object' || classes === null)
+      throw new InvalidOptionError('classes', 'expected an object with one class for each name');
     for (const [name, listed] of Object.entries(classes)) {
       const prototype = typeof listed === 'function' ? (listed.prototype as object) : undefined;
       if (typeof prototype !== 'object' || prototype === null)

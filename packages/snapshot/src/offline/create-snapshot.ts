@@ -1,5 +1,5 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
-import { type Batch, InvalidOptionError, type StateMachine } from '@rsl/core';
+import { type Batch, InvalidOptionError, isRslError, type StateMachine } from '@rsl/core';
 import {
   applicationVersionMax,
   checkInteger,
@@ -8,6 +8,7 @@ import {
   OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
+import { messageOf } from '@rsl/core/protocol';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
   type RestoredBackup,
@@ -78,7 +79,8 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
  *
  * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, with RSL_WRONG_STATE if the
  * machine already has a state on disk, or with RSL_UNSUPPORTED_VALUE if the state cannot be saved.
- * Errors from `edit`, `data` and the disk are passed on. A failed call leaves no snapshot behind.
+ * An exception from `edit` or `data` becomes the `cause` of RSL_INVALID_OPTION. A failed call
+ * leaves no snapshot behind.
  */
 export async function createSnapshot<S>(
   options: CreateSnapshotOptions<S>,
@@ -96,10 +98,10 @@ export async function createSnapshot<S>(
   }
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
-      return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
+      return yield* chunksOf('data', () => (options as { readonly data: StateBytes }).data);
     if (version > 1) runMigrations(instance, { slot, timeMs, version });
     await instance.editOffline(editOptions.edit);
-    yield* instance.save(version);
+    yield* chunksOf('machine', () => instance.save(version));
   }
   const state = { from: undefined, slot: emptyStateSlot, isInitial: true, image, body };
   return writeInitialState(options, state);
@@ -126,7 +128,7 @@ export async function rewriteSnapshot<S>(
     if (typeof transform !== 'function')
       throw new InvalidOptionError('transform', 'expected a function');
     return restoreAndRewrite(options, async function* (chunks, version) {
-      yield* chunksOf('transform', await transform(chunks, version));
+      yield* chunksOf('transform', () => transform(chunks, version));
     });
   }
   const instance = editOptions.machine.create({ checks: false });
@@ -136,9 +138,13 @@ export async function rewriteSnapshot<S>(
       const problem = `has version ${instance.version}, but the backup has version ${version}`;
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
-    await instance.load(chunks, version);
+    try {
+      await instance.load(chunks, version);
+    } catch (cause) {
+      throw optionFailedError('machine', 'cannot load the backup', cause);
+    }
     await instance.editOffline(editOptions.edit);
-    yield* instance.save(version);
+    yield* chunksOf('machine', () => instance.save(version));
   });
 }
 
@@ -161,15 +167,28 @@ function editOptionsOf<S>(options: object, alternative: string): EditedState<S> 
 }
 
 /** Yields a copy of each chunk, because the source may reuse its buffer. */
-async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
-  const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
-  const chunks = bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes;
-  for await (const chunk of chunks) {
-    if (!(chunk instanceof Uint8Array))
-      throw new InvalidOptionError(option, `expected bytes (Uint8Array), got ${typeof chunk}`);
-    yield new Uint8Array(chunk);
+async function* chunksOf(
+  option: string,
+  read: () => StateBytes | Promise<StateBytes>,
+): AsyncGenerator<Uint8Array> {
+  try {
+    const bytes = await read();
+    const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
+    const chunks = bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes;
+    for await (const chunk of chunks) {
+      if (!(chunk instanceof Uint8Array))
+        throw new InvalidOptionError(option, `expected bytes (Uint8Array), got ${typeof chunk}`);
+      yield new Uint8Array(chunk);
+    }
+  } catch (cause) {
+    throw optionFailedError(option, 'threw', cause);
   }
 }
+
+const optionFailedError = (option: string, problem: string, cause: unknown): Error =>
+  isRslError(cause)
+    ? cause
+    : new InvalidOptionError(option, `${problem}: ${messageOf(cause)}`, { cause });
 
 /** Executes a slot with no commands, which makes the machine migrate to `context.version`. */
 function runMigrations(

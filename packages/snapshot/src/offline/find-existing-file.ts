@@ -1,7 +1,7 @@
 /** The check that keeps a restore from mixing its files with existing data. */
 import fs from 'node:fs/promises';
 import { join } from 'node:path';
-import { withStorageErrors } from '../errors.ts';
+import { checkPath, withStorageErrors } from '../errors.ts';
 
 /**
  * A subdirectory deeper than this counts as a file, so that a cycle of symbolic links cannot make
@@ -14,8 +14,10 @@ const depthMax = 2;
  * missing or has no files. Ignores empty subdirectories and `lost+found`, which appear where new
  * volumes are mounted. Rejects with RSL_STORAGE_FAILED if a directory cannot be read.
  */
-export const findExistingFile = (directory: string): Promise<string | undefined> =>
-  withStorageErrors(directory, () => findIn(directory, depthMax));
+export async function findExistingFile(directory: string): Promise<string | undefined> {
+  checkPath('directory', directory);
+  return withStorageErrors(directory, () => findIn(directory, depthMax));
+}
 
 async function findIn(directory: string, levelsLeft: number): Promise<string | undefined> {
   const names = await fs.readdir(directory).catch((error: NodeJS.ErrnoException) => {

@@ -16,7 +16,7 @@ import {
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
-import { toError } from '../errors.ts';
+import { checkPath, toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
@@ -90,6 +90,14 @@ const optionNames: OptionNames<ReplayOptions> = {
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   checkOptionNames(options, optionNames);
   const { log, skip = [], stateMachine, to } = options;
+  if (typeof log?.read !== 'function')
+    throw new InvalidOptionError('log', 'expected the result of openDecidedLog(directory)');
+  if (typeof stateMachine?.execute !== 'function')
+    throw new InvalidOptionError(
+      'stateMachine',
+      'expected a state machine, as in machine.create()',
+    );
+  if (!Array.isArray(skip)) throw new InvalidOptionError('skip', 'expected an array of slots');
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
   validateLastSlot(through, log, files);
@@ -136,6 +144,7 @@ interface SnapshotFile {
 /** Lists the snapshots, newest first. Throws if one does not belong to the log's group. */
 async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonly SnapshotFile[]> {
   if (snapshots === undefined) return [];
+  checkPath('snapshots', snapshots);
   const report = await inspectSnapshots(snapshots);
   const files = report.snapshots.flatMap(({ file, group, meta }) =>
     meta === undefined || isEmptyState(meta) ? [] : [{ file, group, meta }],

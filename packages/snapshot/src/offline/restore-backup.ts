@@ -6,7 +6,7 @@ import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { emptyMembership } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { imageLayout } from '../image-layout.ts';
-import { withStorageErrors } from '../errors.ts';
+import { checkPath, withStorageErrors } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { isCommittedFileName } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
@@ -71,6 +71,7 @@ export async function restoreAndRewrite(
 }
 
 async function findBackupFile(backup: string): Promise<string> {
+  checkPath('backup', backup);
   const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
     throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });

@@ -1,6 +1,7 @@
 /** Durably writes one snapshot into an empty directory, without a running replica. */
 import { InvalidOptionError, silentLogger } from '@rsl/core';
 import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import { checkPath } from '../errors.ts';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { saveImage } from '../service/save-image.ts';
@@ -42,6 +43,7 @@ export async function writeSnapshot({
 }
 
 async function assertEmpty(directory: string): Promise<void> {
+  checkPath('to', directory);
   if ((await findExistingFile(directory)) === undefined) return;
   // The offline tools, such as `replay`, call their output directory `to`.
   throw new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);

@@ -1,6 +1,7 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkPath } from '../errors.ts';
 import { withDefaults } from '../options.ts';
 import type { Compression } from './file-format.ts';
 
@@ -44,9 +45,7 @@ export function resolveStoreOptions(
   directory: string,
   options: Partial<StoreOptions>,
 ): StoreOptions {
-  if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
-    throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
-  }
+  checkPath('directory', directory);
   checkOptionNames(options, defaultStoreOptions, '', internalOptions);
   const resolved = withDefaults({ ...defaultStoreOptions, ...internalOptions }, options);
   const { compression, direct, deleteBytesPerSecondMax } = resolved;

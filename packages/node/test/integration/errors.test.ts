@@ -1,0 +1,172 @@
+/** Tests what a developer sees of a mistake: the log line, and the code of the error. */
+import { join } from 'node:path';
+import * as client from '@rsl/client';
+import * as core from '@rsl/core';
+import * as machines from '@rsl/machine';
+import * as snapshot from '@rsl/snapshot';
+import * as offline from '@rsl/snapshot/offline';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import * as rsl from '../../src/index.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+function brokenHelper(): never {
+  throw new TypeError('broken\n    at forged (line.js:1:1)');
+}
+
+const machine = rsl.defineMachine({
+  state: () => ({ count: 0 }),
+  commands: {
+    add: (state, _: unknown) => (state.count += 1),
+    noisy: () => brokenHelper(),
+    rare: () => brokenHelper(),
+    text() {
+      throw 'only text';
+    },
+  },
+  queries: { count: (state, _: unknown) => state.count, peek: () => brokenHelper() },
+});
+
+async function start(logger: rsl.Logger) {
+  const group = await TestGroup.create(2);
+  const node = await rsl.startNode({ ...group.options(1, [1]), machine, logger } as never);
+  const remote = rsl.connect({ addresses: [group.address(1)], machine, logger: rsl.silentLogger });
+  onTestFinished(async () => {
+    await remote.close();
+    await node.close();
+  });
+  await node.createGroup();
+  return { group, node: node as unknown as rsl.RslNode<typeof machine>, remote };
+}
+
+/** The last two calls are coalesced with the first ones into a multicall. */
+async function failInEveryWay(logger: rsl.Logger): Promise<void> {
+  const { node, remote } = await start(logger);
+  const { noisy, rare, text } = node.commands;
+  await node.commands.add(0, patiently);
+  await Promise.allSettled([...Array.from({ length: 40 }, () => noisy()), rare(), text()]);
+  await Promise.allSettled([remote.queries.peek(undefined, patiently)]);
+}
+
+test("a structured logger gets each handler's name and exception", async () => {
+  const lines: object[] = [];
+  await failInEveryWay({ ...rsl.silentLogger, warn: (fields) => void lines.push(fields) });
+  const err = expect.objectContaining({ stack: expect.stringContaining('brokenHelper') });
+  const textError = expect.objectContaining({ message: expect.stringContaining('only text') });
+  for (const fields of [
+    { command: 'noisy', err },
+    { command: 'rare', err },
+    { command: 'text', err: textError },
+    { query: 'peek', err },
+  ])
+    expect(lines).toContainEqual(expect.objectContaining(fields));
+});
+
+test("the default logger prints each handler's name and stack on one line", async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await failInEveryWay(core.stderrLogger);
+  const lines = write.mock.calls.map(([line]) => String(line));
+  for (const field of ['command=noisy', 'command=rare', 'query=peek'])
+    expect(lines).toContainEqual(expect.stringMatching(`${field}.* stack: at brokenHelper .*\n$`));
+  expect(lines).toContainEqual(expect.stringMatching(/only text .*command=text/));
+});
+
+const wrongValues = [undefined, null, -1.5, Symbol('s'), {}, [null], Object.create(null), fail];
+
+function fail(): never {
+  throw new Error('failed');
+}
+
+type Call = (value: never) => unknown;
+
+/** Makes each call with each value, and describes the errors that have no fitting code. */
+async function uncodedErrorsOf(calls: Record<string, Call>, values = wrongValues) {
+  const found: string[] = [];
+  for (const [name, call] of Object.entries(calls)) {
+    for (const value of values) {
+      try {
+        const result = (await call(value as never)) as { close?(): unknown } | undefined;
+        await result?.close?.();
+      } catch (error) {
+        if (!rsl.isRslError(error) || error.code === 'RSL_INTERNAL')
+          found.push(`${name}: ${String(error)}`);
+      }
+    }
+  }
+  return found;
+}
+
+test('every exported function reports a wrong argument with a code', async () => {
+  const functions = [rsl, core, machines, client, snapshot, offline]
+    .flatMap((exports) => Object.entries<unknown>(exports))
+    .filter(([name, value]) => typeof value === 'function' && /^(?!enable)[a-z]/.test(name));
+  expect(functions.length).toBeGreaterThan(20);
+  expect(await uncodedErrorsOf(Object.fromEntries(functions) as never)).toEqual([]);
+});
+
+test('the methods of a node and a client report a wrong argument with a code', async () => {
+  const { node, remote } = await start(rsl.silentLogger);
+  const session = await node.openSession(patiently);
+  const listener = { result() {}, error() {} };
+  const calls: Record<string, Call> = {
+    add: (value) => node.commands.add(value, value),
+    count: (value) => node.queries.count(value, value),
+    remoteAdd: (value) => remote.commands.add(value, value),
+    propose: (value) => node.replica.propose(value),
+    proposeMany: (value) => node.replica.proposeMany(value, listener),
+    sessionProposeMany: (value) => session.proposeMany(value, listener),
+    query: (value) => remote.client.query(value),
+    queryMany: (value) => remote.client.queryMany(value, listener),
+    bootstrap: (value) => node.replica.bootstrap(value),
+    remove: (value) => node.members.remove(value),
+    open: (value) => node.snapshots.open(value),
+    setPriority: (value) => node.setPriority(value),
+    setVotePayload: (value) => node.setVotePayload(value),
+    commands: (value) => machine.create().commands(value),
+    queries: (value) => machine.create().queries(value),
+  };
+  expect(await uncodedErrorsOf(calls)).toEqual([]);
+});
+
+test('a call with a wrong signal is refused before it starts', async () => {
+  const { node, remote } = await start(rsl.silentLogger);
+  const options = { signal: new AbortController() as never };
+  for (const call of [
+    () => node.commands.add(0, options),
+    () => node.queries.count(0, options),
+    () => node.executed(options),
+    () => node.openSession(options),
+    () => node.campaign(options),
+    () => remote.commands.add(0, options),
+    () => remote.queries.count(0, options),
+    () => remote.status(options),
+  ])
+    await expect((async () => call())()).rejects.toMatchObject({ option: 'signal' });
+  expect(await node.commands.add(0, patiently)).toBe(1);
+});
+
+test("an exception from the application's function becomes the cause of a coded error", async () => {
+  const group = await TestGroup.create(1);
+  const dataDir = join(group.folder, 'new');
+  const base = { state: () => ({}), commands: {}, save: () => 0, load() {} };
+  const define = (part: object) => rsl.defineMachine({ ...base, ...part } as never);
+  const startWith = (part: object) =>
+    rsl.startNode({ ...group.options(1, [1]), machine: define(part) } as never);
+  const edit = (): void => {};
+  const saved = { dataDir: join(group.folder, 'old'), machine: define({}), edit };
+  const backup = (await rsl.createSnapshot(saved)).location;
+  const migrating = define({ version: 2, migrate: { 2: fail } });
+  for (const call of [
+    () => startWith({ state: fail }),
+    () => startWith({ open: fail }),
+    () => rsl.createSnapshot({ dataDir, machine, edit: fail }),
+    () => rsl.createSnapshot({ dataDir, machine: define({ save: fail }), edit }),
+    () => rsl.createSnapshot({ dataDir, machine: migrating, edit }),
+    () => rsl.createSnapshot({ dataDir, data: { [Symbol.iterator]: fail } }),
+    () => rsl.rewriteSnapshot({ dataDir, backup, transform: fail }),
+    () => rsl.rewriteSnapshot({ dataDir, backup, machine: define({ load: fail }), edit }),
+  ]) {
+    const coded = { code: expect.stringMatching(/^RSL_(?!INTERNAL)/), cause: new Error('failed') };
+    await expect(call()).rejects.toMatchObject(coded);
+  }
+});
