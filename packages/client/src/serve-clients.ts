@@ -1,14 +1,17 @@
 /** Accepts client connections on behalf of a replica. */
+import { isNativeError } from 'node:util/types';
 import {
   type Clock,
   type Factory,
   InvalidOptionError,
   type Logger,
+  QueryFailedError,
   type Replica,
   type ReplicaStatus,
+  RslError,
   type StateMachine,
 } from '@rsl/core';
-import type { ClientConnection, ClientListener } from '@rsl/core/protocol';
+import { type ClientConnection, type ClientListener, ExceptionLogLimit } from '@rsl/core/protocol';
 import {
   checkNoDuplicateCore,
   checkOptionNames,
@@ -22,7 +25,6 @@ import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
-import { withExceptionLog } from './query-exceptions.ts';
 import { WorkShare } from './work-share.ts';
 
 /** Options for `serveClients`. */
@@ -243,4 +245,27 @@ function conditionOf(status: ReplicaStatus): string {
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
   if (leader === undefined) return noLeaderCondition;
   return leader === self ? 'is the leader' : `follows replica ${leader}`;
+}
+
+type Query = (bytes: Uint8Array) => Uint8Array;
+
+/**
+ * Logs the exceptions of `runQuery`, because a client receives no stack. An RslError is a refusal,
+ * and is not logged unless a handler caused it.
+ */
+function withExceptionLog(runQuery: Query, logger: Logger, clock: Clock): Query {
+  const limit = new ExceptionLogLimit();
+  return (bytes) => {
+    try {
+      return runQuery(bytes);
+    } catch (error) {
+      const { cause, query } = error instanceof QueryFailedError ? error : {};
+      const isException = query !== undefined || !(error instanceof RslError);
+      if (isException && limit.tryLog(query, clock.nowMs())) {
+        const err = isNativeError(cause) ? cause : error;
+        logger.warn({ query, err }, 'a query failed with an exception');
+      }
+      throw error;
+    }
+  };
 }

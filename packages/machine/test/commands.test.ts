@@ -223,7 +223,7 @@ test.each([
   const definition = { state: () => ({}), schemas: { run: schema }, commands: { run() {} } };
   const solo = new Solo(defineMachine(definition).create());
   await expect(solo.commands.run('a' as never)).rejects.toEqual(
-    errorWith('RSL_INVALID_OPTION', 'schemas.run: is asynchronous'),
+    errorWith('RSL_INVALID_ARGUMENT', 'the schema of run is asynchronous'),
   );
 });
 

@@ -326,7 +326,7 @@ const descriptions = {
   RSL_LOAD_FAILED: {
     outcome: 'unknown',
     meaning:
-      "The state machine's `load` or `open` threw, or the snapshot could not be read to the end. The " +
+      "The state machine's `load` or `open` threw, or a snapshot could not be read fully. The " +
       'replica stops, because its state is unknown.',
     action: "Fix the problem in the error's `cause`, then restart the replica to load again.",
   },

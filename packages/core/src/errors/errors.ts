@@ -174,7 +174,7 @@ export function messageOf(cause: unknown): string {
 /** One problem that a schema found in an argument. */
 export interface ArgumentIssue {
   readonly message: string;
-  /** The keys that lead to the invalid value, as in `['items', 0]`. Empty for the whole argument. */
+  /** The keys that lead to the invalid value, as in `['items', 0]`. May be empty. */
   readonly path: readonly (string | number)[];
 }
 

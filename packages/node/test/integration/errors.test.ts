@@ -1,4 +1,5 @@
 /** Tests what a developer sees of a mistake: the log line, and the code of the error. */
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import * as client from '@rsl/client';
 import * as core from '@rsl/core';
@@ -145,9 +146,9 @@ test('a call with a wrong signal is refused before it starts', async () => {
   expect(await node.commands.add(0, patiently)).toBe(1);
 });
 
-test("an exception from the application's function becomes the cause of a coded error", async () => {
+test("the application's own exception becomes the cause of a coded error", async () => {
   const group = await TestGroup.create(1);
-  const dataDir = join(group.folder, 'new');
+  let dataDir = '';
   const base = { state: () => ({}), commands: {}, save: () => 0, load() {} };
   const define = (part: object) => rsl.defineMachine({ ...base, ...part } as never);
   const startWith = (part: object) =>
@@ -166,6 +167,7 @@ test("an exception from the application's function becomes the cause of a coded 
     () => rsl.rewriteSnapshot({ dataDir, backup, transform: fail }),
     () => rsl.rewriteSnapshot({ dataDir, backup, machine: define({ load: fail }), edit }),
   ]) {
+    dataDir = mkdtempSync(join(group.folder, 'new-'));
     const coded = { code: expect.stringMatching(/^RSL_(?!INTERNAL)/), cause: new Error('failed') };
     await expect(call()).rejects.toMatchObject(coded);
   }

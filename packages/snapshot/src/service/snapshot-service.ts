@@ -3,7 +3,7 @@
  * saves one when due. Also serves, in order, the I/O requests of the engine (which runs Paxos).
  */
 import { invariant } from '@rsl/contracts';
-import { type Membership, RslError, type RslError, type Slot } from '@rsl/core';
+import { type Membership, RslError, type Slot } from '@rsl/core';
 import {
   type ApplicationLayer,
   type ApplicationLayerContext,
@@ -228,7 +228,8 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   get #startedComponents(): Components {
-    if (this.#components === undefined) throw new RslError('RSL_CLOSED', 'the snapshot service is not started');
+    if (this.#components === undefined)
+      throw new RslError('RSL_CLOSED', 'the snapshot service is not started');
     return this.#components;
   }
 
