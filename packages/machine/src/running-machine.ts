@@ -158,7 +158,7 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    if (typeof proposer?.propose !== 'function')
+    if (typeof proposer !== 'object' || proposer === null)
       throw new InvalidOptionError('proposer', 'expected a replica or a session');
     // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
     // session cannot use multicalls, because it numbers each command and caches each result.
@@ -361,7 +361,7 @@ export class RunningMachine implements StateMachine {
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
-    if (typeof replica?.barrier !== 'function')
+    if (typeof replica !== 'object' || replica === null)
       throw new InvalidOptionError('replica', 'expected a replica');
     // Any other state machine may be a wrapper around this instance.
     const running: unknown = Reflect.get(replica, 'stateMachine');

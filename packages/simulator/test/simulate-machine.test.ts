@@ -46,10 +46,14 @@ describe('an invariant that fails', () => {
   const overdrawnBank = createBank({ allowsOverdraft: true });
 
   test('is reported with its exception, the last commands and the seed', async () => {
-    const { cause, kind, message, seed } = await failureOf(
+    const { cause, code, kind, message, seed } = await failureOf(
       simulateMachine(overdrawnBank, bankOptions),
     );
-    expect({ kind, seed }).toEqual({ kind: 'invariant', seed: 1 });
+    expect({ code, kind, seed }).toEqual({
+      code: 'RSL_SIMULATION_FAILED',
+      kind: 'invariant',
+      seed: 1,
+    });
     expect(cause).toMatchObject({ code: 'ERR_ASSERTION' });
     const [, slot] =
       /^The invariant failed on replica \d after slot (\d+): .*overdrawn/.exec(message) ?? [];
