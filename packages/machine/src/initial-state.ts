@@ -1,6 +1,7 @@
 /** Creates the initial state of a replica, and refuses one that could make replicas differ. */
 import { types } from 'node:util';
-import { InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, isRslError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import type { ClassTable } from './values/class-table.ts';
 import { saveState, StateLoader } from './values/state-codec.ts';
 import { compareStates, entriesOf, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
@@ -13,7 +14,12 @@ const createdStates = new WeakSet<object>();
  * makes only one call, because `create` may open a database.
  */
 export function createState(create: () => unknown): object {
-  const state = checkSynchronous('state', create());
+  let state: unknown;
+  try {
+    state = checkSynchronous('state', create());
+  } catch (cause) {
+    throw functionThrewError('state', cause);
+  }
   if (!isObject(state)) {
     const reason = `must return an object that commands can change, got ${String(state)}`;
     throw new InvalidOptionError('state', reason);
@@ -69,6 +75,20 @@ export function checkChangedInPlace(name: string, state: unknown, result: unknow
   if (!(hasAllKeys || hasField) || contains(state, result)) return;
   throw new InvalidOptionError(name, 'returned a new state; change the given state in place');
 }
+
+/** Lets `edit` change `state` in place. Rejects with RSL_INVALID_OPTION if it fails to. */
+export async function editState(state: object, edit: (state: unknown) => unknown): Promise<void> {
+  try {
+    checkChangedInPlace('edit', state, await edit(state));
+  } catch (cause) {
+    throw functionThrewError('edit', cause);
+  }
+}
+
+const functionThrewError = (option: string, cause: unknown): Error =>
+  isRslError(cause)
+    ? cause
+    : new InvalidOptionError(option, `threw: ${messageOf(cause)}`, { cause });
 
 /** True if `target` is reachable from `root`. */
 function contains(root: object, target: object): boolean {

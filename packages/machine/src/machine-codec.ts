@@ -5,8 +5,15 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
-import { ApplicationError, type CommandCodec, isRslError, RslError } from '@rsl/core';
-import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
+import {
+  ApplicationError,
+  type CommandCodec,
+  CommandExceptionError,
+  InvalidOptionError,
+  isRslError,
+  RslError,
+} from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import {
@@ -29,7 +36,7 @@ export type { Invocation };
 export const resultKinds = {
   value: 0,
   applicationError: 1, // The value is { code, message, data }.
-  exception: 2, // The value is the slot. Error messages are omitted: they vary by Node version.
+  exception: 2, // The value is { command, slot }. The message is omitted: it varies by runtime.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
   notActive: 5, // The value names the command or class that the group does not have.
@@ -57,6 +64,12 @@ export function callNameOf(bytes: Uint8Array): string {
   const name = unpackFirstToken(bytes);
   if (typeof name !== 'string') throw new Error('the call has no name');
   return name;
+}
+
+function checkInvocation(option: string, call: unknown): Invocation {
+  if (typeof (call as Partial<Invocation> | undefined)?.name === 'string')
+    return call as Invocation;
+  throw new InvalidOptionError(option, 'expected { name, args }, where name is a string');
 }
 
 /** Unpacks a call or a multicall, unless it has too many tokens. */
@@ -94,7 +107,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeCommand(call: Invocation): Uint8Array {
-    const { name, args } = call;
+    const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
     return this.#packCommand(name, validArgs);
@@ -160,7 +173,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeQuery(query: unknown): Uint8Array {
-    const { name, args } = query as Invocation;
+    const { name, args } = checkInvocation('query', query);
     return packTokens(this.tokenizeCall(name, args));
   }
 
@@ -235,8 +248,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
-    if (kind === resultKinds.exception && typeof value === 'number')
-      throw commandExceptionError(value);
+    const { command, slot } = (value ?? {}) as Record<string, unknown>;
+    if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
+      throw new CommandExceptionError(command, slot);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
   }
 
