@@ -26,6 +26,8 @@ import type { PeerAddress } from './ports/transport.ts';
 /** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
+  /** The last audited slot that has executed since the replay; see `Release.startAudits`. */
+  readonly auditedThrough: Slot;
   /** Replicated time: the highest timestamp that a leader put on any executed batch. */
   readonly timeMs: number;
   /** The highest ballot of any executed batch. Each batch records the ballot it was created in. */
@@ -91,6 +93,12 @@ export interface Application {
   readonly hasOutcomes: boolean;
   /** Returns the records of the slots executed since the last call. `isFinal` is true at close. */
   takeOutcomes(isFinal: boolean): readonly OutcomesRecord[];
+  /** Called when a member that may run other code than before has connected. */
+  onMemberRestarted(): void;
+  /** Ends the audits of the slots up to `through`, whose results may now be delivered. */
+  onConfirmed(through: Slot): void;
+  /** See `Release.describeSlotsAfter`. Absent if the engine has a thread of its own. */
+  describeSlotsAfter?(slot: Slot): string | undefined;
   /** See `Release.onBlockedFeatures`. */
   onBlockedFeatures(reasons: ReadonlyMap<string, string>): void;
   /** Passes a request from a layer's part in the engine to its part in the application. */

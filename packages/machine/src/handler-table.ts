@@ -26,6 +26,8 @@ export interface Handler {
   isActive: boolean;
   /** The last slot in which the command ran. */
   lastSlot: number;
+  /** How many more calls that this replica proposes are audited; see `Release.startAudits`. */
+  auditsLeft: number;
 }
 
 /**
@@ -74,6 +76,7 @@ export class HandlerTable {
         checkCost: 0,
         isActive: true,
         lastSlot: 0,
+        auditsLeft: 0,
       };
       this.#byName.set(name, handler);
       this.#byNameLength[handler.nameBytes.length]?.push(handler);

@@ -110,12 +110,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return this.#packCommand(name, validArgs);
+    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
   }
 
-  #packCommand(name: string, args: unknown): Uint8Array {
-    const tokens = this.tokenizeCall(name, args);
-    this.#active?.admitCall(tokens);
+  #packCommand(handler: Handler | undefined, tokens: unknown[]): Uint8Array {
+    this.#active?.admitCall(handler, tokens);
     return packTokens(tokens);
   }
 
@@ -138,9 +137,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     }
     const { name, args } = command;
     if (handler !== undefined) checkArgument(handler, args);
-    this.#active?.admitCall(tokens);
-    if (handler?.schema === undefined) return bytes;
-    return this.#packCommand(name, applySchemaWithinLimits(handler, args, tokens, this.#classes));
+    if (handler?.schema === undefined) {
+      this.#active?.admitCall(handler, tokens);
+      return bytes;
+    }
+    const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);
+    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
@@ -189,11 +191,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /**
    * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
-   * index within its slot.
+   * index within `slot`.
    */
-  decodeMulticallResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
+  decodeMulticallResult(bytes: Uint8Array) {
     const tokens = unpackTokens(bytes, 0, bytes.length);
-    return { firstIndex: tokens[0] as number, results: readValueList(tokens, this.#classes) };
+    const [slot = 0, firstIndex = 0] = String(tokens[0]).split('.').map(Number);
+    return { slot, firstIndex, results: readValueList(tokens, this.#classes) };
   }
 
   /**

@@ -228,7 +228,7 @@ export class RunningMachine implements StateMachine {
     const { count } = batch;
     this.#callCount = 0;
     this.release.resultsChecksum = 0;
-    if (this.#coalescer.failures.size > 0) this.#coalescer.failures.clear();
+    this.#coalescer.forgetFailures();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
@@ -301,7 +301,13 @@ export class RunningMachine implements StateMachine {
     i: number,
     batchResults: BatchResults,
   ): void {
-    const results = new MulticallResults(this.#coalescer, batchResults, i, this.#callCount);
+    const results = new MulticallResults(
+      this.#coalescer,
+      batchResults,
+      i,
+      batch.slot,
+      this.#callCount,
+    );
     for (const { label, values } of calls) {
       const handler = this.#activeHandlerOf(label, batch);
       for (const args of values) {

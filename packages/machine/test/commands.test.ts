@@ -238,19 +238,25 @@ describe('code that lacks a command', () => {
     );
   });
 
-  test('stops at it in the log, instead of dropping an acknowledged write', async () => {
+  test('keeps the group from using it', async () => {
     const group = new MachineGroup(store);
     group.releases.set(3, older);
     await group.bootstrap();
-    await group.commands(1).clear();
-    await until('replica 3 to stop', () => group.replica(3).status().state === 'stopped');
-    expect(group.replica(3).status().reason).toEqual(
-      errorWith('RSL_STATE_MACHINE_FAILED', 'no command is named clear'),
+    await expect(group.commands(1).clear()).rejects.toEqual(
+      errorWith('RSL_VERSION_NOT_ACTIVE', 'the command clear'),
+    );
+    await group.commands(3).put({ key: 'a', value: 1 });
+  });
+
+  test('stops at it in the log, instead of dropping an acknowledged write', () => {
+    const bytes = store.create().codec.encodeCommand({ name: 'clear' });
+    expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow(
+      errorWith('RSL_INCOMPATIBLE', 'slot 1 holds the command clear, which this code lacks'),
     );
   });
 
   test('stops at an instance of a class that it does not list', () => {
     const bytes = store.create().codec.encodeCommand({ name: 'put', args: new Account() });
-    expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow('instance of Account');
+    expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow('the class Account');
   });
 });

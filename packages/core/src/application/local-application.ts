@@ -188,7 +188,9 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
-      const first = this.#proposals.add(commands, listener, deadlineMs, tag);
+      const isAudited = this.#options.stateMachine.release?.takeAuditRequest() === true;
+      const fullTag = isAudited ? { ...tag, isAudited } : tag;
+      const first = this.#proposals.add(commands, listener, deadlineMs, fullTag);
       this.engine?.wake();
       return first;
     } catch (error) {
@@ -425,6 +427,19 @@ export class LocalApplication implements Application, ProposalSink {
     if (!this.isLoading)
       await stateMachine.release?.rehearseUpgrade({ slot, timeMs, heap, logger });
     this.#runner.isVerifyingReplay = false;
+    if (slot > 0 || this.isLoading) this.onMemberRestarted();
+  }
+
+  onMemberRestarted(): void {
+    this.#options.stateMachine.release?.startAudits();
+  }
+
+  onConfirmed(through: Slot): void {
+    this.#runner.onConfirmed(through);
+  }
+
+  describeSlotsAfter(slot: Slot): string | undefined {
+    return this.#options.stateMachine.release?.describeSlotsAfter(slot);
   }
 
   get hasOutcomes(): boolean {

@@ -11,6 +11,7 @@ import type { BatchReader } from '../codec/batch.ts';
 import { mixHash } from '../codec/checksum-history.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { BatchResults } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
@@ -38,6 +39,12 @@ export class ResultDispatcher implements BatchResults {
   #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
+  /** The outcomes that wait for a quorum to confirm the audited slot `after`, oldest first. */
+  #withheld: { after: Slot; sequence: number; outcome: CommandOutcome | RslError | undefined }[] =
+    [];
+  #confirmedThrough: Slot = 0;
+  /** The last audited slot that was executed live; see `Release.startAudits`. */
+  auditedThrough: Slot = 0;
   resultCount = 0;
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
@@ -123,6 +130,7 @@ export class ResultDispatcher implements BatchResults {
   dispatch(skipError?: RslError): void {
     if (!this.#hasLocalCommands) return;
     this.#hasLocalCommands = false;
+    if (this.auditedThrough > this.#confirmedThrough) return this.#withhold(skipError);
     const hasErrors = this.#errors.size > 0;
     for (let position = 0; position < this.#reader.count; position += 1) {
       const sequence = this.#sequences[position] as number;
@@ -135,6 +143,32 @@ export class ResultDispatcher implements BatchResults {
         position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
+  }
+
+  #withhold(skipError: RslError | undefined): void {
+    const plan = this.#plan;
+    for (let position = 0; position < this.#reader.count; position += 1) {
+      const sequence = this.#sequences[position] as number;
+      if (sequence === 0) continue;
+      const result = plan.hasResult(position) ? plan.results.copy(position) : undefined;
+      const outcome = this.#errors.get(position) ?? result ?? plan.outcomeAt(position) ?? skipError;
+      this.#pending.markWithheld(sequence);
+      this.#withheld.push({ after: this.auditedThrough, sequence, outcome });
+    }
+  }
+
+  /** Delivers the outcomes that were withheld for the audited slots up to `through`. */
+  onConfirmed(through: Slot): void {
+    this.#confirmedThrough = Math.max(this.#confirmedThrough, through);
+    const confirmed = this.#withheld.filter(({ after }) => after <= through);
+    this.#withheld = this.#withheld.slice(confirmed.length);
+    for (const { outcome, sequence } of confirmed) this.#settle(sequence, outcome);
+  }
+
+  /** Fails the withheld commands, because a snapshot has replaced the state that they came from. */
+  failWithheld(): void {
+    for (const { sequence } of this.#withheld.splice(0))
+      this.#pending.reject(sequence, unconfirmedError());
   }
 
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
@@ -217,6 +251,12 @@ function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolea
   const cost = Math.max(count / sampledCommandsPerSlot, bytes.length / sampledBytesPerSlot);
   return valueChecksum % Math.min(samplingPeriodMax, Math.ceil(cost)) === 0;
 }
+
+const unconfirmedError = (): RslError =>
+  new RslError(
+    'RSL_RESULT_GONE',
+    'the command executed, but the replica loaded a snapshot before a quorum confirmed the result',
+  );
 
 const maybeSkippedError = (): RslError =>
   new RslError(

@@ -72,6 +72,8 @@ export class SlotPlan implements Batch {
   settings = initialGroupSettings;
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;
+  /** True if the slot's outcomes must include a checksum of the state; see `Release.startAudits`. */
+  isAudited = false;
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
@@ -134,6 +136,7 @@ export class SlotPlan implements Batch {
     this.resetsTime = false;
     const { count, subBatches } = this.#reader;
     this.#clear(count);
+    this.isAudited = subBatches.some(({ isAudited }) => isAudited);
     this.#executesAll = subBatches.every(
       ({ isControl, session, version }) =>
         !isControl && session === undefined && version <= this.version,

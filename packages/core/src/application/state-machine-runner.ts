@@ -50,6 +50,9 @@ export type ExecutingMachine = Pick<
   readonly executionMs?: number;
 };
 
+/** The values of the state that the outcomes of an audited slot cover. Part of the protocol. */
+const auditedValuesMax = 16_384;
+
 export class StateMachineRunner {
   readonly #machine: ExecutingMachine;
   readonly #reader = new BatchReader();
@@ -145,6 +148,15 @@ export class StateMachineRunner {
     this.#replayThrough = replayThrough;
   }
 
+  get auditedThrough(): Slot {
+    return this.#dispatcher.auditedThrough;
+  }
+
+  /** Delivers the results that were withheld until a quorum confirmed the slots up to `through`. */
+  onConfirmed(through: Slot): void {
+    this.#dispatcher.onConfirmed(through);
+  }
+
   get isSnapshotRequested(): boolean {
     const isRequested = this.#plan.snapshotRequestedAt === this.executedThrough;
     return isRequested && !this.isMachineAheadOfExecution;
@@ -187,6 +199,7 @@ export class StateMachineRunner {
     this.checksums.restart(slot, checksums);
     this.journal.onSnapshotInstalled(slot);
     this.timers.reset();
+    this.#dispatcher.failWithheld();
     this.#proposals.onSnapshotInstalled();
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
@@ -263,6 +276,7 @@ export class StateMachineRunner {
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3: the highest ballot of any executed batch never decreases',
     );
+    if (live && isUsableBatch && this.#plan.isAudited) this.#dispatcher.auditedThrough = slot;
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
@@ -271,7 +285,9 @@ export class StateMachineRunner {
     if (isSkipped) return skippedSlotHash;
     const { outcomesHash } = this.#dispatcher;
     const { release } = this.#machine;
-    return release === undefined ? outcomesHash : mixHash(outcomesHash, release.resultsChecksum);
+    if (release === undefined) return outcomesHash;
+    const state = this.#plan.isAudited ? release.checksumState(auditedValuesMax) : undefined;
+    return mixHash(mixHash(outcomesHash, release.resultsChecksum), state?.checksum ?? 0);
   }
 
   #addOutcomes(slot: Slot, value: Value, outcomesHash: number): void {

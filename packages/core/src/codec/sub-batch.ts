@@ -3,7 +3,8 @@
  * A sub-batch is copied into a batch exactly as the origin encoded it. Fields are little-endian.
  *
  *    0  u16  origin replica ID
- *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
+ *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands;
+ *            plus 128 if the slot must be audited (see `Release.startAudits`)
  *    3  u8   placement: 0 shared, 1 exclusive, 2 last (see `Placement`)
  *    4  u32  command count; always 1 unless the placement is shared
  *    8  u64  run ID: a random number that the origin picks each time it starts
@@ -71,6 +72,7 @@ export interface SubBatchFields {
   readonly version?: number;
   /** Defaults to `shared`. */
   readonly placement?: Placement;
+  readonly isAudited?: boolean;
 }
 
 export interface SubBatchHeader extends Required<SubBatchFields> {
@@ -80,6 +82,7 @@ export interface SubBatchHeader extends Required<SubBatchFields> {
 }
 
 const emptyBytes = new Uint8Array(0);
+const auditedBit = 128;
 const plainHeaderBytes = 32;
 const sessionPartBytes = 32;
 export const subBatchHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
@@ -154,7 +157,7 @@ export class SubBatchWriter {
 function writeHeader(bytes: Uint8Array, header: SubBatchFields, count: number): void {
   const { session, isControl = false } = header;
   put16(bytes, 0, header.origin);
-  bytes[2] = kinds.indexOf(kindOf(session, isControl));
+  bytes[2] = kinds.indexOf(kindOf(session, isControl)) + (header.isAudited ? auditedBit : 0);
   bytes[3] = header.placement === undefined ? 0 : placements.indexOf(header.placement);
   put32(bytes, 4, count);
   put64(bytes, 8, header.runId);
@@ -178,7 +181,8 @@ function kindOf(session: SubBatchSession | undefined, isControl: boolean): (type
 export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
   const reader = new ByteReader(bytes, offset);
   const origin = reader.u16();
-  const kind = kinds[reader.u8()];
+  const kindByte = reader.u8();
+  const kind = kinds[kindByte % auditedBit];
   if (kind === undefined) throw frameError('unknown sub-batch kind');
   const placement = placements[reader.u8()];
   if (placement === undefined) throw frameError('unknown sub-batch placement');
@@ -200,6 +204,7 @@ export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
     session,
     version,
     placement,
+    isAudited: kindByte >= auditedBit,
     count,
     bytes: length,
   };

@@ -20,6 +20,7 @@ import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
 import { Lifecycle } from './lifecycle.ts';
 import { LinkMonitor } from './links/link-monitor.ts';
+import { AuditMonitor } from './members/audit-monitor.ts';
 import { DivergenceRecord } from './members/divergence-record.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { ReadGate } from './members/read-gate.ts';
@@ -160,8 +161,9 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
     recovered.info,
   );
-  const readGate = new ReadGate(application, memberMonitor);
-  return { divergenceRecord, memberMonitor, logSpace, readGate };
+  const audits = new AuditMonitor({ application, clock, timings: options.timings, memberMonitor });
+  const readGate = new ReadGate(application, memberMonitor, audits);
+  return { audits, divergenceRecord, memberMonitor, logSpace, readGate };
 }
 
 /** Creates the components that derive the timeouts, the group's health and the status. */

@@ -308,6 +308,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#drainInputs();
       batcher.sendAcks();
     }
+    if (this.#components.audits.advance()) this.#components.readGate.release();
     outcomeWriter.onTurnEnd(this.protocol);
     groupCommit.flush();
     this.#components.disk.onAppended();
@@ -354,7 +355,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
     if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
-    if (!this.#components.outcomeWriter.isIdle) return false;
+    if (!this.#components.outcomeWriter.isIdle || this.#components.audits.isWaiting) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 

@@ -243,6 +243,8 @@ export interface DivergenceFinding {
   readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
   /** The IDs of the replicas that differ from this replica. */
   readonly others: readonly number[];
+  /** The commands and hooks that ran in the slots that may differ, if they are known. */
+  readonly suspects?: string | undefined;
 }
 
 /** Replicas got different results or states from the same slots. */
@@ -258,7 +260,7 @@ export class DivergedError extends RslError {
   readonly verdict: DivergenceFinding['verdict'];
 
   /** Pass `remedy`, advice for the operator, only for a divergence from before the last restart. */
-  constructor({ slot, subject, verdict, others }: DivergenceFinding, remedy?: string) {
+  constructor({ slot, subject, verdict, others, suspects }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
@@ -271,7 +273,8 @@ export class DivergedError extends RslError {
       state: 'the saved states differ',
     }[subject];
     const advice = 'see "Divergence" in docs/guide/operations.md';
-    const finding = `${evidence} at or before slot ${slot}`;
+    const ran = suspects === undefined ? '' : `, where it ran ${suspects}`;
+    const finding = `${evidence} at or before slot ${slot}${ran}`;
     const message =
       remedy === undefined
         ? `${problem}: ${finding}; ${advice}`

@@ -20,6 +20,8 @@ const stateQueued = 1;
 const stateSent = 2;
 /** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
 const stateResend = 3;
+/** Executed, so it must not be sent again, but its result is not delivered yet. */
+const stateWithheld = 4;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
@@ -99,6 +101,7 @@ export class PendingCommands {
       session: tag?.session,
       sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
       placement: tag?.placement ?? 'shared',
+      isAudited: tag?.isAudited === true,
       packed: isPacked(commands) ? commands.bytes : undefined,
       pendingCount: count,
     };
@@ -165,6 +168,13 @@ export class PendingCommands {
     for (let s = from; s < to; s += 1) this.ring.states[this.ring.indexOf(s)] = stateSent;
     this.#queuedCount -= to - from;
     this.#cursor = to;
+  }
+
+  /** Records that the command has executed. It stays pending until it is resolved or rejected. */
+  markWithheld(sequence: number): void {
+    if (!this.isPending(sequence)) return;
+    if (this.isQueued(sequence)) this.#queuedCount -= 1;
+    this.ring.states[this.ring.indexOf(sequence)] = stateWithheld;
   }
 
   /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */

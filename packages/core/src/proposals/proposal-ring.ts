@@ -26,6 +26,8 @@ export interface ProposalTag {
   readonly firstSessionSequence?: number | undefined;
   /** Set if the call is a single command that needs a slot to itself. */
   readonly placement?: Placement | undefined;
+  /** See `Release.startAudits`. */
+  readonly isAudited?: boolean;
 }
 
 /** The commands that were added together, which have the sequence numbers [from, to). */
@@ -38,6 +40,7 @@ export interface Call {
   /** Add this to a command's sequence number in the ring to get its number in the session. */
   readonly sessionSequenceDelta: number;
   readonly placement: Placement;
+  readonly isAudited: boolean;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;

@@ -60,6 +60,7 @@ export class ApplicationProxy implements Application {
   readonly commands: StagedSubBatches;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,
+    auditedThrough: 0,
     timeMs: 0,
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
@@ -127,6 +128,14 @@ export class ApplicationProxy implements Application {
 
   takeOutcomes(): readonly OutcomesRecord[] {
     return this.#outcomes.splice(0);
+  }
+
+  onMemberRestarted(): void {
+    this.#options.onEvent({ kind: 'member-restarted' });
+  }
+
+  onConfirmed(through: Slot): void {
+    this.#options.onEvent({ kind: 'confirmed', through });
   }
 
   onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {

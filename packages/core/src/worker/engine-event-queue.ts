@@ -65,7 +65,7 @@ export class EngineEventQueue {
  * Drops obsolete events, without changing the leader, peers and configuration that the application
  * ends up with. It drops:
  * - all log lines;
- * - all but the latest `divergence`, `alarms`, `blocked-features` and `following` events;
+ * - all but the latest event of each kind that supersedes earlier ones, such as `alarms`;
  * - all but the latest `peer` and `heap` events of each peer;
  * - leadership events before the last `leadership-ended`.
  */
@@ -89,6 +89,8 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
       case 'divergence':
       case 'alarms':
       case 'blocked-features':
+      case 'confirmed':
+      case 'member-restarted':
         return index === lastIndexByKind.get(event.kind);
       case 'following':
         return index === lastIndexByKind.get(event.kind) && index >= lastEndIndex;

@@ -70,8 +70,8 @@ export function encodeProgress(
   const { executedThrough, timeMs, highestBatchBallot, settings, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  const timers = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs];
-  const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...timers]);
+  const rest = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs, progress.auditedThrough];
+  const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...rest]);
   if (settings === sentSettings) return [numbers];
   const out = new ByteWriter();
   writeGroupSettings(settings, out);
@@ -81,12 +81,13 @@ export function encodeProgress(
 
 /** `lastSettings` are those of the previous record. */
 export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): ProgressRecord {
-  const numbers = decodeNumbers(bytes, 8);
+  const numbers = decodeNumbers(bytes, 9);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
-  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs] = numbers.subarray(5);
+  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs, auditedThrough = 0] = numbers.subarray(5);
   const reader = bytes.length > numbers.byteLength && new ByteReader(bytes, numbers.byteLength);
   return {
     executedThrough,
+    auditedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,

@@ -41,7 +41,7 @@ interface Multicall {
 
 export class CallCoalescer {
   readonly codec: MachineCodec;
-  /** The errors of coalesced calls in the slot being executed. Cleared before the next slot. */
+  /** The errors of coalesced calls, kept while their results may yet be delivered. */
   readonly failures: CallFailures = new Map();
   readonly #commands: HandlerTable;
   #openMulticall: Multicall | undefined;
@@ -75,6 +75,7 @@ export class CallCoalescer {
     // A multicall is accepted or rejected as a whole. So do not coalesce a call that the group
     // lacks, which may be rejected alone, or one that frees memory, which may be accepted alone.
     if (!handler.isActive || handler.freesMemory) return undefined;
+    if (handler.auditsLeft > 0) return undefined; // The codec marks the calls to audit.
     if (this.#openMulticall?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);
@@ -85,6 +86,11 @@ export class CallCoalescer {
       return target.propose(new ValidatedCall(call.name, args));
     this.#pendingCalls += 1;
     return new Promise(this.#addPromiseToMulticall);
+  }
+
+  /** Call before each slot. */
+  forgetFailures(): void {
+    if (this.#pendingMulticalls === 0 && this.failures.size > 0) this.failures.clear();
   }
 
   /** Adds the tokens of a call to a multicall. Returns false if no multicall can take them. */
@@ -158,22 +164,24 @@ export class CallCoalescer {
   };
 
   #settle({ rejects, resolves }: Multicall, bytes: Uint8Array): void {
-    const { firstIndex, results } = this.codec.decodeMulticallResult(bytes);
+    const { firstIndex, results, slot } = this.codec.decodeMulticallResult(bytes);
+    // Results are delivered in the order of their slots.
+    for (const earlier of this.failures.keys()) if (earlier < slot) this.failures.delete(earlier);
     this.#pendingMulticalls -= 1;
     this.#pendingCalls -= resolves.length;
     let i = 0;
     for (const { label, values } of results) {
       for (const value of values) {
         if (label === resultKinds.value) resolves[i]?.(value);
-        else rejects[i]?.(this.#errorAt(firstIndex + i));
+        else rejects[i]?.(this.#errorAt(slot, firstIndex + i));
         i += 1;
       }
     }
   }
 
-  /** Returns the error of the call that has this index within the slot. */
-  #errorAt(index: number): unknown {
-    const failure = this.failures.get(index);
+  /** Returns the error of the call that has this index within `slot`. */
+  #errorAt(slot: number, index: number): unknown {
+    const failure = this.failures.get(slot)?.get(index);
     if (!(failure instanceof Uint8Array))
       return (
         failure ??

@@ -4,12 +4,12 @@
  * and error messages may not be. The errors are passed in memory instead, which works because all
  * callers are on the replica that proposed the multicall.
  */
-import type { BatchResults, RslError } from '@rsl/core';
+import type { BatchResults, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
 import { ValueListWriter } from './value-lists.ts';
 
-/** The error (or encoded error) of each failed call, by the call's index in the current slot. */
-export type CallFailures = Map<number, RslError | Uint8Array>;
+/** The error (or encoded error) of each failed call, by its slot and its index in the slot. */
+export type CallFailures = Map<Slot, Map<number, RslError | Uint8Array>>;
 
 /** The entry for a failed call. Its value, 0, is a placeholder. */
 const failedCallTokens = [resultKinds.exception, 0];
@@ -19,26 +19,29 @@ export class MulticallResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
-  /** Encodes the first call's index, then each result. Undefined if no results are needed. */
+  readonly #slot: Slot;
+  /** Encodes the first call's position, then each result. Undefined if no results are needed. */
   readonly #writer: ValueListWriter | undefined;
   /** The index of the current call among all calls in the slot. */
   #offset: number;
 
   /**
    * `i` is the multicall's index in its batch. `offset` is the index of the multicall's first call
-   * among all calls in the slot.
+   * among all calls in `slot`.
    */
   constructor(
     { codec, failures }: { readonly codec: MachineCodec; readonly failures: CallFailures },
     results: BatchResults,
     i: number,
+    slot: Slot,
     offset: number,
   ) {
+    this.#slot = slot;
     this.#results = results;
     this.#codec = codec;
     this.#failures = failures;
     this.#writer = results.isWanted(i)
-      ? new ValueListWriter(offset, /* bytesMax */ Infinity)
+      ? new ValueListWriter(`${slot}.${offset}`, /* bytesMax */ Infinity)
       : undefined;
     this.#offset = offset;
   }
@@ -64,7 +67,9 @@ export class MulticallResults implements BatchResults {
   push(result: Uint8Array, error?: RslError): void {
     if (this.#writer !== undefined) {
       this.#writer.add(failedCallTokens);
-      this.#failures.set(this.#offset, error ?? new Uint8Array(result));
+      let failures = this.#failures.get(this.#slot);
+      if (failures === undefined) this.#failures.set(this.#slot, (failures = new Map()));
+      failures.set(this.#offset, error ?? new Uint8Array(result));
     }
     this.#offset += 1;
   }

@@ -8,6 +8,7 @@
  * those whose code lacks the feature.
  */
 import { type Manifest, RslError } from '@rsl/core';
+import type { Handler } from '../handler-table.ts';
 import { ClassTable } from '../values/class-table.ts';
 import { readValue } from '../values/value-codec.ts';
 
@@ -40,6 +41,8 @@ export class ActiveFeatures {
   readonly #admittedClasses: ClassTable;
   manifest: Manifest | undefined;
   areAllClassesActive = true;
+  /** True if a call that was admitted since the last proposal must be audited. */
+  needsAudit = false;
 
   constructor(own: readonly string[], classes: ClassTable) {
     this.#own = own;
@@ -67,11 +70,15 @@ export class ActiveFeatures {
   }
 
   /** Throws RSL_VERSION_NOT_ACTIVE if the call with these tokens must not enter the log. */
-  admitCall(tokens: readonly unknown[]): void {
-    if (this.#refused.size === 0) return;
-    this.#admit(`command ${String(tokens[0])}`);
-    if (!this.areAllClassesActive)
-      readValue(tokens, 1, this.#admittedClasses, /* isArgument */ true);
+  admitCall(handler: Handler | undefined, tokens: readonly unknown[]): void {
+    if (this.#refused.size > 0) {
+      this.#admit(`command ${String(tokens[0])}`);
+      if (!this.areAllClassesActive)
+        readValue(tokens, 1, this.#admittedClasses, /* isArgument */ true);
+    }
+    if (handler === undefined || handler.auditsLeft === 0) return;
+    handler.auditsLeft -= 1;
+    this.needsAudit = true;
   }
 
   #admit(feature: string): void {

@@ -34,6 +34,10 @@ export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
 }
 
 const shownSuspectsMax = 12;
+const auditedCallsPerCommand = 8;
+/** An audit would stall every replica if a checksum of the state had more overhead than this. */
+const auditOverheadMax = 50_000;
+const measuredValuesMax = 16_384;
 /** A rehearsal needs a second copy of the state. It may fill this much of the heap. */
 const heapShareMax = 0.75;
 
@@ -49,6 +53,7 @@ export class MachineRelease implements Release {
   /** The hooks that the definition has, but that the group does not run yet. */
   inactiveHooks: readonly string[] = [];
   resultsChecksum = 0;
+  #isStateCostly = false;
 
   constructor(
     machine: ReleasedMachine,
@@ -94,7 +99,20 @@ export class MachineRelease implements Release {
   checksumState(valuesMax: number): StateChecksum | undefined {
     // A state that needs `save` may hold caches and handles, which differ after a restart.
     if (this.#definition.save !== undefined) return undefined;
-    return checksumOf(this.#machine.state, this.#classes, valuesMax);
+    const result = checksumOf(this.#machine.state, this.#classes, valuesMax);
+    this.#isStateCostly = result.work > valuesMax + auditOverheadMax;
+    return result;
+  }
+
+  startAudits(): void {
+    for (const name of this.#commands.names)
+      this.#commands.get(name).auditsLeft = auditedCallsPerCommand;
+  }
+
+  takeAuditRequest(): boolean {
+    if (!this.active.needsAudit) return false;
+    this.active.needsAudit = false;
+    return !this.#isStateCostly;
   }
 
   describeSlotsAfter(slot: Slot): string {
@@ -120,6 +138,7 @@ export class MachineRelease implements Release {
   }
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
+    this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
     // A state on disk cannot be copied. A new group has no data to lose.
     if (this.#definition.open !== undefined || this.active.manifest === undefined) return;
     this.#checkNoInstancesOfMissingClasses();

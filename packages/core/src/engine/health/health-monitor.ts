@@ -51,7 +51,7 @@ interface HealthMonitorDeps {
   readonly writes: WriteMonitor;
   readonly memberMonitor: Pick<
     MemberMonitor,
-    'contactWith' | 'electionStatusOfMember' | 'requestEvidence' | 'setAlarms'
+    'contactWith' | 'electionStatusOfMember' | 'requestUnlessPending' | 'setAlarms'
   >;
 }
 
@@ -118,7 +118,7 @@ export class HealthMonitor {
     if (unfitness?.kind === 'unproven' && nowMs - this.#askedAtMs >= timings.heartbeatMs) {
       this.#askedAtMs = nowMs;
       this.renewOwnEvidence();
-      memberMonitor.requestEvidence();
+      memberMonitor.requestUnlessPending(/* wantsNewEvidence */ true);
     }
     return unfitness;
   }
@@ -266,7 +266,7 @@ export class HealthMonitor {
     const isDone = health.kind !== 'unavailable' && tracker.membership.members.every(isSettled);
     if (isDone || nowMs >= check.deadlineMs) return this.#checks.shift()?.resolve(health);
     this.renewOwnEvidence();
-    memberMonitor.requestEvidence();
+    memberMonitor.requestUnlessPending(/* wantsNewEvidence */ true);
   }
 
   /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */

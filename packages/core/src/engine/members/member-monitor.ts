@@ -64,10 +64,7 @@ interface MemberMonitorDeps extends TimeoutSources {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: Pick<LogStore, 'info'>;
-  readonly application: Pick<
-    Application,
-    'emit' | 'onBlockedFeatures' | 'onHeapNews' | 'progress' | 'setDivergence'
-  >;
+  readonly application: Application;
   readonly inbox: Pick<Inbox, 'push'>;
   readonly peers: Pick<PeerTable, 'classesOf'>;
   readonly send: SendEngineMessage;
@@ -383,10 +380,10 @@ export class MemberMonitor implements GroupView {
     for (const [id, poll] of this.#polls) this.#request(id, poll);
   }
 
-  /** Asks for new evidence of voting, from each peer that has answered the last request. */
-  requestEvidence(): void {
+  /** Polls each peer that has answered the last request, optionally for new evidence of voting. */
+  requestUnlessPending(wantsNewEvidence = false): void {
     for (const [id, poll] of this.#polls)
-      if (poll.unansweredSinceMs === undefined) this.#request(id, poll, true);
+      if (poll.unansweredSinceMs === undefined) this.#request(id, poll, wantsNewEvidence);
   }
 
   #request(to: ReplicaId, poll: Poll, wantsNewEvidence = false): void {
@@ -453,6 +450,10 @@ export class MemberMonitor implements GroupView {
     const sinceLastMs = receivedAtMs - (this.#statuses.get(from)?.receivedAtMs ?? -Infinity);
     const isBurst = sinceLastMs < this.#deps.timings.heartbeatMs / 2;
     poll.roundTrip.add(Math.max(0, receivedAtMs - reply.requestId.sentAtMs), isBurst);
+    const isNewRun = this.lastReplyOf(from)?.runId !== reply.runId;
+    const hasHistory = reply.executedThrough + this.#deps.application.progress.executedThrough > 0;
+    if (isNewRun && hasHistory && this.#hasMemberId(from))
+      this.#deps.application.onMemberRestarted();
     const manifest = this.contactWith(from)?.reply.manifest ?? reply.manifest;
     this.#statuses.set(from, { reply: { ...reply, manifest }, isCurrent: true, receivedAtMs });
     if (this.#hasMemberId(from)) this.#updateCompatibility();
@@ -544,6 +545,12 @@ export class MemberMonitor implements GroupView {
     return this.#unresolvedSinceMs !== undefined || this.#isStopping;
   }
 
+  /** True if a quorum is known to have this replica's checksums at `slot` or later. */
+  isConfirmed(slot: Slot): boolean {
+    const range = { suspectAfter: Infinity, slot };
+    return this.#divergenceDetector.quorumAgreesOnRange(range, this.#quorum);
+  }
+
   /** Compares the local checksums with those that the peers have reported. */
   checkDivergence(nowMs = this.#deps.clock.nowMs()): void {
     if (this.#isStopping) return;
@@ -597,7 +604,8 @@ export class MemberMonitor implements GroupView {
    * durable first, because the application may exit as soon as the replica stops.
    */
   #stop(finding: DivergenceFinding & { readonly suspectAfter: Slot }): void {
-    const error = new DivergedError(finding);
+    const suspects = this.#deps.application.describeSlotsAfter?.(finding.suspectAfter);
+    const error = new DivergedError({ ...finding, suspects });
     this.#isStopping = true;
     this.#deps.application.setDivergence(error);
     this.#deps.divergenceRecord.set('verdict', finding, () => {

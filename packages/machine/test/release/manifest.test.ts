@@ -1,0 +1,148 @@
+/** Tests how a definition is checked against the manifest of a group. */
+import { defineMachine, type Machine } from '@rsl/machine';
+import { expect, test } from 'vitest';
+import { until } from '../../../core/test/cluster.ts';
+import { errorWith, MachineGroup } from '../fixture.ts';
+
+type State = Record<string, unknown>;
+const define = (definition: object): Machine =>
+  defineMachine({ state: () => ({}), commands: {}, ...definition } as never);
+const initial = () => ({ total: 0, limits: { daily: 10 }, names: ['a'] });
+const addNote = { version: 2, migrate: { 2: (state: State) => void (state['note'] = '') } };
+
+/** Checks `next` against a group that runs `previous`. */
+function check(previous: object, next: object): void {
+  const { release, version: applicationVersion = 1 } = define(previous).create();
+  const manifest = release.manifestAt(applicationVersion);
+  const settings = { protocolVersion: 1, applicationVersion, payloadBytesMax: 1, manifest };
+  define(next).create().release.onGroupSettings(settings);
+}
+
+test.each<[string, () => object]>([
+  ['state.note is new, and no new migration adds it', () => ({ ...initial(), note: '' })],
+  ['state.limits.weekly is new', () => ({ ...initial(), limits: { daily: 10, weekly: 1 } })],
+  ['state.limits.daily is missing', () => ({ ...initial(), limits: {} })],
+  ['state.limits.daily has another value', () => ({ ...initial(), limits: { daily: 20 } })],
+  ['state.total has changed from number to bigint', () => ({ ...initial(), total: 0n })],
+  ['state.names has changed from Array to Set', () => ({ ...initial(), names: new Set('a') })],
+  ['state.limits has changed from Object to Map', () => ({ ...initial(), limits: new Map() })],
+  ['state.names has another value', () => ({ ...initial(), names: [] })],
+])('refuses a changed state(): %s', (message, state) => {
+  expect(() => check({ state: initial }, { state, version: 2 })).toThrow(
+    errorWith('RSL_INCOMPATIBLE', message),
+  );
+});
+
+test.each<[string, object, object]>([
+  ['the group runs the hook endSlot, which', { endSlot() {} }, {}],
+  ['the group runs the hook wakeAtMs, which', { wakeAtMs: () => undefined }, {}],
+  ['the group has run migration 2, which', addNote, { version: 2 }],
+  ['this code has migration 2, but the group reached', { version: 2 }, addNote],
+  ['adds or removes `save` and `load`', {}, { save() {}, load() {} }],
+  ['adds or removes `save` and `load`', { save() {}, load() {} }, {}],
+  [
+    'an earlier migration has changed since the group reached version 2: state.note',
+    addNote,
+    { version: 2, migrate: { 2: (state: State) => void (state['note'] = 'edited') } },
+  ],
+])('refuses: %s', (message, previous, next) => {
+  expect(() => check(previous, next)).toThrow(errorWith('RSL_INCOMPATIBLE', message));
+});
+
+test('describes a large initial state within the limit, and still finds a change in it', () => {
+  const table = (last: number) =>
+    Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`key ${i}`, i < 4_999 ? 0 : last]));
+  const withTable = (last: number) => ({ state: () => ({ table: table(last) }) });
+  expect(define(withTable(0)).create().release.manifestAt(1).requirements).toHaveLength(2);
+  expect(() => check(withTable(0), withTable(1))).toThrow('state.table has another value');
+});
+
+const counter = { commands: { add: (state: { total: number }) => (state.total += 1) } };
+type Counter = Machine<State, { add(): Promise<number> }, object>;
+
+async function startCounter(definition: object = {}) {
+  const machine = define({ state: initial, ...counter, ...definition }) as Counter;
+  const group = await new MachineGroup(machine, { checks: false }).bootstrap();
+  await group.commands().add();
+  return group;
+}
+
+test('state() may reorder its fields, and have one that a new migration adds too', async () => {
+  const group = await startCounter();
+  const state = () => ({ note: '', names: ['a'], limits: { daily: 10 }, total: 0 });
+  const next = define({ state, ...counter, ...addNote });
+  await group.restart(3, next);
+  await group.commands(3).add();
+  const keysOf = async () => (await group.states()).map((one) => Object.keys(one).join());
+  expect(await keysOf()).toEqual(Array(3).fill('total,limits,names'));
+  for (const id of [2, 1]) await group.restart(id, next);
+  await until('version 2', () => group.replica(1).status().settings.applicationVersion === 2);
+  expect(await keysOf()).toEqual(Array(3).fill('total,limits,names,note'));
+});
+
+test('a new group keeps a key that a migration derives from its context', async () => {
+  const migrate = { 2: (state: State, { slot }: State) => void (state[`at${String(slot)}`] = 1) };
+  const group = await startCounter({ version: 2, migrate });
+  for (const state of await group.states()) expect(state).toHaveProperty('at1', 1);
+});
+
+test('a new hook runs from the same slot on, once every voter has it', async () => {
+  const group = await startCounter();
+  const endSlot = (state: { names: string[] }): number => state.names.push('hook');
+  const next = define({ state: initial, ...counter, endSlot });
+  for (const id of [3, 2]) await group.restart(id, next);
+  await group.commands(3).add();
+  for (const { names } of await group.states()) expect(names).toEqual(['a']);
+  await group.restart(1, next);
+  await group.commands(1).add();
+  await group.restart(2);
+  const [first, ...others] = await group.states();
+  expect(first?.['names']).toContain('hook');
+  expect(others).toEqual([first, first]);
+});
+
+const failOnData = (state: { total: number }): void => {
+  if (state.total > 0) throw new TypeError('unexpected data');
+};
+
+test.each<[string, object]>([
+  ['migration 2', { version: 2, migrate: { 2: failOnData } }],
+  ['the hook beginSlot', { beginSlot: failOnData }],
+  ['the hook sessionEnded', { sessionEnded: failOnData }],
+  ['wakeAtMs', { wakeAtMs: failOnData }],
+  ['state.bad', { version: 2, migrate: { 2: (s: State) => void (s['bad'] = s['total'] && Date) } }],
+])('a replica does not start if %s would stop the group', async (name, change) => {
+  const group = await startCounter();
+  await expect(group.restart(3, define({ state: initial, ...counter, ...change }))).rejects.toEqual(
+    errorWith('RSL_UPGRADE_FAILED', name),
+  );
+});
+
+test('an instance of a new class does not enter the log until every voter lists it', async () => {
+  class Money {
+    cents = 1;
+  }
+  const commands = { put: (state: State, value: unknown) => void (state['total'] = value) };
+  const next = define({ state: initial, commands, classes: { Money } });
+  const group = new MachineGroup(next as Machine<State, { put(value: unknown): Promise<void> }>);
+  group.releases.set(3, define({ state: initial, commands }));
+  await group.bootstrap();
+  await group.commands(1).put(1);
+  const slot = group.replica(1).executedThrough;
+  const calls = Array.from({ length: 40 }, () => group.commands(1).put([new Money()]));
+  const refusal = errorWith('RSL_VERSION_NOT_ACTIVE', 'class Money, because the code of member 3');
+  for (const call of calls) await expect(call).rejects.toEqual(refusal);
+  expect(group.replica(1).executedThrough).toBe(slot);
+
+  // A replica that has not heard of the reason proposes the call, and all replicas refuse it.
+  group.machine(1).release.onBlockedFeatures(new Map());
+  await expect(group.commands(1).put([new Money()])).rejects.toEqual(
+    errorWith('RSL_VERSION_NOT_ACTIVE', 'class Money'),
+  );
+  for (const { total } of await group.states()) expect(total).toBe(1);
+  await group.restart(3, next);
+  await until('the class', () =>
+    JSON.stringify(group.replica(1).status().settings).includes('Money'),
+  );
+  await group.commands(1).put(new Money());
+});
