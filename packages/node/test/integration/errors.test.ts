@@ -17,14 +17,14 @@ function brokenHelper(): never {
 const machine = rsl.defineMachine({
   state: () => ({ count: 0 }),
   commands: {
-    add: (state, _: unknown) => (state.count += 1),
+    add: (state, _args: unknown) => (state.count += 1),
     noisy: () => brokenHelper(),
     rare: () => brokenHelper(),
     text() {
       throw 'only text';
     },
   },
-  queries: { count: (state, _: unknown) => state.count, peek: () => brokenHelper() },
+  queries: { count: (state, _args: unknown) => state.count, peek: () => brokenHelper() },
 });
 
 async function start(logger: rsl.Logger) {
@@ -63,9 +63,12 @@ test("a structured logger gets each handler's name and exception", async () => {
 });
 
 test("the default logger prints each handler's name and stack on one line", async () => {
+  // Load a separate copy, because earlier test files may have used up the logger's rate limit.
+  const copyUrl = new URL('../../../core/src/system/stderr-logger.ts?copy', import.meta.url);
+  const { stderrLogger } = (await import(copyUrl.href)) as typeof core;
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  await failInEveryWay(core.stderrLogger);
+  await failInEveryWay(stderrLogger);
   const lines = write.mock.calls.map(([line]) => String(line));
   for (const field of ['command=noisy', 'command=rare', 'query=peek'])
     expect(lines).toContainEqual(expect.stringMatching(`${field}.* stack: at brokenHelper .*\n$`));
