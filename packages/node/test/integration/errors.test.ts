@@ -64,7 +64,7 @@ test("a structured logger gets each handler's name and exception", async () => {
 
 test("the default logger prints each handler's name and stack on one line", async () => {
   // Load a separate copy, because earlier test files may have used up the logger's rate limit.
-  const copyUrl = new URL('../../../core/src/system/stderr-logger.ts?copy', import.meta.url);
+  const copyUrl = new URL('../../../core/src/system/stderr-logger.ts?copy.ts', import.meta.url);
   const { stderrLogger } = (await import(copyUrl.href)) as typeof core;
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
