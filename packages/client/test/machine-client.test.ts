@@ -122,7 +122,8 @@ test('a client without the classes fails only the calls that contain an instance
 test('rejects a class that only the client lists, before the log', async () => {
   const { commands } = (await startBank()).connect({ Unlisted });
   const error = await errorOf(commands.put({ id: 'a', account: new Unlisted() as never }));
-  expect([error.code, error.outcome]).toEqual(['RSL_COMMAND_UNREADABLE', 'not-executed']);
+  expect([error.code, error.outcome]).toEqual(['RSL_VERSION_NOT_ACTIVE', 'not-executed']);
+  expect(error.message).toContain('class Unlisted');
   expect(await commands.add(1)).toBe(10);
 });
 

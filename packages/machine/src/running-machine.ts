@@ -164,7 +164,7 @@ export class RunningMachine implements StateMachine {
     return this.#stateVersion;
   }
 
-  createTwin(): StateMachine {
+  createTwin(): RunningMachine {
     return new RunningMachine(this.#definition, this.#classes, undefined, undefined);
   }
 

@@ -41,6 +41,7 @@ export {
   type ReplicaMetrics,
   type ReplicaStatus,
   QueryFailedError,
+  ReplayMismatchError,
   RetiredError,
   RslError,
   type RslErrorCode,

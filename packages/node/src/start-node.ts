@@ -37,6 +37,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  *   `migrateLog`.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
  *   replace it.
+ * - RSL_REPLAY_MISMATCH, RSL_INCOMPATIBLE or RSL_UPGRADE_FAILED if the machine's code would change
+ *   history or stop the group; see docs/guide/upgrades.md.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */

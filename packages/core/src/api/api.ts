@@ -681,9 +681,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
    * takes a few round trips. It waits up to two election timeouts or one second, whichever is
-   * less, and up to 10 s if slow links or disks have made the timeouts grow. The replica then fails
-   * pending calls, flushes the log, and closes the log and transport. Idempotent, but a second call
-   * with `transfer: false` stops waiting for the transfer.
+   * less, and up to 10 s if slow links or disks have made the timeouts grow. A follower waits up to
+   * two heartbeat intervals for its last votes to be decided. The replica then fails pending calls,
+   * and closes the log and transport. Idempotent, but a call with `transfer: false` stops waiting.
    *
    * If the disk hangs, closes the transport and rejects with RSL_STORAGE_STALLED once a write to
    * the log has made no progress for `timings.diskStallMsMax`. Other slow work, such as a save, has

@@ -10,7 +10,9 @@ import {
   type Slot,
   type StateChecksum,
   type StateMachine,
+  StateMachineFailedError,
 } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import type { ClassTable } from '../values/class-table.ts';
@@ -24,13 +26,15 @@ import {
   upgradeGuide,
 } from './manifest.ts';
 
+type Twin = StateMachine & { readonly release: MachineRelease };
+
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
   readonly state: unknown;
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
   /** Returns a new instance with an initial state, for which every feature is active. */
-  createTwin(): StateMachine;
+  createTwin(): Twin;
 }
 
 const shownSuspectsMax = 12;
@@ -168,19 +172,20 @@ export class MachineRelease implements Release {
 }
 
 /** Runs what the group would run first after adopting the release of `twin`. */
-async function rehearse(twin: StateMachine, batch: Batch, newHooks: readonly string[]) {
-  const { release } = twin;
+async function rehearse(twin: Twin, batch: Batch, newHooks: readonly string[]) {
   try {
     twin.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
     if (newHooks.includes('timeReset')) twin.timeReset?.(batch.timeMs, batch);
     if (newHooks.includes('sessionEnded')) twin.sessionEnded?.('1.0', batch);
     twin.endSlot?.(batch);
+    if (newHooks.includes('wakeAtMs')) twin.release.lastSlots.set('hook wakeAtMs', batch.slot);
     twin.wakeAtMs?.();
     for await (const _discarded of twin.save(batch.version));
-  } catch (cause) {
-    const ran = release?.describeSlotsAfter(0);
-    const reason = cause instanceof Error ? cause.message : 'a value that is not an Error';
-    const problem = `the upgrade failed on a copy of the state, where it ran ${ran}: ${reason}`;
+  } catch (error) {
+    // That error's advice is for a slot that has been decided.
+    const cause = error instanceof StateMachineFailedError ? error.cause : error;
+    const ran = twin.release.describeSlotsAfter(0);
+    const problem = `the upgrade ran ${ran} on a copy of the state, and failed: ${messageOf(cause)}`;
     const advice = 'The data is intact; correct the code, or start the previous release again';
     throw new RslError('RSL_UPGRADE_FAILED', `${problem}. ${advice}; ${upgradeGuide}`, { cause });
   }

@@ -37,7 +37,12 @@ test.each([10, 2_048, 100_000])('a restored state has the same checksum of %i va
 });
 
 test('the checksums never change, because logs hold them', () => {
-  expect([checksum(createState()), mixResult(0, createState())]).toMatchInlineSnapshot();
+  expect([checksum(createState()), mixResult(0, createState())]).toMatchInlineSnapshot(`
+    [
+      -485535005,
+      -1600726473,
+    ]
+  `);
 });
 
 test.each<[string, (state: ReturnType<typeof createState>) => unknown]>([

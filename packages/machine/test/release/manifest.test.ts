@@ -64,6 +64,7 @@ async function startCounter(definition: object = {}) {
   const machine = define({ state: initial, ...counter, ...definition }) as Counter;
   const group = await new MachineGroup(machine, { checks: false }).bootstrap();
   await group.commands().add();
+  await group.states();
   return group;
 }
 
