@@ -5,8 +5,15 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  */
-import { ApplicationError, type CommandCodec, isRslError, RslError } from '@rsl/core';
-import { commandExceptionError, commandUnreadableError } from '@rsl/core/protocol';
+import {
+  ApplicationError,
+  type CommandCodec,
+  CommandExceptionError,
+  InvalidOptionError,
+  isRslError,
+  RslError,
+} from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import {
@@ -29,7 +36,7 @@ export type { Invocation };
 export const resultKinds = {
   value: 0,
   applicationError: 1, // The value is { code, message, data }.
-  exception: 2, // The value is the slot. Error messages are omitted: they vary by Node version.
+  exception: 2, // The value is { command, slot }. The message is omitted: it varies by runtime.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
   notActive: 5, // The value names the command or class that the group does not have.
@@ -57,6 +64,12 @@ export function callNameOf(bytes: Uint8Array): string {
   const name = unpackFirstToken(bytes);
   if (typeof name !== 'string') throw new Error('the call has no name');
   return name;
+}
+
+function checkInvocation(option: string, call: unknown): Invocation {
+  if (typeof (call as Partial<Invocation> | undefined)?.name === 'string')
+    return call as Invocation;
+  throw new InvalidOptionError(option, 'expected { name, args }, where name is a string');
 }
 
 /** Unpacks a call or a multicall, unless it has too many tokens. */
@@ -94,15 +107,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeCommand(call: Invocation): Uint8Array {
-    const { name, args } = call;
+    const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return this.#packCommand(name, validArgs);
+    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
   }
 
-  #packCommand(name: string, args: unknown): Uint8Array {
-    const tokens = this.tokenizeCall(name, args);
-    this.#active?.admitCall(tokens);
+  #packCommand(handler: Handler | undefined, tokens: unknown[]): Uint8Array {
+    this.#active?.admitCall(handler, tokens);
     return packTokens(tokens);
   }
 
@@ -125,9 +137,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     }
     const { name, args } = command;
     if (handler !== undefined) checkArgument(handler, args);
-    this.#active?.admitCall(tokens);
-    if (handler?.schema === undefined) return bytes;
-    return this.#packCommand(name, applySchemaWithinLimits(handler, args, tokens, this.#classes));
+    if (handler?.schema === undefined) {
+      this.#active?.admitCall(handler, tokens);
+      return bytes;
+    }
+    const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);
+    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
@@ -160,7 +175,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   encodeQuery(query: unknown): Uint8Array {
-    const { name, args } = query as Invocation;
+    const { name, args } = checkInvocation('query', query);
     return packTokens(this.tokenizeCall(name, args));
   }
 
@@ -176,11 +191,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /**
    * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
-   * index within its slot.
+   * index within `slot`.
    */
-  decodeMulticallResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
+  decodeMulticallResult(bytes: Uint8Array) {
     const tokens = unpackTokens(bytes, 0, bytes.length);
-    return { firstIndex: tokens[0] as number, results: readValueList(tokens, this.#classes) };
+    const [slot = 0, firstIndex = 0] = String(tokens[0]).split('.').map(Number);
+    return { slot, firstIndex, results: readValueList(tokens, this.#classes) };
   }
 
   /**
@@ -235,8 +251,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
-    if (kind === resultKinds.exception && typeof value === 'number')
-      throw commandExceptionError(value);
+    const { command, slot } = (value ?? {}) as Record<string, unknown>;
+    if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
+      throw new CommandExceptionError(command, slot);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
   }
 

@@ -8,6 +8,7 @@ import {
   type BatchResults,
   type Heap,
   InvalidOptionError,
+  QueryFailedError,
   type Replica,
   type Role,
   RslError,
@@ -15,6 +16,7 @@ import {
   type Slot,
   type SlotContext,
   type StateMachine,
+  StateMachineFailedError,
   type StoredPosition,
 } from '@rsl/core';
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
@@ -40,11 +42,12 @@ import {
   pushDecodeError,
   pushException,
   pushNotActive,
+  stopOnException,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import { checkChangedInPlace, createPlainState, createState } from './initial-state.ts';
+import { checkChangedInPlace, createPlainState, createState, editState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type CoalescedCalls,
@@ -161,12 +164,12 @@ export class RunningMachine implements StateMachine {
     return this.#stateVersion;
   }
 
-  createTwin(): StateMachine {
+  createTwin(): RunningMachine {
     return new RunningMachine(this.#definition, this.#classes, undefined, undefined);
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
-    checkChangedInPlace('edit', this.#state, await edit(this.#state));
+    await editState(this.#state, edit);
   }
 
   async #open(): Promise<StoredPosition> {
@@ -183,6 +186,8 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
+    if (typeof proposer !== 'object' || proposer === null)
+      throw new InvalidOptionError('proposer', 'expected a replica or a session');
     // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
     // session cannot use multicalls, because it numbers each command and caches each result.
     const target =
@@ -223,7 +228,7 @@ export class RunningMachine implements StateMachine {
     const { count } = batch;
     this.#callCount = 0;
     this.release.resultsChecksum = 0;
-    if (this.#coalescer.failures.size > 0) this.#coalescer.failures.clear();
+    this.#coalescer.forgetFailures();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
@@ -256,8 +261,9 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
-    const result = this.#checks === undefined ? run() : runDeterministically(name, run);
-    checkSynchronous(name, result);
+    const result = stopOnException(name === 'migrate' ? index : name, slot.slot, () =>
+      checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run)),
+    );
     if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
     this.#isMutatingState = false;
   }
@@ -295,7 +301,13 @@ export class RunningMachine implements StateMachine {
     i: number,
     batchResults: BatchResults,
   ): void {
-    const results = new MulticallResults(this.#coalescer, batchResults, i, this.#callCount);
+    const results = new MulticallResults(
+      this.#coalescer,
+      batchResults,
+      i,
+      batch.slot,
+      this.#callCount,
+    );
     for (const { label, values } of calls) {
       const handler = this.#activeHandlerOf(label, batch);
       for (const args of values) {
@@ -342,8 +354,9 @@ export class RunningMachine implements StateMachine {
     } catch (exception) {
       if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
-      if (this.#definition.onException === 'stop') throw exception;
-      pushException(exception, batch.slot, this.codec, results);
+      if (this.#definition.onException === 'stop')
+        throw new StateMachineFailedError(batch.slot, exception, `the command ${handler.name}`);
+      pushException(exception, handler.name, batch.slot, this.codec, results);
       return callFailed;
     }
   }
@@ -366,7 +379,9 @@ export class RunningMachine implements StateMachine {
     if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
       return undefined;
     const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
-    return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
+    return stopOnException('wakeAtMs', this.#slot, () =>
+      this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read),
+    );
   }
 
   backlog(): readonly number[] {
@@ -376,7 +391,8 @@ export class RunningMachine implements StateMachine {
       return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
     }
     const read = (): number => backlog.call(this.#definition, this.#state);
-    return [this.#checks?.runReadOnly('backlog', this.#state, read) ?? read()];
+    const check = (): number => this.#checks?.runReadOnly('backlog', this.#state, read) ?? read();
+    return [stopOnException('backlog', this.#slot, check)];
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
@@ -405,6 +421,8 @@ export class RunningMachine implements StateMachine {
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
+    if (typeof replica !== 'object' || replica === null)
+      throw new InvalidOptionError('replica', 'expected a replica');
     // Any other state machine may be a wrapper around this instance.
     const running: unknown = Reflect.get(replica, 'stateMachine');
     if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
@@ -437,14 +455,11 @@ export class RunningMachine implements StateMachine {
     const handler = this.#queries.get(name);
     const { run } = handler;
     if (this.#isStateReleased)
-      throw new RslError('RSL_QUERY_FAILED', 'the replica has yet to load a snapshot; use another');
+      throw new QueryFailedError('the replica has yet to load a snapshot; use another');
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
-      throw new RslError(
-        'RSL_QUERY_FAILED',
-        'the replica has stopped in the middle of a slot; use another',
-      );
+      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
     // A new query may need the migrated state.
     if (this.#stateVersion < this.version && !this.release.active.has(`query ${name}`))
       throw notActiveError(`query ${name}`, `it still runs version ${this.#stateVersion}`);
@@ -454,8 +469,9 @@ export class RunningMachine implements StateMachine {
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new RslError('RSL_QUERY_FAILED', `the query ${name} threw ${textOf(cause)}`, {
+        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, {
           cause,
+          query: name,
         });
       const { code, message, data } = this.#copyError(fields);
       throw new ApplicationError(code, message, data);
@@ -545,7 +561,8 @@ const missingCodeError = (place: string, feature: string): Error =>
   );
 
 const reusedInstanceError = (slot: Slot): Error =>
-  new Error(
+  new RslError(
+    'RSL_INVALID_MACHINE',
     `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
       'has used it. Call create() for each start of each replica',
   );

@@ -124,7 +124,7 @@ export class SimMachine implements StateMachine {
         result += ' from edited code';
       }
     } catch (exception) {
-      return pushException(exception, slot, codec, results);
+      return pushException(exception, 'instruction', slot, codec, results);
     }
     results.push(isWanted ? codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }

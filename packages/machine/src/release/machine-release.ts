@@ -10,7 +10,9 @@ import {
   type Slot,
   type StateChecksum,
   type StateMachine,
+  StateMachineFailedError,
 } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import type { ClassTable } from '../values/class-table.ts';
@@ -24,16 +26,22 @@ import {
   upgradeGuide,
 } from './manifest.ts';
 
+type Twin = StateMachine & { readonly release: MachineRelease };
+
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
   readonly state: unknown;
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
   /** Returns a new instance with an initial state, for which every feature is active. */
-  createTwin(): StateMachine;
+  createTwin(): Twin;
 }
 
 const shownSuspectsMax = 12;
+const auditedCallsPerCommand = 8;
+/** An audit would stall every replica if a checksum of the state had more overhead than this. */
+const auditOverheadMax = 50_000;
+const measuredValuesMax = 16_384;
 /** A rehearsal needs a second copy of the state. It may fill this much of the heap. */
 const heapShareMax = 0.75;
 
@@ -49,6 +57,7 @@ export class MachineRelease implements Release {
   /** The hooks that the definition has, but that the group does not run yet. */
   inactiveHooks: readonly string[] = [];
   resultsChecksum = 0;
+  #isStateCostly = false;
 
   constructor(
     machine: ReleasedMachine,
@@ -94,7 +103,20 @@ export class MachineRelease implements Release {
   checksumState(valuesMax: number): StateChecksum | undefined {
     // A state that needs `save` may hold caches and handles, which differ after a restart.
     if (this.#definition.save !== undefined) return undefined;
-    return checksumOf(this.#machine.state, this.#classes, valuesMax);
+    const result = checksumOf(this.#machine.state, this.#classes, valuesMax);
+    this.#isStateCostly = result.work > valuesMax + auditOverheadMax;
+    return result;
+  }
+
+  startAudits(): void {
+    for (const name of this.#commands.names)
+      this.#commands.get(name).auditsLeft = auditedCallsPerCommand;
+  }
+
+  takeAuditRequest(): boolean {
+    if (!this.active.needsAudit) return false;
+    this.active.needsAudit = false;
+    return !this.#isStateCostly;
   }
 
   describeSlotsAfter(slot: Slot): string {
@@ -120,6 +142,7 @@ export class MachineRelease implements Release {
   }
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
+    this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
     // A state on disk cannot be copied. A new group has no data to lose.
     if (this.#definition.open !== undefined || this.active.manifest === undefined) return;
     this.#checkNoInstancesOfMissingClasses();
@@ -149,19 +172,20 @@ export class MachineRelease implements Release {
 }
 
 /** Runs what the group would run first after adopting the release of `twin`. */
-async function rehearse(twin: StateMachine, batch: Batch, newHooks: readonly string[]) {
-  const { release } = twin;
+async function rehearse(twin: Twin, batch: Batch, newHooks: readonly string[]) {
   try {
     twin.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
     if (newHooks.includes('timeReset')) twin.timeReset?.(batch.timeMs, batch);
     if (newHooks.includes('sessionEnded')) twin.sessionEnded?.('1.0', batch);
     twin.endSlot?.(batch);
+    if (newHooks.includes('wakeAtMs')) twin.release.lastSlots.set('hook wakeAtMs', batch.slot);
     twin.wakeAtMs?.();
     for await (const _discarded of twin.save(batch.version));
-  } catch (cause) {
-    const ran = release?.describeSlotsAfter(0);
-    const reason = cause instanceof Error ? cause.message : 'a value that is not an Error';
-    const problem = `the upgrade failed on a copy of the state, where it ran ${ran}: ${reason}`;
+  } catch (error) {
+    // That error's advice is for a slot that has been decided.
+    const cause = error instanceof StateMachineFailedError ? error.cause : error;
+    const ran = twin.release.describeSlotsAfter(0);
+    const problem = `the upgrade ran ${ran} on a copy of the state, and failed: ${messageOf(cause)}`;
     const advice = 'The data is intact; correct the code, or start the previous release again';
     throw new RslError('RSL_UPGRADE_FAILED', `${problem}. ${advice}; ${upgradeGuide}`, { cause });
   }
