@@ -206,7 +206,7 @@ export class SimGroup {
     const onDeviation = (deviation: Deviation): void =>
       this.faults.divergence.onDeviation(id, deviation);
     const isEdited = this.faults.carelessDeploy.takeEdit(process);
-    const machine =
+    const machine: StateMachine =
       this.operator.deploys.createMachine(process) ??
       new SimMachine({ id, version, onDeviation, isEdited });
     this.checkers.versions.onStart(id, machine.version ?? 1);

@@ -203,6 +203,8 @@ const observeSettings = (release: Release, report: (settings: GroupSettings) => 
     return release.resultsChecksum;
   },
   checksumState: (valuesMax) => release.checksumState(valuesMax),
+  startAudits: () => release.startAudits(),
+  takeAuditRequest: () => release.takeAuditRequest(),
   describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
 });
 
