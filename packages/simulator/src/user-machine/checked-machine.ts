@@ -16,6 +16,9 @@ import {
 import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 
+/** A replica often takes smaller checksums of the state, and seldom larger ones. */
+const largeChecksumValuesMin = 10_000;
+
 export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
@@ -42,7 +45,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     this.isPrevious = isPrevious;
     this.replica = replica;
     this.version = this.instance.version ?? 1;
-    this.release = observeSettings(this.instance.release, (settings) => this.#onSettings(settings));
+    this.release = this.#observe(this.instance.release);
     this.#checker = checker;
     this.#onFinding = onFinding;
   }
@@ -61,7 +64,37 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     return this.#lastStep?.step.context;
   }
 
+  #observe(release: Release): Release {
+    return {
+      manifestAt: (version) => release.manifestAt(version),
+      onGroupSettings: (settings) => this.#onSettings(settings),
+      onBlockedFeatures: (reasons) => release.onBlockedFeatures(reasons),
+      rehearseUpgrade: (context) => release.rehearseUpgrade(context),
+      get resultsChecksum() {
+        return release.resultsChecksum;
+      },
+      checksumState: (valuesMax) => {
+        if (valuesMax >= largeChecksumValuesMin) this.#compareState();
+        return release.checksumState(valuesMax);
+      },
+      startAudits: () => release.startAudits(),
+      takeAuditRequest: () => release.takeAuditRequest(),
+      describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
+    };
+  }
+
+  /** Finds a difference before the replicas do, because their checksums cannot say where it is. */
+  #compareState(): void {
+    const step = this.#lastStep;
+    try {
+      if (step !== undefined) this.#reportErrors(() => this.#checker.saveAndCompareState(this, step));
+    } catch {
+      // The finding ends the simulation, and `checksumState` must not throw.
+    }
+  }
+
   #onSettings(settings: GroupSettings): void {
+    this.instance.release.onGroupSettings(settings);
     this.settings = settings;
     const { requirements: own } = this.instance.release.manifestAt(settings.applicationVersion);
     const active = settings.manifest?.requirements ?? own;
@@ -189,24 +222,6 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     }
   }
 }
-
-/** Returns a view of `release` that also reports the settings that it has accepted. */
-const observeSettings = (release: Release, report: (settings: GroupSettings) => void): Release => ({
-  manifestAt: (version) => release.manifestAt(version),
-  onGroupSettings(settings) {
-    release.onGroupSettings(settings);
-    report(settings);
-  },
-  onBlockedFeatures: (reasons) => release.onBlockedFeatures(reasons),
-  rehearseUpgrade: (context) => release.rehearseUpgrade(context),
-  get resultsChecksum() {
-    return release.resultsChecksum;
-  },
-  checksumState: (valuesMax) => release.checksumState(valuesMax),
-  startAudits: () => release.startAudits(),
-  takeAuditRequest: () => release.takeAuditRequest(),
-  describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
-});
 
 export async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;

@@ -10,7 +10,7 @@ import { Finding, showError } from './failure.ts';
 import { generateCommand } from './generators.ts';
 import type { MachineChecker } from './machine-checker.ts';
 import { chunksOf } from './saved-state.ts';
-import type { Step } from './step.ts';
+import { type Step, unwrap } from './step.ts';
 
 /** Copying a state is slow, so a copy is used until it is this many slots old. */
 const copyAgeSlotsMax = 10;
@@ -76,7 +76,8 @@ export class CommandSource {
       const batch = createEmptyBatch({ ...context, slot: context.slot + 1, version });
       copy.execute(batch, { isWanted: () => false, push() {}, recordError() {} });
       copy.endSlot?.(batch);
-    } catch (cause) {
+    } catch (error) {
+      const cause = unwrap(error);
       const problem = `The next release cannot take over the state after slot ${context.slot}`;
       const ran = `It had run ${copy.release.describeSlotsAfter(context.slot)}.`;
       const finding = new Finding('upgrade', `${problem}: ${showError(cause)}\n${ran}`, { cause });

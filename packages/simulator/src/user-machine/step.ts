@@ -106,11 +106,15 @@ const commandAdvice =
   'To reject a command, throw an ApplicationError before changing the state. Any other exception ' +
   'counts as a bug.';
 
-export function exceptionFinding(source: string, error: unknown, advice: string): Finding {
-  // The machine wraps the exceptions of commands, hooks and `state()`.
+/** Returns the user's exception. The machine wraps those of commands, hooks and `state()`. */
+export function unwrap(error: unknown): unknown {
   const codes = ['RSL_COMMAND_EXCEPTION', 'RSL_STATE_MACHINE_FAILED', 'RSL_INVALID_OPTION'];
   const isWrapper = isRslError(error) && codes.includes(error.code) && 'cause' in error;
-  const cause = isWrapper ? error.cause : error;
+  return isWrapper ? error.cause : error;
+}
+
+export function exceptionFinding(source: string, error: unknown, advice: string): Finding {
+  const cause = unwrap(error);
   if (cause instanceof NondeterminismError)
     return new Finding('nondeterminism', `The machine is not deterministic: ${cause.message}.`, {
       cause,

@@ -153,7 +153,7 @@ describe('a careless upgrade fails', () => {
     [
       'a new hook throws',
       defineMachine({ state, commands: { add }, endSlot: failIfUsed }),
-      /RSL_UPGRADE_FAILED.*the hook endSlot: oops/,
+      /RSL_UPGRADE_FAILED.*the hook endSlot.*oops/,
     ],
   ];
 
