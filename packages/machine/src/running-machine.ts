@@ -322,7 +322,7 @@ export class RunningMachine implements StateMachine {
     results.end();
   }
 
-  /** Returns undefined if the group does not have the command. Throws if only this code lacks it. */
+  /** Returns undefined if the group lacks the command. Throws if only this code lacks it. */
   #activeHandlerOf(name: string, { slot }: Batch): Handler | undefined {
     const handler = this.#commands.find(name);
     if (handler === undefined && this.release.active.has(`command ${name}`))

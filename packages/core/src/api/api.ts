@@ -62,8 +62,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
-   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: this changes history from that
-   * slot on. A mismatch in any other slot is still refused. See docs/guide/upgrades.md.
+   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: history then changes from
+   * that slot on. A mismatch in another slot is still refused. See docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
   /**

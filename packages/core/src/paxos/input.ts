@@ -75,8 +75,8 @@ export type Input =
   | { readonly kind: 'suspended' }
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
-   * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`, the
-   * replica is about to close, so it announces and records its decisions without delay.
+   * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`,
+   * the replica is about to close, so it announces and records its decisions without delay.
    */
   | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean; readonly isClosing?: boolean }
   /**

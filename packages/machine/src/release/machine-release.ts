@@ -92,7 +92,7 @@ export class MachineRelease implements Release {
     this.active.setBlocked(reasons);
   }
 
-  /** Makes a migrated initial state the one that the group started from. False if that is unknown. */
+  /** Makes the initial state the one that the group started from. False until it is known. */
   tryConformInitialState(): boolean {
     const { manifest } = this.active;
     const { state, stateVersion } = this.#machine;
@@ -185,9 +185,10 @@ async function rehearse(twin: Twin, batch: Batch, newHooks: readonly string[]) {
     // That error's advice is for a slot that has been decided.
     const cause = error instanceof StateMachineFailedError ? error.cause : error;
     const ran = twin.release.describeSlotsAfter(0);
-    const problem = `the upgrade ran ${ran} on a copy of the state, and failed: ${messageOf(cause)}`;
+    const problem = `the upgrade ran ${ran} on a copy of the state, and failed`;
     const advice = 'The data is intact; correct the code, or start the previous release again';
-    throw new RslError('RSL_UPGRADE_FAILED', `${problem}. ${advice}; ${upgradeGuide}`, { cause });
+    const message = `${problem}: ${messageOf(cause)}. ${advice}; ${upgradeGuide}`;
+    throw new RslError('RSL_UPGRADE_FAILED', message, { cause });
   }
 }
 

@@ -116,7 +116,7 @@ export class DefinitionManifest {
     throw incompatible(
       `${source} has changed since the group reached version ${version}: ${change.path} ` +
         change.problem,
-      `${undo}set \`version\` to ${next}, and change the field in \`migrate: { ${next}(state) {} }\``,
+      `${undo}set \`version\` to ${next}, and change the field in \`migrate[${next}]\``,
     );
   }
 

@@ -1,7 +1,7 @@
 /**
  * Describes the fields of an initial state, for a group's manifest, and compares code with such a
- * description. A snapshot holds the state as the group's first `state()` and its migrations made it,
- * so a field that a later release merely adds to `state()` would be missing after a restart.
+ * description. A snapshot holds the state as the first `state()` and the migrations made it, so a
+ * field that a later release merely adds to `state()` would be missing after a restart.
  *
  * A description maps the path of each field, such as `state.limits.daily`, to `Object` if the
  * field's own fields are listed too. Otherwise it maps the path to a type and a checksum.

@@ -61,7 +61,7 @@ describe.each([
     expect(await group.queries(2).total()).toBe(10);
   });
 
-  test("a minority serves no read of the state that another replica's call has changed", async () => {
+  test("a minority serves no read of the state that another replica's call changed", async () => {
     const group = await start(3);
     await group.queries(3).total();
     expect(await group.commands(1).add(5)).toBe(5);

@@ -1,7 +1,7 @@
 /** Tests how a definition is checked against the manifest of a group. */
 import { defineMachine, type Machine } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { until } from '../../../core/test/cluster.ts';
+import { until, wait } from '../../../core/test/cluster.ts';
 import { errorWith, MachineGroup } from '../fixture.ts';
 
 type State = Record<string, unknown>;
@@ -64,7 +64,7 @@ async function startCounter(definition: object = {}) {
   const machine = define({ state: initial, ...counter, ...definition }) as Counter;
   const group = await new MachineGroup(machine, { checks: false }).bootstrap();
   await group.commands().add();
-  await group.states();
+  await wait(100); // Lets every replica record the command as decided.
   return group;
 }
 
