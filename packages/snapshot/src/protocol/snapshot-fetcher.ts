@@ -1,7 +1,7 @@
 /**
  * Copies a snapshot from peers, which are called *sources*. A fetch has one of two purposes:
  * - An `install` fetch loads the snapshot, because peers have truncated slots that this replica
- *   needs, or because its own log has no room for them.
+ *   needs, because its own log has no room for them, or because it has executed nothing yet.
  * - A `store` fetch only saves the snapshot to disk, for example on a leader that is configured not
  *   to create its own snapshots.
  *
@@ -99,7 +99,7 @@ export class SnapshotFetcher {
     return this.#target.goal?.purpose === 'install' ? this.#missingBytes : 0;
   }
 
-  /** Called when this replica needs `neededSlot`, but cannot get it from a peer's log. */
+  /** Called when this replica needs `neededSlot`, and cannot or should not get it from a log. */
   onSnapshotNeeded(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.isInstalling || neededSlot <= this.#context.dispatchedThrough()) return;
     this.#setGoal({ neededSlot, purpose: 'install' }, nowMs, out);

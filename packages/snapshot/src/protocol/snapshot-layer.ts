@@ -18,6 +18,7 @@ import {
 } from '../messages.ts';
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
+import { InitialCatchUp } from './initial-catch-up.ts';
 import { affectsVotes, InputBuffer } from './input-buffer.ts';
 import { chunkBytesMaxOf, type SnapshotProtocolOptions } from './protocol-options.ts';
 import { RequestedFetch } from './requested-fetch.ts';
@@ -34,11 +35,16 @@ type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' 
  */
 const truncateIntervalMs = 1_000;
 
+const isForCatchUp = (effect: Effect): boolean =>
+  effect.kind === 'snapshot-needed' ||
+  (effect.kind === 'send' && effect.message.kind === 'learn-request');
+
 export class SnapshotLayer implements Protocol {
   readonly #inner: Protocol;
   readonly #context: LayerContext;
   readonly #options: SnapshotProtocolOptions;
   readonly #fetcher: SnapshotFetcher;
+  readonly #initialCatchUp: InitialCatchUp;
   readonly #server: SnapshotServer;
   readonly #divergence: DivergenceDetector;
   readonly #bufferedInputs: InputBuffer;
@@ -74,6 +80,12 @@ export class SnapshotLayer implements Protocol {
       dispatchedThrough: () => this.#inner.view.dispatchedThrough,
       localSnapshots: () => this.#server.snapshots,
     });
+    this.#initialCatchUp = new InitialCatchUp({
+      self: context.self,
+      options,
+      connected: this.#connected,
+      view: () => this.#inner.view,
+    });
   }
 
   get view(): ReplicaView {
@@ -102,6 +114,7 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = old(() => this.#fetcher.isInstalling);
     const dispatchedBefore = old(() => this.#inner.view.dispatchedThrough);
     this.#route(input, nowMs);
+    this.#advanceInitialCatchUp(nowMs);
     this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
@@ -119,6 +132,8 @@ export class SnapshotLayer implements Protocol {
     switch (input.kind) {
       case 'tick':
         return this.#onTick(nowMs);
+      case 'message':
+        return this.#initialCatchUp.holds(input, nowMs) ? undefined : this.#deliver(input, nowMs);
       case 'connection':
         return this.#onConnection(input, nowMs);
       case 'layer-message':
@@ -130,6 +145,13 @@ export class SnapshotLayer implements Protocol {
       default:
         return this.#deliver(input, nowMs);
     }
+  }
+
+  #advanceInitialCatchUp(nowMs: number): void {
+    const reply = this.#initialCatchUp.takeReply(nowMs);
+    if (reply !== undefined) this.#deliver(reply, nowMs);
+    const { neededSlot } = this.#initialCatchUp;
+    if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
   }
 
   /** Passes an input to the protocol. During an install, may buffer, reject or drop it instead. */
@@ -184,15 +206,23 @@ export class SnapshotLayer implements Protocol {
     if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
   }
 
-  /** Emits the protocol's effects, except `snapshot-needed`, which this class handles itself. */
+  /**
+   * Emits the protocol's effects, except `snapshot-needed`, which this class handles itself, and
+   * requests for slots that a snapshot is to supply.
+   */
   #forward(effects: readonly Effect[]): void {
-    const needsSnapshot = effects.some(({ kind }) => kind === 'snapshot-needed');
-    this.#out.addAll(
-      needsSnapshot ? effects.filter(({ kind }) => kind !== 'snapshot-needed') : effects,
-    );
+    if (!effects.some(isForCatchUp)) return this.#out.addAll(effects);
+    for (const effect of effects) {
+      const isWithheld =
+        effect.kind === 'send' && effect.message.kind === 'learn-request'
+          ? !this.#initialCatchUp.onLearnRequest(effect.message.fromSlot, this.#out)
+          : effect.kind === 'snapshot-needed';
+      if (!isWithheld) this.#out.add(effect);
+    }
   }
 
   #onTick(nowMs: number): void {
+    this.#initialCatchUp.onTick(nowMs);
     this.#deliver({ kind: 'tick' }, nowMs);
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
@@ -222,6 +252,7 @@ export class SnapshotLayer implements Protocol {
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
     if (input.up) this.#connected.add(input.peer);
     else this.#connected.delete(input.peer);
+    if (!input.up) this.#initialCatchUp.onDisconnected(input.peer);
     this.#server.onConnection(input.peer, input.up, nowMs, this.#out);
     this.#fetcher.onConnection(input.peer, input.up, nowMs, this.#out);
     if (input.up) this.#divergence.onConnected(input.peer, this.#out);
@@ -238,8 +269,9 @@ export class SnapshotLayer implements Protocol {
     this.#server.onMessage(from, message, local, nowMs, this.#out);
     const filtered = this.#filterOffer(message);
     this.#fetcher.onMessage(from, filtered, nowMs, this.#out);
-    if (filtered.kind === 'offer' && this.#otherMembers().includes(from))
-      this.#requestedFetch?.onOffer(from, filtered.snapshots);
+    if (filtered.kind !== 'offer') return;
+    this.#initialCatchUp.onOffer(from, filtered.snapshots);
+    if (this.#otherMembers().includes(from)) this.#requestedFetch?.onOffer(from, filtered.snapshots);
   }
 
   /**
@@ -279,6 +311,7 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
     this.#fetcher.onResponse(response, nowMs, this.#out);
+    this.#initialCatchUp.onResponse(response);
     this.#endRequestedFetchIfDone(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
     if (response.kind === 'snapshots') {
       this.#fetcher.onPartialCopy(response.partialCopy);

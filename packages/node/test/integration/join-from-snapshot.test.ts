@@ -1,0 +1,83 @@
+/** A node without a state joins a group whose handler was edited after the last snapshot. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { StoredPosition } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { startNode } from '../../src/index.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+const three = [1, 2, 3];
+
+/** `add` multiplies its argument by `factor`. With a `file`, the machine stores its state there. */
+function counter(factor: number, file?: string) {
+  const state = () => ({ total: 0 });
+  type State = ReturnType<typeof state>;
+  const commands = { add: (state: State, amount: number) => (state.total += factor * amount) };
+  const queries = { total: (state: State) => state.total };
+  if (file === undefined) return defineMachine({ state, commands, queries });
+  const write = ({ total }: State, { history, slot, version }: StoredPosition): void =>
+    writeFileSync(file, JSON.stringify({ total, history, slot, version }));
+  return defineMachine({
+    state,
+    commands,
+    queries,
+    open(state) {
+      if (!existsSync(file)) return { slot: 0, version: 1 };
+      const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredPosition & State;
+      state.total = stored.total;
+      return stored;
+    },
+    endSlot: write,
+    save: (state) => state.total,
+    load(state, total: number, position) {
+      state.total = total;
+      write(state, position);
+    },
+  });
+}
+
+describe.each(['memory', 'disk'])('with the state in %s', (place) => {
+  /** Adds 5, saves snapshots, and restarts all nodes with a handler that doubles its argument. */
+  async function deployEditedHandler() {
+    const group = await TestGroup.create(4);
+    const fileOf = (id: number): string => join(group.folder, `state-${id}`);
+    async function start(id: number, factor: number) {
+      const machine = counter(factor, place === 'disk' ? fileOf(id) : undefined);
+      const node = await startNode({ ...group.options(id, [...three, id]), machine });
+      onTestFinished(() => node.close());
+      return node;
+    }
+    const startAll = (factor: number) =>
+      Promise.all([start(1, factor), start(2, factor), start(3, factor)]);
+    const old = await startAll(1);
+    await old[0].createGroup();
+    await old[0].commands.add(5, patiently);
+    for (const node of old) {
+      expect(await node.queries.total(undefined, patiently)).toBe(5);
+      await node.snapshots.saveNow();
+    }
+    await Promise.all(old.map((node) => node.close()));
+    const nodes = await startAll(2);
+    expect(await nodes[0].queries.total(undefined, patiently)).toBe(5);
+    expect(nodes[0].status().firstSlot).toBe(1);
+    return { group, nodes, start, fileOf };
+  }
+
+  test.each(['voter', 'observer'] as const)('a new %s gets the state of the group', async (role) => {
+    const { group, nodes, start } = await deployEditedHandler();
+    const joiner = await start(4, 2);
+    await nodes[0].members.change({ add: group.members(4), role }, patiently);
+    expect(await joiner.queries.total(undefined, patiently)).toBe(5);
+    expect(await joiner.commands.add(1, patiently)).toBe(7);
+  });
+
+  test('a wiped node gets the state of the group', async () => {
+    const { group, nodes, start, fileOf } = await deployEditedHandler();
+    await nodes[2].close();
+    rmSync(group.dataDir(3), { recursive: true });
+    rmSync(fileOf(3), { force: true });
+    const wiped = await start(3, 2);
+    expect(await wiped.queries.total(undefined, patiently)).toBe(5);
+  });
+});
