@@ -9,6 +9,12 @@ import { patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 
+/**
+ * With this limit, the log marks each slot as decided at once. Otherwise a quick restart would find
+ * the snapshot ahead of that mark and truncate the log, which leaves a joiner no choice.
+ */
+const limits = { slotsInFlightMax: 1 };
+
 /** `add` multiplies its argument by `factor`. With a `file`, the machine stores its state there. */
 function counter(factor: number, file?: string) {
   const state = () => ({ total: 0 });
@@ -44,7 +50,7 @@ describe.each(['memory', 'disk'])('with the state in %s', (place) => {
     const fileOf = (id: number): string => join(group.folder, `state-${id}`);
     async function start(id: number, factor: number) {
       const machine = counter(factor, place === 'disk' ? fileOf(id) : undefined);
-      const node = await startNode({ ...group.options(id, [...three, id]), machine });
+      const node = await startNode({ ...group.options(id, [...three, id]), machine, limits });
       onTestFinished(() => node.close());
       return node;
     }
@@ -64,13 +70,16 @@ describe.each(['memory', 'disk'])('with the state in %s', (place) => {
     return { group, nodes, start, fileOf };
   }
 
-  test.each(['voter', 'observer'] as const)('a new %s gets the state of the group', async (role) => {
-    const { group, nodes, start } = await deployEditedHandler();
-    const joiner = await start(4, 2);
-    await nodes[0].members.change({ add: group.members(4), role }, patiently);
-    expect(await joiner.queries.total(undefined, patiently)).toBe(5);
-    expect(await joiner.commands.add(1, patiently)).toBe(7);
-  });
+  test.each(['voter', 'observer'] as const)(
+    'a new %s gets the state of the group',
+    async (role) => {
+      const { group, nodes, start } = await deployEditedHandler();
+      const joiner = await start(4, 2);
+      await nodes[0].members.add(group.members(4), { role, ...patiently });
+      expect(await joiner.queries.total(undefined, patiently)).toBe(5);
+      expect(await joiner.commands.add(1, patiently)).toBe(7);
+    },
+  );
 
   test('a wiped node gets the state of the group', async () => {
     const { group, nodes, start, fileOf } = await deployEditedHandler();

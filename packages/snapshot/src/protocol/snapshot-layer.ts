@@ -271,7 +271,8 @@ export class SnapshotLayer implements Protocol {
     this.#fetcher.onMessage(from, filtered, nowMs, this.#out);
     if (filtered.kind !== 'offer') return;
     this.#initialCatchUp.onOffer(from, filtered.snapshots);
-    if (this.#otherMembers().includes(from)) this.#requestedFetch?.onOffer(from, filtered.snapshots);
+    if (this.#otherMembers().includes(from))
+      this.#requestedFetch?.onOffer(from, filtered.snapshots);
   }
 
   /**
