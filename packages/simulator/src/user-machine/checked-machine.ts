@@ -87,7 +87,8 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   #compareState(): void {
     const step = this.#lastStep;
     try {
-      if (step !== undefined) this.#reportErrors(() => this.#checker.saveAndCompareState(this, step));
+      if (step !== undefined)
+        this.#reportErrors(() => this.#checker.saveAndCompareState(this, step));
     } catch {
       // The finding ends the simulation, and `checksumState` must not throw.
     }
