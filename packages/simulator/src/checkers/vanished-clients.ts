@@ -1,4 +1,5 @@
 /** Checks that a node closes its connection to a vanished client within the documented time. */
+import { Host } from '../system/host.ts';
 import { SimSocket } from '../system/sockets.ts';
 import type { TcpEnd } from '../system/tcp.ts';
 import { CheckFailedError } from './check.ts';
@@ -19,7 +20,9 @@ export function expectClose(end: TcpEnd, onFailure: (error: unknown) => void): v
     // The client's last packets may be read long after it has vanished.
     const isSilent = !socket.isPaused() && end.other.bufferedBytes === unreadBytes;
     unreadBytes = end.other.bufferedBytes;
-    silentMs = isSilent ? silentMs + tickMs : 0;
+    // The node measures the silence on its own clock, which may run slow.
+    const rate = end.host instanceof Host ? Math.min(1, end.host.clock.rate) : 1;
+    silentMs = isSilent ? silentMs + rate * tickMs : 0;
     totalMs += tickMs;
     if (silentMs <= silenceMsMax && totalMs <= totalMsMax)
       return end.process.schedule(tickMs, onTick);
