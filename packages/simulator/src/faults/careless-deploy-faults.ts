@@ -62,7 +62,7 @@ export class CarelessDeployFaults {
     });
   }
 
-  /** Returns false if the process had no reason to stop. Such an error would disable a real node. */
+  /** Returns false if the process had no reason to stop. A false mismatch disables a node. */
   handleMismatch({ stateMachine }: SimProcess, { slot }: ReplayMismatchError): boolean {
     if (slot !== editedSlotOf(stateMachine)) return false;
     this.refusedCount += 1;

@@ -23,8 +23,8 @@ import {
 
 /**
  * Runs a group of replicas of `machine` on random commands, in simulated time, under crashes,
- * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. With the
- * option `previous`, the group is upgraded to `machine`. See docs/guide/testing.md.
+ * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. With
+ * the option `previous`, the group is upgraded to `machine`. See docs/guide/testing.md.
  *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.

@@ -125,7 +125,7 @@ test('the version rises when all voters support it, and older replicas then stop
   );
 });
 
-test('replicas refuse code that changes old results, and start with the previous code', async () => {
+test('replicas refuse code that changes old results, and start with the old code', async () => {
   const goal = ({ replayMismatches }: SimulationReport): boolean => replayMismatches >= 3;
   await simulateUntil({ carelessDeploy: 3 }, [goal], { clients: 4 });
 });
