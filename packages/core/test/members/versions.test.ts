@@ -217,6 +217,7 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   votePayload: 0n,
   isLogFull: false,
   layers: ['snapshot'],
+  isHeld: false,
   checksums: undefined,
 });
 
@@ -227,6 +228,7 @@ test('a status with fields that a later version has appended is readable', () =>
     id: reply.requestId,
     checksumsThrough: 9,
     wantsNewEvidence: false,
+    wantsManifest: false,
   } as const;
   const roundTrip = <T>(write: (out: ByteWriter) => void, read: (reader: ByteReader) => T): T => {
     const out = new ByteWriter();

@@ -56,10 +56,10 @@ test(
 );
 
 test(
-  'decided-through is written after slotsInFlightMax slots or 500 ms, and no sooner',
+  'decided-through is written after slotsInFlightMax slots or 50 ms, and no sooner',
   () => {
     const slotsInFlightMax = 5;
-    const steps = fc.array(fc.record({ slots: fc.nat({ max: 3 }), ms: fc.nat({ max: 300 }) }), {
+    const steps = fc.array(fc.record({ slots: fc.nat({ max: 3 }), ms: fc.nat({ max: 30 }) }), {
       maxLength: 50,
     });
     fc.assert(
@@ -77,7 +77,7 @@ test(
           writer.writeIfDue(nowMs, out);
           const slot = executor.dispatchedThrough;
           const isDue =
-            slot > writtenSlot && (slot - writtenSlot >= slotsInFlightMax || nowMs - atMs >= 500);
+            slot > writtenSlot && (slot - writtenSlot >= slotsInFlightMax || nowMs - atMs >= 50);
           assert.deepEqual(
             recordsOf(out.drain()),
             isDue ? [{ kind: 'decided-through', slot }] : [],

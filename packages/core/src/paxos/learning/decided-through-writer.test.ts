@@ -30,11 +30,11 @@ test('writes a record every slotsInFlightMax slots', () => {
   expect(write(17, 0)).toEqual([]);
 });
 
-test('writes a record after half a second if new slots were dispatched', () => {
+test('writes a record after 50 ms if new slots were dispatched', () => {
   const write = createWriter();
   expect(write(10, 10_000)).toEqual([]);
   expect(write(11, 10_000)).toEqual([{ kind: 'decided-through', slot: 11 }]);
-  expect(write(12, 10_499)).toEqual([]);
-  expect(write(12, 10_500)).toEqual([{ kind: 'decided-through', slot: 12 }]);
+  expect(write(12, 10_049)).toEqual([]);
+  expect(write(12, 10_050)).toEqual([{ kind: 'decided-through', slot: 12 }]);
   expect(write(12, 20_000)).toEqual([]);
 });
