@@ -82,6 +82,20 @@ export class OutcomeJournal {
     this.#recorded = noOutcomes;
   }
 
+  /**
+   * Disregards the records from `slot` on, and records the earlier slots again. Otherwise the next
+   * start could neither verify those slots, nor see that one of them is newly skipped.
+   */
+  #discardFrom(slot: Slot): void {
+    const recorded = this.#recorded;
+    this.discard();
+    const first = Math.max(1, slot - slotsPerRecordMax * pendingRecordsMax);
+    for (let earlier = first; earlier < slot; earlier += 1) {
+      const checksum = recordedChecksumOf(recorded, earlier);
+      if (checksum !== 0) this.#record(earlier, checksum);
+    }
+  }
+
   onSnapshotInstalled(slot: Slot): void {
     this.#stateVerifiedThrough = slot;
   }
@@ -93,6 +107,11 @@ export class OutcomeJournal {
   onExecuted(slot: Slot, outcomesHash: number, isSaved: boolean): void {
     const checksum = checksumOf(outcomesHash);
     if (slot <= this.#recorded.through && this.#verify(slot, checksum)) return;
+    const run = this.#record(slot, checksum);
+    if (isSaved && this.#stateDueAtMs < Infinity) this.#addState(run, periodicValuesMax);
+  }
+
+  #record(slot: Slot, checksum: number): OutcomeRun {
     let run = this.#pending.at(-1);
     const isOpen = run?.last === slot - 1 && run.state === undefined;
     if (run === undefined || !isOpen || run.checksums.length >= slotsPerRecordMax) {
@@ -102,7 +121,7 @@ export class OutcomeJournal {
     run.last = slot;
     run.checksums.push(checksum);
     this.#hasRecorded = true;
-    if (isSaved && this.#stateDueAtMs < Infinity) this.#addState(run, periodicValuesMax);
+    return run;
   }
 
   /** Returns false if the slot must be recorded. */
@@ -110,7 +129,7 @@ export class OutcomeJournal {
     const expected = recordedChecksumOf(this.#recorded, slot);
     if (expected !== 0 && expected !== checksum) {
       // An operator who changes the list of skipped slots means to change what follows.
-      if ([expected, checksum].includes(checksumOf(skippedSlotHash))) this.discard();
+      if ([expected, checksum].includes(checksumOf(skippedSlotHash))) this.#discardFrom(slot);
       else this.#onMismatch(slot, 'outcomes', slot - 1);
       return false;
     }
@@ -132,7 +151,7 @@ export class OutcomeJournal {
     const error = new ReplayMismatchError({ slot, subject, suspectAfter, suspects });
     if (slot !== this.#options.acceptMismatchAt) throw error;
     this.#options.onMismatchAccepted?.(error);
-    this.discard();
+    this.#discardFrom(slot);
   }
 
   /**

@@ -1,0 +1,217 @@
+/** Tests how a replica records what its slots produce, and verifies a replay against the record. */
+import { describe, expect, test } from 'vitest';
+import { OutcomeCollector, periodicValuesMax } from '../codec/recorded-outcomes.ts';
+import type { OutcomesRecord } from '../paxos/log-record.ts';
+import type { Release } from '../ports/release.ts';
+import { type JournalOptions, OutcomeJournal, skippedSlotHash as skip } from './outcome-journal.ts';
+
+/** One run of a replica, whose state is a number. It appends its records to `log`. */
+class Run {
+  readonly journal: OutcomeJournal;
+  readonly #log: OutcomesRecord[];
+  /** The limit of each state checksum that was computed. */
+  readonly checksumLimits: number[] = [];
+  slot = 0;
+  state = 0;
+  work = 1;
+
+  constructor(log: OutcomesRecord[], options: JournalOptions = {}) {
+    const collector = new OutcomeCollector();
+    for (const record of log) collector.add(record);
+    const release: Pick<Release, 'checksumState' | 'describeSlotsAfter'> = {
+      checksumState: (valuesMax) => {
+        this.checksumLimits.push(valuesMax);
+        return { checksum: this.state, work: this.work };
+      },
+      describeSlotsAfter: (slot) => `what follows ${slot}`,
+    };
+    const recorded = collector.outcomes;
+    this.journal = new OutcomeJournal(release as Release, { recorded, ...options });
+    this.#log = log;
+  }
+
+  execute(...hashes: number[]): this {
+    for (const hash of hashes) this.journal.onExecuted((this.slot += 1), hash, false);
+    return this;
+  }
+
+  /** Writes the pending records. With `nowMs`, they may include a checksum of the state. */
+  write(nowMs?: number): this {
+    const stateSlot = nowMs === undefined ? undefined : this.slot;
+    this.#log.push(...this.journal.take(nowMs ?? 0, stateSlot, /* isFinal */ false));
+    return this;
+  }
+
+  close(): void {
+    this.#log.push(...this.journal.take(0, this.slot, /* isFinal */ true));
+  }
+
+  with(fields: Partial<Pick<Run, 'slot' | 'state' | 'work'>>): this {
+    return Object.assign(this, fields);
+  }
+}
+
+function logOf(...hashes: number[]): OutcomesRecord[] {
+  const log: OutcomesRecord[] = [];
+  new Run(log).execute(...hashes).write();
+  return log;
+}
+
+const mismatch = (slot: number, subject = 'outcomes', text = ''): unknown =>
+  expect.objectContaining({
+    code: 'RSL_REPLAY_MISMATCH',
+    slot,
+    subject,
+    message: expect.stringContaining(text),
+  });
+
+describe('a replay', () => {
+  test('with the same outcomes is verified, and records only new slots', () => {
+    const log = logOf(0, -5, 30);
+    const { journal } = new Run(log).execute(0, -5, 30);
+    expect(journal).toMatchObject({ verifiedSlots: 3, recordedThrough: 3, hasPending: false });
+    new Run(log).execute(0, -5, 30, 40).write();
+    expect(() => new Run(log).execute(0, -5, 30, 41)).toThrow(mismatch(4));
+  });
+
+  test.each([0, 21])('is refused at the first slot with other outcomes (%i)', (hash) => {
+    const run = new Run(logOf(10, 20, 30)).execute(10);
+    expect(() => run.execute(hash)).toThrow(mismatch(2, 'outcomes', 'ran what follows 1'));
+    expect(run.journal.hasPending).toBe(false);
+  });
+
+  test('fills the gaps in the record, and still verifies the slots after them', () => {
+    const log = logOf(10);
+    new Run(log).with({ slot: 3 }).execute(40).write();
+    expect(() => new Run(log).execute(10, 20, 30, 41)).toThrow(mismatch(4));
+    expect(new Run(log).execute(10, 20, 30, 40).write().journal.verifiedSlots).toBe(2);
+    expect(() => new Run(log).execute(10, 20, 31)).toThrow(mismatch(3));
+  });
+
+  test.each([
+    { work: 1, suspects: 'Slots 3 to 4 ran what follows 2' },
+    { work: periodicValuesMax, suspects: 'Slots 1 to 4 ran what follows 0' },
+  ])('with another state suspects the slots since a full match: $suspects', (expected) => {
+    const log: OutcomesRecord[] = [];
+    new Run(log).with({ state: -1 }).execute(10, 20).write(0).execute(30, 40).close();
+    const run = new Run(log).with({ state: -1, work: expected.work }).execute(10, 20, 30);
+    expect(() => run.with({ state: 2 }).execute(40)).toThrow(
+      mismatch(4, 'state', expected.suspects),
+    );
+  });
+
+  test('suspects no slot that its snapshot includes', () => {
+    const log: OutcomesRecord[] = [];
+    new Run(log).execute(10, 20, 30, 40).close();
+    const run = new Run(log).with({ slot: 2, state: 1 });
+    run.journal.onSnapshotInstalled(2);
+    expect(() => run.execute(30, 40)).toThrow(mismatch(4, 'state', 'Slots 3 to 4'));
+  });
+});
+
+describe('a new record', () => {
+  test.each([
+    ['skipping', [10, 20, 30], [10, skip, 31]],
+    ['no longer skipping', [10, skip, 30], [10, 20, 31]],
+  ])('starts after %s a slot, and is verified in turn', (_, before, after) => {
+    const log = logOf(...before);
+    new Run(log).execute(...after).write();
+    expect(new Run(log).execute(...after).journal.verifiedSlots).toBe(3);
+    expect(() => new Run(log).execute(...after.with(2, 30))).toThrow(mismatch(3));
+    expect(() => new Run(log).execute(11)).toThrow(mismatch(1));
+  });
+
+  test('starts again if an earlier slot is then skipped too', () => {
+    const log = logOf(10, 20, 30);
+    new Run(log).execute(10, skip, 31).write();
+    new Run(log).execute(skip, skip, 32).write();
+    expect(new Run(log).execute(skip, skip, 32).journal.verifiedSlots).toBe(3);
+  });
+
+  test('starts at an accepted mismatch, which the next start need not accept', () => {
+    const log = logOf(10, 20, 30);
+    const accepted: number[] = [];
+    const onMismatchAccepted = ({ slot }: { slot: number }) => void accepted.push(slot);
+    const options = { acceptMismatchAt: 2, onMismatchAccepted };
+    expect(() => new Run(log, options).execute(11)).toThrow(mismatch(1));
+    expect(() => new Run(log, options).execute(10, 20, 31)).toThrow(mismatch(3));
+    new Run(log, options).execute(10, 21, 31).write();
+    expect(accepted).toEqual([2]);
+    expect(new Run(log).execute(10, 21, 31).journal.verifiedSlots).toBe(3);
+    expect(() => new Run(log).execute(10, 20)).toThrow(mismatch(2));
+  });
+
+  test('drops the checksums of the old state', () => {
+    const log: OutcomesRecord[] = [];
+    new Run(log).execute(10).write(0).execute(20).close();
+    new Run(log, { acceptMismatchAt: 1 }).with({ state: 1 }).execute(10, 20).write();
+    expect(new Run(log).with({ state: 1 }).execute(10, 20).journal.verifiedSlots).toBe(2);
+  });
+
+  test('supersedes the old one even after the log is truncated', () => {
+    // The second run stops early. If its record went with slot 1, the old one would apply again.
+    const log = logOf(10, 20, 30);
+    const second = new Run(log);
+    second.journal.discard();
+    second.execute(11).write();
+    const truncated = log.filter(({ slot }) => slot >= 3);
+    new Run(truncated).with({ slot: 2 }).execute(31).write();
+    expect(() => new Run(truncated).with({ slot: 2 }).execute(30)).toThrow(mismatch(3));
+  });
+});
+
+describe('state checksums', () => {
+  test('are paced by the work that they take', () => {
+    const run = new Run([]).with({ work: 10_000 });
+    const counts = [0, 99, 100, 199].map((ms) => run.execute(10).write(ms).checksumLimits.length);
+    expect(counts).toEqual([1, 1, 2, 2]);
+  });
+
+  test('end after one that would block the thread, except for the one at close', () => {
+    const run = new Run([]).with({ work: 100_001 }).execute(10).write(0);
+    run.journal.onExecuted((run.slot += 1), 20, /* isSaved */ true);
+    run.execute(30).write(1e12).close();
+    expect(run.checksumLimits).toEqual([periodicValuesMax, 2_000_000]);
+  });
+
+  test('are taken in a slot that is saved, before the next slot changes the state', () => {
+    const log: OutcomesRecord[] = [];
+    const run = new Run(log).with({ slot: 1, state: 1 });
+    run.journal.onExecuted(1, 10, /* isSaved */ true);
+    run.with({ state: 2 }).execute(20).write();
+    expect(() => new Run(log).with({ state: 2 }).execute(10)).toThrow(mismatch(1, 'state'));
+    expect(new Run(log).with({ state: 1 }).execute(10, 20).journal.verifiedSlots).toBe(2);
+  });
+
+  test('are not attributed to a slot that a snapshot has overtaken', () => {
+    const log: OutcomesRecord[] = [];
+    new Run(log).execute(10).with({ slot: 5, state: 5 }).write(0);
+    new Run(log).execute(10, 20).with({ slot: 5, state: 5 }).close();
+    expect(new Run(log).execute(10, 20).journal.verifiedSlots).toBe(2);
+  });
+
+  test('are taken at close even if every slot has been written', () => {
+    const log: OutcomesRecord[] = [];
+    new Run(log).execute(10).write().close();
+    expect(() => new Run(log).with({ state: 1 }).execute(10)).toThrow(mismatch(1, 'state'));
+  });
+
+  test('are not taken at close if the state is changing, or if no slot is new', () => {
+    const log: OutcomesRecord[] = [];
+    const run = new Run(log).execute(10);
+    log.push(...run.journal.take(0, undefined, /* isFinal */ true));
+    new Run(log).execute(10).close();
+    expect(run.checksumLimits).toEqual([]);
+    expect(log).toHaveLength(1);
+  });
+});
+
+test('bounds the size and the number of pending records, and keeps the newest', () => {
+  const log: OutcomesRecord[] = [];
+  const run = new Run(log);
+  while (run.slot < 260 * 1_024) run.execute(10);
+  run.write();
+  expect(log).toHaveLength(256);
+  expect(new Set(log.map(({ bytes }) => bytes.length))).toEqual(new Set([20 + 4 * 1_024]));
+  expect(log.at(-1)?.slot).toBe(run.slot);
+});
