@@ -2,6 +2,7 @@
  * A *manifest* lists what a state machine's code defines. Members send theirs to each other, and
  * the group has one in its replicated settings. Only the state machine interprets the entries.
  */
+import { isUtf8 } from 'node:buffer';
 import { crc32 } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { type ByteReader, ByteWriter } from './bytes.ts';
@@ -35,15 +36,21 @@ export function writeManifest(manifest: Manifest | undefined, out: ByteWriter): 
 
 /** Throws RSL_FRAME_INVALID if the manifest is malformed or too large. */
 export function readManifest(reader: ByteReader): Manifest | undefined {
-  if (reader.u8() === 0) return undefined;
   const remainingMin = reader.remaining - manifestBytesMax;
+  if (reader.u8() === 0) return undefined;
+  const readLength = (): number => {
+    const length = reader.u16();
+    // An entry of a list takes at least one byte, so this check also holds for a count.
+    if (reader.remaining - length < remainingMin) throw frameError('a manifest is too large');
+    return length;
+  };
   const readEntry = (): string => {
-    const bytes = reader.raw(reader.u16());
-    if (reader.remaining < remainingMin) throw frameError('a manifest is too large');
+    const bytes = reader.raw(readLength());
+    if (!isUtf8(bytes)) throw frameError('an entry of a manifest is not UTF-8');
     return Buffer.from(bytes).toString();
   };
-  const features = reader.list(reader.u16(), readEntry);
-  return { features, requirements: reader.list(reader.u16(), readEntry) };
+  const features = reader.list(readLength(), readEntry);
+  return { features, requirements: reader.list(readLength(), readEntry) };
 }
 
 export function encodeManifest(manifest: Manifest | undefined): Uint8Array {
