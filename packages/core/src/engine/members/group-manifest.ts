@@ -4,7 +4,7 @@
  * migrations.
  */
 import type { GroupSettings } from '../../codec/group-settings.ts';
-import type { Manifest } from '../../codec/manifest.ts';
+import { encodeManifest, type Manifest, manifestBytesMax } from '../../codec/manifest.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 
 /** What a voter last reported about its code. */
@@ -53,7 +53,9 @@ export function targetRelease(
   const requirements = adopts ? offered : current.manifest.requirements;
   // A new command may need the migrated state, so it waits for the version of its code.
   const mayAdd = areAllCurrent && !isHeld && applicationVersion === oldest.version;
-  const features = mayAdd ? common : current.manifest.features.filter(isCommon);
+  // Each voter's manifest fits, but the group may still have the requirements of other code.
+  const fits = encodeManifest({ features: common, requirements }).length <= manifestBytesMax;
+  const features = mayAdd && fits ? common : current.manifest.features.filter(isCommon);
   const isUnchanged =
     areEqual(features, current.manifest.features) &&
     areEqual(requirements, current.manifest.requirements);
