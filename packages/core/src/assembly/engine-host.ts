@@ -154,7 +154,7 @@ export async function openWorkerHost(
           engine?.stopWith(asRslError(error));
           throw error;
         });
-        send({ kind: 'run' });
+        engine.run();
         await handle.running;
         return engine;
       },

@@ -37,7 +37,11 @@ export class OutcomeWriter {
   readonly #deps: OutcomeWriterDeps;
   #hasDecisionRecord = false;
   #writtenAtMs = -Infinity;
-  #pendingSinceMs: number | undefined;
+  /**
+   * The records of the replay are due in the first turn. Those of a diverged replica supersede
+   * wrong ones, so they must precede the record that clears the divergence.
+   */
+  #pendingSinceMs: number | undefined = -Infinity;
   #closing:
     | { readonly through: Slot; readonly untilMs: number; readonly resolve: () => void }
     | undefined;
@@ -85,6 +89,7 @@ export class OutcomeWriter {
       const { resolve, through, untilMs } = this.#closing;
       if (application.progress.executedThrough >= through || clock.nowMs() >= untilMs) resolve();
     }
+    if (!application.hasOutcomes) this.#pendingSinceMs = undefined;
     if (protocol === undefined || !application.hasOutcomes) return;
     const nowMs = clock.nowMs();
     this.#pendingSinceMs ??= nowMs;

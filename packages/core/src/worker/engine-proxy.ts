@@ -258,6 +258,12 @@ export class EngineProxy implements Engine {
     if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes(/* isFinal */ false);
   }
 
+  /** Starts the engine after the replay. Its first turn writes what the replay has recorded. */
+  run(): void {
+    if (this.#stopped === undefined) this.#sendOutcomes(/* isFinal */ false);
+    this.#options.send({ kind: 'run' });
+  }
+
   #sendOutcomes(isFinal: boolean): void {
     const { application, clock, send } = this.#options;
     this.#outcomesSentAtMs = clock.nowMs();

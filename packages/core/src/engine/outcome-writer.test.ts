@@ -1,0 +1,132 @@
+/** Tests when the engine appends `outcomes` records, and how long a closing replica waits. */
+import { expect, test } from 'vitest';
+import type { LogRecord, OutcomesRecord } from '../paxos/log-record.ts';
+import type { Protocol } from '../paxos/protocol.ts';
+import { OutcomeWriter } from './outcome-writer.ts';
+
+type Deps = ConstructorParameters<typeof OutcomeWriter>[0];
+const decidedThrough: LogRecord = { kind: 'decided-through', slot: 1 };
+
+/** The log has votes through slot 5. `written` lists the slots of the appended records. */
+function createFixture(view: object = { role: 'follower', leader: 2 }) {
+  const pending: OutcomesRecord[] = [];
+  const written: number[] = [];
+  const finalFlags: boolean[] = [];
+  const progress = { executedThrough: 0 };
+  const disk = { isLow: false };
+  const protocol = { view } as Protocol;
+  const lifecycle = { isRolledBack: false, protocol };
+  let nowMs = 0;
+  const writer = new OutcomeWriter({
+    application: {
+      progress: progress as Deps['application']['progress'],
+      get hasOutcomes() {
+        return pending.length > 0;
+      },
+      takeOutcomes(isFinal) {
+        finalFlags.push(isFinal);
+        return pending.splice(0);
+      },
+    },
+    clock: { nowMs: () => nowMs } as Deps['clock'],
+    timings: { heartbeatMs: 100 } as Deps['timings'],
+    log: { info: () => ({ lastSlot: 5 }) } as Deps['log'],
+    lifecycle,
+    disk,
+    groupCommit: { add: ([record]) => void written.push((record as OutcomesRecord).slot) },
+    persist: (record) => void written.push((record as OutcomesRecord).slot),
+  });
+  const execute = (): void => {
+    pending.push({ kind: 'outcomes', slot: (progress.executedThrough += 1), bytes: Buffer.of() });
+  };
+  /** Ends a turn at `ms`, in which the protocol has written `records`. */
+  const turn = (ms: number, ...records: LogRecord[]): number[] => {
+    nowMs = ms;
+    writer.onPersist(records);
+    writer.onTurnEnd(protocol);
+    return written.splice(0);
+  };
+  return { writer, execute, turn, written, finalFlags, progress, disk, lifecycle };
+}
+
+const isSettled = (promise: Promise<void>): Promise<boolean> =>
+  Promise.race([promise, Promise.resolve('pending')]).then((result) => result !== 'pending');
+
+test('writes the records of the replay in the first turn', () => {
+  // They may supersede a diverged replica's records, so they must precede the end of its alarm.
+  const { execute, turn } = createFixture();
+  execute();
+  expect(turn(0)).toEqual([1]);
+});
+
+test('joins the write of a decided-through record, but not of every one', () => {
+  const { execute, turn } = createFixture();
+  turn(0);
+  execute();
+  expect(turn(0, { kind: 'skipped-slots', slots: [] })).toEqual([]);
+  expect(turn(1, decidedThrough)).toEqual([1]);
+  execute();
+  expect(turn(40, decidedThrough)).toEqual([]);
+  expect(turn(41)).toEqual([]);
+  expect(turn(41, decidedThrough)).toEqual([2]);
+});
+
+test('writes a record alone after 75 ms, and is not idle until then', () => {
+  const { execute, turn, writer, finalFlags } = createFixture();
+  turn(0);
+  execute();
+  expect([turn(1_000), turn(1_074), writer.isIdle]).toEqual([[], [], false]);
+  expect([turn(1_075), writer.isIdle]).toEqual([[1], true]);
+  expect(finalFlags).toEqual([false]);
+});
+
+test('drops the records while disk space is low, and then resumes', () => {
+  const { disk, execute, turn, writer } = createFixture();
+  disk.isLow = true;
+  execute();
+  expect([turn(0, decidedThrough), writer.isIdle]).toEqual([[], true]);
+  disk.isLow = false;
+  execute();
+  expect(turn(50, decidedThrough)).toEqual([2]);
+});
+
+test.each([
+  ['a normal close', [1]],
+  ['a failure', []],
+  ['low disk space', []],
+  ['a rollback', []],
+])('the final records after %s are %j', (circumstance, expected) => {
+  const { disk, execute, finalFlags, lifecycle, writer, written } = createFixture();
+  disk.isLow = circumstance === 'low disk space';
+  lifecycle.isRolledBack = circumstance === 'a rollback';
+  execute();
+  writer.close(circumstance === 'a failure');
+  expect(written).toEqual(expected);
+  expect(finalFlags).not.toContain(false);
+});
+
+test.each(['it has executed its votes', 'two heartbeats have passed', 'it stops'])(
+  'a closing follower waits until %s',
+  async (condition) => {
+    const { progress, turn, writer } = createFixture();
+    const prepared = writer.prepareToClose();
+    progress.executedThrough = 4;
+    turn(199);
+    expect([await isSettled(prepared), writer.isIdle]).toEqual([false, false]);
+    if (condition === 'it has executed its votes') progress.executedThrough = 5;
+    if (condition === 'it stops') writer.close(/* hasFailed */ true);
+    else turn(condition === 'two heartbeats have passed' ? 200 : 199);
+    expect(await isSettled(prepared)).toBe(true);
+  },
+);
+
+test.each([{ role: 'leader', leader: 1 }, { role: 'follower' }])(
+  'a closing replica with the view %j waits for one turn only',
+  async (view) => {
+    const { turn, writer } = createFixture(view);
+    const prepared = writer.prepareToClose();
+    expect(await isSettled(prepared)).toBe(false);
+    turn(0);
+    expect(await isSettled(prepared)).toBe(true);
+  },
+);
