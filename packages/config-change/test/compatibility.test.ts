@@ -1,4 +1,5 @@
 /** Tests groups whose replicas differ in their layers, limits or versions. */
+import type { Release } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Group, memberAt, type Overrides, until } from './group.ts';
@@ -12,6 +13,22 @@ afterEach(async () => {
 const timeoutMs = 10_000;
 const noLayers = { layers: [] };
 const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
+
+function withFeatures(...features: string[]): Overrides {
+  const release: Release = {
+    manifestAt: () => ({ features, requirements: [] }),
+    onGroupSettings() {},
+    onBlockedFeatures() {},
+    async rehearseUpgrade() {},
+    startAudits() {},
+    takeAuditRequest: () => false,
+    resultsChecksum: 0,
+    checksumState: () => undefined,
+    describeSlotsAfter: () => '',
+  };
+  return { stateMachine: Object.assign(new DigestMachine(), { release }) };
+}
+const complete = (): Overrides => withFeatures('command add', 'query total');
 
 function bootstrap(overrides: Record<number, Overrides> = {}): Promise<Group> {
   group = new Group();
@@ -68,6 +85,32 @@ test('refuses to add a replica that is too old, and adds it after an upgrade', a
   await restart(4, atVersion2());
   await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
   await group.proposeCommands(4, 1);
+});
+
+test('refuses to add a replica that lacks a feature, and adds one that has more', async () => {
+  await bootstrap({ 1: complete(), 2: complete(), 3: complete(), 4: withFeatures('command add') });
+  await group.proposeCommands(1, 1);
+  await expectAdditionRefused('replica 4 lacks the query total');
+  await restart(4, withFeatures('command add', 'command reset', 'query total'));
+  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.proposeCommands(4, 1);
+});
+
+test('refuses to promote an observer that lacks a feature, but allows other changes', async () => {
+  await bootstrap({ 1: complete(), 2: complete(), 3: complete(), 4: complete() });
+  await group.start(4);
+  await group.layer(1).change({ add: [{ ...memberAt(4), role: 'observer' }] }, { timeoutMs });
+  await restart(4, withFeatures('command add'));
+  await group.proposeCommands(4, 1);
+  await expect(group.layer(1).change({ promote: [4] }, { timeoutMs })).rejects.toMatchObject({
+    rule: 'members-compatible',
+    message: expect.stringContaining('replica 4 lacks the query total'),
+  });
+  await group.layer(1).change({ cookie: 'changed' }, { timeoutMs });
+  await restart(4, complete());
+  await group.proposeCommands(4, 1);
+  const { membership } = await group.layer(1).change({ promote: [4] }, { timeoutMs });
+  expect(membership.members.map(({ role }) => role)).not.toContain('observer');
 });
 
 test('a member that restarts without the layer stops, and can then be removed', async () => {

@@ -68,6 +68,7 @@ export class Cluster {
   /** The `skip` option for replicas that are started later. */
   skip: readonly number[] = [];
   unskip: readonly number[] = [];
+  acceptMismatchAt: number | undefined;
   readonly network = new MemoryNetwork({
     schedule: runAfter,
     deliveryDelays: (...frame) => (this.shouldDeliver(...frame) ? [this.latencyMs] : []),
@@ -108,6 +109,7 @@ export class Cluster {
       heap: this.#options.heap?.(id),
       skip: this.skip,
       unskip: this.unskip,
+      ...(this.acceptMismatchAt === undefined ? {} : { acceptMismatchAt: this.acceptMismatchAt }),
       layers: this.#options.layers?.(id) ?? [],
       logger: this.#options.logger ?? silentLogger,
       ...(this.#options.lease === undefined ? {} : { lease: this.#options.lease }),
