@@ -10,6 +10,7 @@ import * as areas from '../../../packages/log-nvm/src/metadata-area.ts';
 import type { NativeLog } from '../../../packages/log-nvm/src/native-log.ts';
 import * as nvm from '../../../packages/log-nvm/src/record.ts';
 import { readRing } from '../../../packages/log-nvm/src/ring-state.ts';
+import * as recorded from '../../../packages/core/src/codec/recorded-outcomes.ts';
 import type { LogRecord } from '../../../packages/core/src/protocol.ts';
 import { byteViewOf, unknownFileId } from '../../../packages/storage/src/index.ts';
 import { ballot, decided, joinParts, metadataRecords, resized } from '../stored-records.ts';
@@ -114,6 +115,35 @@ const log: Decoder = {
   },
 };
 
+/** The contents of an `outcomes` record. The collector ignores a malformed one. */
+const outcomeRun: Decoder = {
+  seeds: () =>
+    [undefined, { valuesMax: 2_048, checksum: 4 }].map(
+      (state) => recorded.encodeOutcomes(1, { last: 1_025, checksums: [5, 6, 7], state }, 0).bytes,
+    ),
+  run(bytes, measure) {
+    const collector = new recorded.OutcomeCollector();
+    const { generation, pages, states, through } = measure(() => {
+      collector.add({ kind: 'outcomes', slot: Number.MAX_SAFE_INTEGER, bytes });
+      return collector.outcomes;
+    });
+    if (through === 0) return deepStrictEqual([generation, pages.size, states.size], [0, 0, 0]);
+    const last = Number(Buffer.from(bytes).readBigUInt64LE(4));
+    const count = (bytes.length - 20) / 4;
+    const found = collector.outcomes;
+    const checksums = Array.from({ length: count }, (_, i) =>
+      recorded.recordedChecksumOf(found, last - count + 1 + i),
+    );
+    // A checksum of the state is ignored if it covers no values.
+    const state = states.get(last) ?? {
+      valuesMax: 0,
+      checksum: Buffer.from(bytes).readUInt32LE(16),
+    };
+    const again = recorded.encodeOutcomes(generation, { last, checksums, state }, 0);
+    deepStrictEqual(Buffer.from(again.bytes), Buffer.from(bytes));
+  },
+};
+
 const nvmFiles = 'identity inspect-ring metadata-area record ring-state scan';
 const storageFiles = 'record divergence migration skipped-slots store-versions';
 
@@ -122,7 +152,8 @@ export const target: FuzzTarget = {
     ...nvmFiles.split(' ').map((name) => `packages/log-nvm/src/${name}.ts`),
     ...storageFiles.split(' ').map((name) => `packages/storage/src/${name}-codec.ts`),
     'packages/storage/src/json-fields.ts',
+    'packages/core/src/codec/recorded-outcomes.ts',
   ],
   isRefusal: hasCode('RSL_LOG_CORRUPT'),
-  ...oneOf(record, identity, log),
+  ...oneOf(record, identity, log, outcomeRun),
 };

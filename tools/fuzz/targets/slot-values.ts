@@ -1,6 +1,8 @@
 /** What a slot can hold, and its parts: batches, sub-batches, control commands and member lists. */
 import { deepStrictEqual } from 'node:assert';
 import { BatchReader, sealBatch } from '../../../packages/core/src/codec/batch.ts';
+import { ByteReader } from '../../../packages/core/src/codec/bytes.ts';
+import { encodeManifest, readManifest } from '../../../packages/core/src/codec/manifest.ts';
 import {
   createStopValue,
   decodeMembership,
@@ -20,18 +22,21 @@ import {
   encodeControl,
 } from '../../../packages/core/src/sessions/control.ts';
 import {
+  manifest,
   membership,
   membershipWithInitialState,
 } from '../../../packages/core/test/frame-samples.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf, roundTrip } from '../target.ts';
 
 const key = { slot: 6, offset: 7 };
+const settings = { protocolVersion: 1, applicationVersion: 2, payloadBytesMax: 3 };
 const controls: Control[] = [
   { kind: 'open', ttlMs: 30_000 },
   { kind: 'open', ttlMs: 30_000, owner: 'ann' },
   { kind: 'close', key },
   { kind: 'keep-alive', key, acknowledged: 9 },
-  { kind: 'settings', settings: { protocolVersion: 1, applicationVersion: 2, payloadBytesMax: 3 } },
+  { kind: 'settings', settings },
+  { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum: 4 },
   { kind: 'reset-time' },
 ];
 
@@ -109,6 +114,7 @@ export const target: FuzzTarget = {
   files: [
     'packages/core/src/codec/batch.ts',
     'packages/core/src/codec/sub-batch.ts',
+    'packages/core/src/codec/manifest.ts',
     'packages/core/src/codec/membership-codec.ts',
     'packages/core/src/codec/row-reader.ts',
     'packages/core/src/sessions/control.ts',
@@ -124,5 +130,6 @@ export const target: FuzzTarget = {
       (stop) => createStopValue(stop).bytes,
       (bytes) => decodeStopValue({ bytes }),
     ),
+    roundTrip([manifest], encodeManifest, (bytes) => readManifest(new ByteReader(bytes))),
   ),
 };
