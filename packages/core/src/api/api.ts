@@ -62,8 +62,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
-   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: this changes history from that
-   * slot on. A mismatch in any other slot is still refused. See docs/guide/upgrades.md.
+   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: history then changes from
+   * that slot on. A mismatch in another slot is still refused. See docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
   /**
@@ -681,9 +681,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
    * takes a few round trips. It waits up to two election timeouts or one second, whichever is
-   * less, and up to 10 s if slow links or disks have made the timeouts grow. The replica then fails
-   * pending calls, flushes the log, and closes the log and transport. Idempotent, but a second call
-   * with `transfer: false` stops waiting for the transfer.
+   * less, and up to 10 s if slow links or disks have made the timeouts grow. A follower waits up to
+   * two heartbeat intervals for its last votes to be decided. The replica then fails pending calls,
+   * and closes the log and transport. Idempotent, but a call with `transfer: false` stops waiting.
    *
    * If the disk hangs, closes the transport and rejects with RSL_STORAGE_STALLED once a write to
    * the log has made no progress for `timings.diskStallMsMax`. Other slow work, such as a save, has
