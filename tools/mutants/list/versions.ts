@@ -68,8 +68,8 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V6: applies settings that were derived from an older manifest',
     file: 'packages/core/src/application/slot-plan.ts',
-    find: 'if (control.manifestChecksum !== checksumOfManifest(current.manifest)) return emptyResult;',
-    replace: '',
+    find: 'control.manifestChecksum !== checksumOfManifest(current.manifest)',
+    replace: 'false',
     killer: 'packages/core/test/members/manifests.test.ts',
   },
   {
