@@ -185,7 +185,9 @@ test('with onException stop, an exception stops every replica that executes it',
   await until('a majority to stop', () => stopped().length >= 2);
   for (const id of stopped()) {
     expect(replicaOf(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
-    expect(replicaOf(id).status().reason?.message).toMatch(/slot \d+: injected bug.*skip: \[/);
+    expect(replicaOf(id).status().reason?.message).toMatch(
+      /slot \d+, in the command fault: injected bug.*skip: \[/,
+    );
   }
   await group.close();
   await rejection;
