@@ -143,8 +143,8 @@ export class MachineRelease implements Release {
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
     this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
-    // A state on disk cannot be copied. A new group has no data to lose.
-    if (this.#definition.open !== undefined || this.active.manifest === undefined) return;
+    // A state on disk cannot be copied. A replica without slots has no data to try.
+    if (this.#definition.open !== undefined || slot === 0) return;
     this.#checkNoInstancesOfMissingClasses();
     const version = this.#definition.version ?? 1;
     if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
