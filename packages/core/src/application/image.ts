@@ -146,31 +146,30 @@ export class ImageReader {
   }
 }
 
-/** Returns an image with an empty body, no sessions, and the given application version. */
+/** Returns an image with an empty body, no sessions, and the given version and manifest. */
 export const createEmptyImage = (
   slot: Slot,
   timeMs: number,
-  applicationVersion: number,
+  release: Pick<GroupSettings, 'applicationVersion' | 'manifest'>,
 ): Uint8Array =>
   encodeImageHeader({
     slot,
     timeMs,
     highestBatchBallot: zeroBallot,
     sessions: new SessionTable(),
-    settings: { ...initialGroupSettings, applicationVersion },
+    settings: { ...initialGroupSettings, ...release },
     checksums: { values: 0, outcomes: 0 },
   });
 
 /** Optional changes that `toInitialStateImage` makes to an image. */
 export interface ImageChanges {
   readonly slot?: Slot | undefined;
-  /**
-   * Returns the new body, given the old one and the application version that it was saved in. The
-   * image then loses its manifest, which may not describe the new body.
-   */
+  /** Returns the new body, given the old one and the settings that it was saved with. */
   readonly body?:
-    | ((chunks: AsyncIterable<Uint8Array>, version: number) => AsyncIterable<Uint8Array>)
+    | ((chunks: AsyncIterable<Uint8Array>, settings: GroupSettings) => AsyncIterable<Uint8Array>)
     | undefined;
+  /** Pass false if the manifest may not describe the new body. Defaults to true. */
+  readonly keepsManifest?: boolean | undefined;
 }
 
 /**
@@ -181,7 +180,7 @@ export interface ImageChanges {
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,
-  { body, slot }: ImageChanges = {},
+  { body, keepsManifest = true, slot }: ImageChanges = {},
 ): AsyncGenerator<Uint8Array, undefined, undefined> {
   const image = new ImageReader(chunks);
   try {
@@ -189,11 +188,11 @@ export async function* toInitialStateImage(
     const { settings } = header;
     yield encodeImageHeader({
       ...header,
-      settings: body === undefined ? settings : { ...settings, manifest: undefined },
+      settings: keepsManifest ? settings : { ...settings, manifest: undefined },
       slot: slot ?? header.slot,
       highestBatchBallot: zeroBallot,
     });
-    yield* body?.(image.readBody(), settings.applicationVersion) ?? image.readBody();
+    yield* body?.(image.readBody(), settings) ?? image.readBody();
   } finally {
     await image.close();
   }

@@ -92,9 +92,13 @@ export async function createSnapshot<S>(
   checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
   if (instance !== undefined) await OfflineState.open(instance, options.group);
+  // With a manifest, a node refuses code whose `state()` does not fit this data. That of an older
+  // version would list the machine's new commands, which could then run before the migrations.
+  const manifest =
+    version === instance?.version ? instance.release?.manifestAt(version) : undefined;
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
-    yield createEmptyImage(emptyStateSlot, timeMs, version);
+    yield createEmptyImage(emptyStateSlot, timeMs, { applicationVersion: version, manifest });
   }
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
@@ -111,7 +115,8 @@ export async function createSnapshot<S>(
  * Like `restoreBackup`, but applies `transform` or `edit` to the state before writing it. The
  * backup is not modified. The result can only start a new group: a replica of an existing group
  * refuses it. `edit` receives the state in the application version of the backup. Rejects with
- * RSL_WRONG_STATE if `machine` already has a state on disk.
+ * RSL_WRONG_STATE if `machine` already has a state on disk, and with RSL_INCOMPATIBLE if a replica
+ * could not run it on the backup, for example because `state()` has a field that no migration adds.
  */
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
@@ -127,24 +132,30 @@ export async function rewriteSnapshot<S>(
     const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;
     if (typeof transform !== 'function')
       throw new InvalidOptionError('transform', 'expected a function');
-    return restoreAndRewrite(options, async function* (chunks, version) {
-      yield* chunksOf('transform', () => transform(chunks, version));
+    return restoreAndRewrite(options, {
+      keepsManifest: false,
+      body: (chunks, { applicationVersion }) =>
+        chunksOf('transform', () => transform(chunks, applicationVersion)),
     });
   }
   const instance = editOptions.machine.create({ checks: false });
   await OfflineState.open(instance, options.group);
-  return restoreAndRewrite(options, async function* (chunks, version) {
-    if (version > (instance.version ?? 1)) {
-      const problem = `has version ${instance.version}, but the backup has version ${version}`;
-      throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
-    }
-    try {
-      await instance.load(chunks, version);
-    } catch (cause) {
-      throw optionFailedError('machine', 'cannot load the backup', cause);
-    }
-    await instance.editOffline(editOptions.edit);
-    yield* chunksOf('machine', () => instance.save(version));
+  return restoreAndRewrite(options, {
+    async *body(chunks, settings) {
+      const version = settings.applicationVersion;
+      if (version > (instance.version ?? 1)) {
+        const problem = `has version ${instance.version}, but the backup has version ${version}`;
+        throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
+      }
+      instance.release?.onGroupSettings(settings);
+      try {
+        await instance.load(chunks, version);
+      } catch (cause) {
+        throw optionFailedError('machine', 'cannot load the backup', cause);
+      }
+      await instance.editOffline(editOptions.edit);
+      yield* chunksOf('machine', () => instance.save(version));
+    },
   });
 }
 

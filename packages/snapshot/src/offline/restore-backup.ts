@@ -48,13 +48,13 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
-  return restoreAndRewrite(options, /* rewrite */ undefined);
+  return restoreAndRewrite(options, /* changes */ {});
 }
 
-/** Like `restoreBackup`, but passes the state machine's data through `rewrite`, if given. */
+/** Like `restoreBackup`, but passes the state machine's data through `changes.body`, if given. */
 export async function restoreAndRewrite(
   options: RestoreBackupOptions,
-  rewrite: SourceState['body'],
+  changes: Pick<SourceState, 'body' | 'keepsManifest'>,
 ): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
@@ -63,14 +63,15 @@ export async function restoreAndRewrite(
     const image = () =>
       streamContent(reader, progressReporter(options, 'writing', reader.meta.bytes));
     const isInitial = membership.number === emptyMembership.number;
-    const state = { from: membership.group, slot, isInitial, body: rewrite, image };
+    const state = { from: membership.group, slot, isInitial, image, ...changes };
     return await writeInitialState(options, state);
   } finally {
     await reader.close();
   }
 }
 
-async function findBackupFile(backup: string): Promise<string> {
+/** Returns `backup` if it is a file, and otherwise the newest snapshot in that directory. */
+export async function findBackupFile(backup: string): Promise<string> {
   checkPath('backup', backup);
   const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
@@ -104,9 +105,9 @@ async function findNewestFile(directory: string): Promise<string> {
   throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
 }
 
-async function verifyBackup(
+export async function verifyBackup(
   reader: FileSnapshotReader,
-  options: RestoreBackupOptions,
+  options: Pick<RestoreBackupOptions, 'backup' | 'onProgress'>,
 ): Promise<void> {
   const { layout, slot } = reader.meta;
   if (isEmptyState(reader.meta))

@@ -51,6 +51,8 @@ export interface SourceState {
   readonly image: () => AsyncIterable<Uint8Array>;
   /** Replaces the state machine's part of the serialized state. */
   readonly body?: NonNullable<Parameters<typeof toInitialStateImage>[1]>['body'];
+  /** False if the group's manifest may not describe what `body` returns. */
+  readonly keepsManifest?: boolean;
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 
@@ -60,7 +62,15 @@ export interface SourceState {
  */
 export async function writeInitialState(
   target: RestoreTarget,
-  { body, from = noGroup, image, isInitial, onWritten, slot: sourceSlot }: SourceState,
+  {
+    body,
+    from = noGroup,
+    image,
+    isInitial,
+    keepsManifest,
+    onWritten,
+    slot: sourceSlot,
+  }: SourceState,
 ): Promise<RestoredBackup> {
   const { group, slot = isInitial ? sourceSlot : sourceSlot + skippedSlotCount, to } = target;
   // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,
@@ -72,7 +82,7 @@ export async function writeInitialState(
     group,
     descriptor,
     onWritten,
-    image: () => toInitialStateImage(image(), { slot, body }),
+    image: () => toInitialStateImage(image(), { slot, body, keepsManifest }),
   });
   const source = from === noGroup ? {} : { from };
   return { initialState: { slot, digest: meta.digest, ...source }, bytes: meta.bytes, location };
