@@ -70,6 +70,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
    * returns a new state.
    */
   editOffline(edit: (state: S) => unknown): Promise<void>;
+  /** Maps the name of each command to the last slot in which this instance ran it, or to 0. */
+  lastSlotsOfCommands(): ReadonlyMap<string, number>;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */

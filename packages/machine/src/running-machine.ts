@@ -168,6 +168,10 @@ export class RunningMachine implements StateMachine {
     return new RunningMachine(this.#definition, this.#classes, undefined, undefined);
   }
 
+  lastSlotsOfCommands(): ReadonlyMap<string, Slot> {
+    return new Map(this.#commands.names.map((name) => [name, this.#commands.get(name).lastSlot]));
+  }
+
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
     await editState(this.#state, edit);
   }

@@ -81,7 +81,7 @@ export {
   type State,
 } from '@rsl/machine';
 export type { Snapshots } from '@rsl/snapshot';
-export type { RestoredBackup } from '@rsl/snapshot/offline';
+export type { RestoredBackup, UpgradeProblem, UpgradeReport } from '@rsl/snapshot/offline';
 export {
   type AddressResolver,
   type AuthorizeRequest,
@@ -94,6 +94,7 @@ export {
 } from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
+export { checkUpgrade, type CheckUpgradeOptions } from './check-upgrade.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
 export {
   type BackupSource,

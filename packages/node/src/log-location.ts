@@ -8,7 +8,7 @@ import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
 import { replaceFile } from './replace-file.ts';
 
-const defaultLocation = 'log'; // Relative to `dataDir`.
+export const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';
 
 const locationFileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
@@ -22,7 +22,8 @@ function locationOf(dataDir: string, { location = unknownLocation }: Factory<Log
   return location.startsWith(prefix) ? location.slice(prefix.length) : location;
 }
 
-function readLocation(dataDir: string): string | undefined {
+/** Returns where the node last kept its log, or undefined if it has never had one. */
+export function readLocation(dataDir: string): string | undefined {
   if (fs.existsSync(locationFileOf(dataDir)))
     return fs.readFileSync(locationFileOf(dataDir), 'utf8').trimEnd();
   // Nothing is recorded, so check for a log in the default location by its `identity` file.

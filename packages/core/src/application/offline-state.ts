@@ -1,10 +1,14 @@
 /** Replays decided slots outside a replica, for offline tools. */
+import type { GroupSettings } from '../codec/group-settings.ts';
+import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
 import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
+import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { ReplicatedState } from '../ports/layer.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
+import { type JournalOptions, OutcomeJournal } from './outcome-journal.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
@@ -22,6 +26,14 @@ async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefi
   throw new RslError('RSL_WRONG_STATE', `${problem}; ${advice}`);
 }
 
+/** How to execute a log, and what to verify the execution against. */
+export interface OfflineOptions extends Omit<JournalOptions, 'recorded'> {
+  /** Must match the replicas' `skip` option. */
+  readonly skip?: ReadonlySet<Slot>;
+  /** What the slots produced originally. Slots without a record are not verified. */
+  readonly outcomes?: readonly OutcomesRecord[];
+}
+
 /**
  * Executes decided slots against a state machine without a running replica. It updates the rest of
  * the replicated state, such as client sessions, as a replica would. Results are discarded.
@@ -36,23 +48,37 @@ export class OfflineState {
   }
 
   /**
-   * Creates a state with no slots executed. `group` is the group's name, and `skip` must match the
-   * replicas' `skip` option. Throws RSL_WRONG_STATE if the machine has a stored state.
+   * Creates a state with no slots executed. `group` is the group's name. Throws RSL_WRONG_STATE if
+   * the machine has a stored state.
    */
   static async open(
     machine: StateMachine,
     group: string,
-    skip: ReadonlySet<Slot> = new Set(),
+    { outcomes = [], skip, ...journalOptions }: OfflineOptions = {},
   ): Promise<OfflineState> {
     const self = 1; // Any ID will do, because nothing is proposed.
     const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
     const runner = new StateMachineRunner(machine, self, noProposals, skip);
     runner.stored = new StoredState(group, await openEmpty(machine));
+    const collector = new OutcomeCollector();
+    for (const record of outcomes) collector.add(record);
+    const recorded = collector.outcomes;
+    runner.journal = new OutcomeJournal(machine.release, { ...journalOptions, recorded });
     return new OfflineState(machine, runner);
   }
 
+  get settings(): GroupSettings {
+    return this.#runner.settings;
+  }
+
+  /** The number of executed slots whose outcomes have matched their record. */
+  get verifiedSlots(): number {
+    return this.#runner.journal.verifiedSlots;
+  }
+
   /**
-   * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED.
+   * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED,
+   * RSL_INCOMPATIBLE or RSL_REPLAY_MISMATCH.
    */
   execute(slot: Slot, value: Value): void {
     this.#runner.execute(slot, value, /* isNew */ false); // The slot is being replayed.

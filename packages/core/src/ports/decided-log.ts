@@ -24,7 +24,8 @@ export interface DecidedLog {
   readonly skippedSlots: readonly Slot[];
   /**
    * The intact `outcomes` records from `firstSlot` on, against which a replay can be verified. They
-   * are in no particular order, and may include duplicates.
+   * are in no particular order, and may include duplicates. Empty if the replica has recorded a
+   * divergence, because its outcomes may then be wrong.
    */
   readonly outcomes: readonly OutcomesRecord[];
   /**

@@ -1,6 +1,6 @@
 /**
- * Offline tools for the snapshots and log of a stopped replica. They replay the log, restore a
- * backup, and create or rewrite the snapshot that a new group starts from.
+ * Offline tools for the snapshots and log of a stopped replica. They replay the log, check an
+ * upgrade, restore a backup, and create or rewrite the snapshot that a new group starts from.
  *
  * ```ts
  * import { openDecidedLog } from '@rsl/log-file/inspect';
@@ -13,6 +13,12 @@
  *
  * @module @rsl/snapshot/offline
  */
+export {
+  checkUpgrade,
+  type CheckUpgradeOptions,
+  type UpgradeProblem,
+  type UpgradeReport,
+} from './check-upgrade.ts';
 export {
   type ContentChange,
   createSnapshot,

@@ -132,7 +132,7 @@ export class ScannedLog implements DecidedLog {
     this.#store = store;
     this.#locations = locations;
     this.decidedThrough = decidedThrough;
-    this.outcomes = outcomes.filter(({ slot }) => slot >= store.firstSlot);
+    this.outcomes = store.hasDiverged ? [] : outcomes.filter(({ slot }) => slot >= store.firstSlot);
   }
 
   /** The group's name, as given in the replica's options. */

@@ -83,6 +83,8 @@ export interface InspectedStore {
    * log. Undefined if the log has never lost its end.
    */
   readonly lostTail: VoteBounds | undefined;
+  /** True if the replica has recorded that its state may differ from the other members'. */
+  readonly hasDiverged?: true;
   /** The latest move of this log from one log store to another, if any. */
   readonly migration?: LogMigration;
 }

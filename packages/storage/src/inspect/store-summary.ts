@@ -93,6 +93,7 @@ export class StoreSummary {
     const migration = findRecord('migration')?.migration;
     const report = {
       ...(migration && { migration }),
+      ...(findRecord('divergence')?.difference && { hasDiverged: true as const }),
       group,
       replica,
       store,
