@@ -26,7 +26,6 @@ export const ledgerV2 = defineMachine({
       return add(ledger, to, amount);
     },
   },
-  introducedIn: { transfer: 2 },
   migrate: {
     2(ledger) {
       ledger.transfers = 0;

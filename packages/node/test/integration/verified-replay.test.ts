@@ -1,0 +1,122 @@
+/** Tests that a node refuses to start if its code does not reproduce the history in its log. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
+import { replay } from '@rsl/snapshot/offline';
+import { expect, test } from 'vitest';
+import { checkUpgrade, type ReplayMismatchError } from '../../src/index.ts';
+import { patiently } from '../test-group.ts';
+import { adding, releaseWith, withAdd } from '../upgrades/releases.ts';
+import { onFiles } from '../upgrades/shop-group.ts';
+
+const doubling = withAdd(adding(() => 10));
+const countingTwice = withAdd(
+  adding(
+    () => 5,
+    () => 2,
+  ),
+);
+const otherResults = /^RSL_REPLAY_MISMATCH: replaying slot \d+ gives other results.*command add/;
+const otherState = /^RSL_REPLAY_MISMATCH: replaying slot \d+ gives another state.*command add/;
+
+test.each(['inline', 'thread'] as const)(
+  'a single node with %s isolation refuses edited handlers',
+  (isolation) =>
+    onFiles(1, isolation === 'thread' ? { isolation } : {}, async (group) => {
+      await group.create();
+      await group.stop(1);
+      await group.expectRefusal(1, doubling, otherResults);
+      await group.expectRefusal(1, countingTwice, otherState);
+      await group.start(1, {});
+      await group.expectIntact();
+    }),
+);
+
+test.each([
+  ['returns', withAdd(adding(Math.random)), otherResults],
+  ['only stores', withAdd(adding(() => 5, Math.random)), otherState],
+])('without checks, a restart finds a handler that %s Math.random()', (_, edit, reason) =>
+  onFiles(1, { checks: false }, async (group) => {
+    await group.create(edit);
+    await group.stop(1);
+    await group.expectRefusal(1, edit, reason);
+  }),
+);
+
+test('a process that was killed refuses an edited handler', () =>
+  onFiles(1, {}, async (group) => {
+    const program = fileURLToPath(new URL('../upgrades/shop-process.ts', import.meta.url));
+    const { dataDir, id, log, members } = group.hosts.nodeOptions(1);
+    const args = [...process.execArgv, program, JSON.stringify({ id, members, dataDir, log })];
+    const child = spawn(process.execPath, args, { stdio: 'ignore' });
+    const exited = once(child, 'close');
+    try {
+      await group.add(group.client);
+      // A record follows its slot within moments. A crash before then leaves the slot unverified.
+      const { executedThrough } = await group.client.status(patiently);
+      await group.until('the outcomes are recorded', async () => {
+        const decided = await openDecidedLog(join(dataDir, 'log')).catch(() => undefined);
+        const isRecorded = decided?.outcomes.some(({ slot }) => slot >= executedThrough) === true;
+        return isRecorded && decided.decidedThrough >= executedThrough;
+      });
+    } finally {
+      child.kill('SIGKILL');
+      await exited;
+    }
+    await expect(group.start(1, doubling)).rejects.toMatchObject({ code: 'RSL_REPLAY_MISMATCH' });
+    await group.start(1, {});
+    await group.expectIntact();
+  }));
+
+test('acceptMismatchAt accepts the mismatch of that slot only, and is needed only once', () =>
+  onFiles(1, {}, async (group) => {
+    await group.create();
+    await group.stop(1);
+    const { slot } = (await group.expectRefusal(1, doubling, otherResults)) as ReplayMismatchError;
+    const elsewhere = group.start(1, doubling, { acceptMismatchAt: slot + 1 });
+    await expect(elsewhere).rejects.toMatchObject({ code: 'RSL_REPLAY_MISMATCH', slot });
+    for (const options of [{ acceptMismatchAt: slot }, {}]) {
+      await group.start(1, doubling, options);
+      expect(await group.node(1).queries.state(undefined, patiently)).toMatchObject({ total: 20 });
+      await group.stop(1);
+    }
+    // The new history is protected like the old one.
+    await group.expectRefusal(1, {}, otherResults);
+  }));
+
+test('an offline replay verifies the log, up to a skipped slot or an accepted mismatch', () =>
+  onFiles(1, {}, async (group) => {
+    await group.create();
+    await group.stop(1);
+    const log = await openDecidedLog(join(group.hosts.dataDir(1), 'log'));
+    const run = async (edit = {}, options = {}) => {
+      const stateMachine = releaseWith(edit).create({ checks: false });
+      const { verifiedSlots } = await replay({ log, stateMachine, ...options });
+      return { verifiedSlots, total: stateMachine.state.total };
+    };
+    expect(await run()).toEqual({ verifiedSlots: log.decidedThrough, total: 10 });
+    const error = await run(doubling).catch((cause) => cause);
+    expect(error).toMatchObject({ code: 'RSL_REPLAY_MISMATCH' });
+    const verifiedSlots = error.slot - 1;
+    expect(await run(doubling, { acceptMismatchAt: error.slot })).toEqual({
+      verifiedSlots,
+      total: 20,
+    });
+    expect(await run({}, { skip: [error.slot] })).toEqual({ verifiedSlots, total: 5 });
+  }));
+
+test('the records of a member that has diverged do not keep the right code from its data', () =>
+  onFiles(3, {}, async (group) => {
+    await group.start(1, doubling);
+    for (const id of [2, 3]) await group.start(id, {});
+    await group.node(2).createGroup();
+    await group.add(group.node(2));
+    await group.until('node 1 stops', () => group.failures.has(1));
+    await group.stop(1);
+    const dataDir = group.hosts.dataDir(1);
+    expect((await inspectLog(join(dataDir, 'log'))).stores).toMatchObject([{ hasDiverged: true }]);
+    const report = await checkUpgrade({ machine: releaseWith({}), dataDir });
+    expect(report).toMatchObject({ difference: undefined, verifiedSlots: 0 });
+  }));

@@ -1,0 +1,78 @@
+/** A small application, and the parts from which the tests of upgrades make its next releases. */
+import { type CommandContext, defineMachine, type Machine } from '../../src/index.ts';
+
+export class Item {
+  stock = 1;
+}
+
+/** Registered, but never part of the state. */
+export class Coupon {
+  percent = 5;
+}
+
+export interface Shop {
+  total: number;
+  count: number;
+  /** `count` at the end of the last slot. */
+  settled: number;
+  limits: object;
+  items: Map<string, Item>;
+  /** What `add` has returned for each call, so that a test can tell if history has changed. */
+  results: Map<number, number>;
+  [added: string]: unknown;
+}
+
+export const state = (): Shop => ({
+  total: 0,
+  count: 0,
+  settled: 0,
+  limits: { daily: 100 },
+  items: new Map(),
+  results: new Map(),
+});
+
+/** Returns a handler that adds `amount` to the total, and `step` to a field that no result shows. */
+export const adding =
+  (amount: (context: CommandContext) => number, step = () => 1) =>
+  (shop: Shop, call: number, context: CommandContext): number => {
+    shop.total += amount(context);
+    shop.count += step();
+    shop.results.set(call, shop.total);
+    return shop.total;
+  };
+
+export const commands = {
+  add: adding(() => 5),
+  stock: (shop: Shop, name: string): number => shop.items.set(name, new Item()).size,
+  unused: (): string => 'never called',
+};
+
+export const migrate = { 2: (shop: Shop): void => void (shop['currency'] = 'EUR') };
+
+/** The release that is running before the deploy. Version 3 needed no migration. */
+const current = {
+  version: 3,
+  state,
+  classes: { Item, Coupon },
+  commands,
+  queries: { state: (shop: Shop) => ({ ...shop, items: [...shop.items.keys()] }) },
+  migrate,
+  endSlot: (shop: Shop): void => void (shop.settled = shop.count),
+};
+
+/** The options of `defineMachine` in which a release differs from the current one. */
+export type Edit = Readonly<Record<string, unknown>>;
+
+type Call = (args: unknown, options: { timeoutMs: number }) => Promise<unknown>;
+export type ShopMachine = Machine<
+  Shop,
+  Record<string, Call> & Record<'add' | 'stock', Call>,
+  { state: (...args: Parameters<Call>) => Promise<Shop> }
+>;
+
+export const releaseWith = (edit: Edit): ShopMachine =>
+  defineMachine({ ...current, ...edit } as typeof current) as unknown as ShopMachine;
+
+export const withAdd = (add: (typeof commands)['add']): Edit => ({
+  commands: { ...commands, add },
+});

@@ -1,0 +1,171 @@
+/** A group whose members a test stops, and restarts with other releases. */
+import { expect } from 'vitest';
+import {
+  connect,
+  type NodeOptions,
+  type RslClient,
+  type RslError,
+  type RslNode,
+  silentLogger,
+  startNode,
+} from '../../src/index.ts';
+import { patiently } from '../test-group.ts';
+import { digestsOf, FileHosts } from './file-hosts.ts';
+import type { MemoryHosts } from './memory-hosts.ts';
+import { type Edit, releaseWith, type ShopMachine } from './releases.ts';
+
+type ShopOptions = Partial<NodeOptions<ShopMachine>>;
+type Caller = Pick<RslClient<ShopMachine>, 'commands'>;
+export type Hosts = FileHosts | MemoryHosts;
+
+const pollMs = 20;
+
+/** Runs `test` with a group on real files, whose members have yet to start. */
+export async function onFiles(
+  size: number,
+  options: ShopOptions,
+  test: (group: ShopGroup<FileHosts>) => Promise<void>,
+): Promise<void> {
+  const group = new ShopGroup(await FileHosts.reserve(size), options);
+  await test(group).finally(() => group.dispose());
+}
+
+export class ShopGroup<H extends Hosts = Hosts> {
+  readonly hosts: H;
+  readonly ids: readonly number[];
+  /** The result of each call of `add` that has been acknowledged. */
+  readonly acknowledged = new Map<number, unknown>();
+  /** The error that has stopped each node since its last start. */
+  readonly failures = new Map<number, RslError>();
+  readonly #options: ShopOptions;
+  readonly #nodes = new Map<number, RslNode<ShopMachine>>();
+  #client: RslClient<ShopMachine> | undefined;
+  #callCount = 0;
+
+  constructor(hosts: H, options: ShopOptions = {}) {
+    this.hosts = hosts;
+    this.ids = hosts.addresses.map((_, i) => i + 1);
+    this.#options = options;
+  }
+
+  async dispose(): Promise<void> {
+    await Promise.all([this.#client?.close(), this.stop(...this.#nodes.keys())]);
+    this.hosts.dispose();
+  }
+
+  get client(): RslClient<ShopMachine> {
+    this.#client ??= connect<ShopMachine>({ ...this.hosts.clientOptions(), logger: silentLogger });
+    return this.#client;
+  }
+
+  /** Waits for a condition by the clock of the hosts. */
+  async until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
+    for (let waitedMs = 0; !(await holds()); waitedMs += pollMs) {
+      if (waitedMs > patiently.timeoutMs) throw new Error(`gave up waiting until ${what}`);
+      await this.hosts.sleep(pollMs);
+    }
+  }
+
+  node(id: number): RslNode<ShopMachine> {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`node ${id} was not started`);
+    return node;
+  }
+
+  async start(id: number, edit: Edit, options: ShopOptions = {}): Promise<void> {
+    const node = await startNode({
+      ...this.hosts.nodeOptions(id),
+      checks: false,
+      machine: releaseWith(edit),
+      logger: silentLogger,
+      heap: false,
+      ...this.#options,
+      ...options,
+    });
+    this.failures.delete(id);
+    this.#nodes.set(
+      id,
+      node.on('error', (error) => this.failures.set(id, error)),
+    );
+  }
+
+  async startAll(edit: Edit, options: ShopOptions = {}): Promise<void> {
+    for (const id of this.ids) await this.start(id, edit, options);
+  }
+
+  /** Creates the group, and gives it a history in which each command but `unused` has run. */
+  async create(edit: Edit = {}): Promise<void> {
+    await this.startAll(edit);
+    await this.node(1).createGroup();
+    await this.node(1).commands.stock('lamp', patiently);
+    await this.addEverywhere();
+  }
+
+  async stop(...ids: readonly number[]): Promise<void> {
+    await Promise.all(ids.map((id) => this.node(id).close()));
+  }
+
+  async add(caller: Caller): Promise<void> {
+    const call = (this.#callCount += 1);
+    this.acknowledged.set(call, await caller.commands.add(call, patiently));
+  }
+
+  /** Calls `add` through the client, and on each of the nodes. */
+  async addEverywhere(ids = this.ids): Promise<void> {
+    await this.add(this.client);
+    for (const id of ids) await this.add(this.node(id));
+  }
+
+  /** Saves a snapshot on each member that includes all acknowledged calls. */
+  async saveSnapshots(): Promise<void> {
+    const save = async (node: RslNode<ShopMachine>): Promise<void> => {
+      const slot = await node.replica.barrier('linearizable', patiently);
+      await this.until(
+        'a snapshot is saved',
+        async () => (await node.snapshots.saveNow()).meta.slot >= slot,
+      );
+    };
+    await Promise.all(this.ids.map((id) => save(this.node(id))));
+  }
+
+  async untilSavedAfter(slot: number): Promise<void> {
+    const hasSaved = (id: number): boolean =>
+      this.node(id).snapshots.list.some((meta) => meta.slot > slot);
+    for (const id of this.ids) await this.until(`node ${id} has a snapshot`, () => hasSaved(id));
+  }
+
+  /** Waits until every member agrees that the others can work without member `id`. */
+  async untilCanStop(id: number): Promise<void> {
+    const ask = async (other: number): Promise<boolean> =>
+      (await this.node(other).replica.canStop(id)).canStop;
+    await Promise.all(this.ids.map((other) => this.until(`node ${id} can stop`, () => ask(other))));
+  }
+
+  /** Expects a start that fails with a matching `<code>: <message>`, and that changes no file. */
+  async expectRefusal(
+    this: ShopGroup<FileHosts>,
+    id: number,
+    edit: Edit,
+    reason: RegExp,
+  ): Promise<RslError> {
+    const before = digestsOf(this.hosts.dataDir(id));
+    const error = await this.start(id, edit).then(
+      () => expect.unreachable(`node ${id} has started`),
+      (cause: RslError) => cause,
+    );
+    expect(`${error.code}: ${error.message}`).toMatch(reason);
+    expect(digestsOf(this.hosts.dataDir(id))).toEqual(before);
+    return error;
+  }
+
+  /** Expects that all nodes serve, have equal states, and agree with all acknowledged results. */
+  async expectIntact(): Promise<void> {
+    await this.addEverywhere();
+    const read = (id: number) => this.node(id).queries.state(undefined, patiently);
+    const states = await Promise.all(this.ids.map(read));
+    for (const state of states) expect(state).toEqual(states[0]);
+    const results = [...this.acknowledged.keys()].map((call) => states[0]?.results.get(call));
+    expect(results).toEqual([...this.acknowledged.values()]);
+    expect([...this.failures]).toEqual([]);
+  }
+}

@@ -1,0 +1,6 @@
+/** Runs the only member of a shop until it is killed. Its options are the first argument, as JSON. */
+import { startNode } from '../../src/index.ts';
+import { releaseWith } from './releases.ts';
+
+const node = await startNode({ ...JSON.parse(process.argv[2] ?? ''), machine: releaseWith({}) });
+await node.createGroup();
