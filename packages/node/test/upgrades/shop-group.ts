@@ -1,5 +1,5 @@
 /** A group whose members a test stops, and restarts with other releases. */
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import {
   connect,
   type NodeOptions,
@@ -27,7 +27,8 @@ export async function onFiles(
   test: (group: ShopGroup<FileHosts>) => Promise<void>,
 ): Promise<void> {
   const group = new ShopGroup(await FileHosts.reserve(size), options);
-  await test(group).finally(() => group.dispose());
+  onTestFinished(() => group.dispose());
+  await test(group);
 }
 
 export class ShopGroup<H extends Hosts = Hosts> {

@@ -138,8 +138,12 @@ async function findBackup(options: CheckUpgradeOptions): Promise<SnapshotFile> {
     throw new InvalidOptionError('snapshots', 'pass a log, a backup, or both');
   const file = await findBackupFile(options.snapshots);
   const { reader } = await openSnapshotFile(file);
-  await verifyBackup(reader, { ...options, backup: file }).finally(() => reader.close());
-  return { file, meta: reader.meta };
+  try {
+    await verifyBackup(reader, { ...options, backup: file });
+    return { file, meta: reader.meta };
+  } finally {
+    await reader.close();
+  }
 }
 
 /** Replays the log on a new instance of the machine, from the first of `files` that is intact. */
