@@ -31,7 +31,7 @@ export const state = (): Shop => ({
   results: new Map(),
 });
 
-/** Returns a handler that adds `amount` to the total, and `step` to a field that no result shows. */
+/** Returns a handler that adds `amount` to the total, and `step` to a field that it hides. */
 export const adding =
   (amount: (context: CommandContext) => number, step = () => 1) =>
   (shop: Shop, call: number, context: CommandContext): number => {

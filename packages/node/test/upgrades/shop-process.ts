@@ -1,4 +1,4 @@
-/** Runs the only member of a shop until it is killed. Its options are the first argument, as JSON. */
+/** Runs the only member of a shop until it is killed. Its argument holds its options as JSON. */
 import { startNode } from '../../src/index.ts';
 import { releaseWith } from './releases.ts';
 

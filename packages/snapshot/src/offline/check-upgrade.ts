@@ -22,7 +22,7 @@ import { findBackupFile, verifyBackup } from './restore-backup.ts';
 
 /** Options for `checkUpgrade`. */
 export interface CheckUpgradeOptions {
-  /** The new release: a result of `defineMachine`. This package does not depend on `@rsl/machine`. */
+  /** The result of `defineMachine`. This package does not depend on `@rsl/machine`. */
   readonly machine: {
     /** Creates a state machine with the initial state. */
     create(options: { checks: false }): StateMachine & {
@@ -49,7 +49,7 @@ export interface UpgradeProblem {
   readonly message: string;
 }
 
-/** The result of `checkUpgrade`. The counts and `commands` describe the slots before `difference`. */
+/** The result of `checkUpgrade`. The counts and `commands` end at the first `difference`. */
 export interface UpgradeReport {
   /**
    * The first problem in all of the history that the data still has. Undefined if there is none,
@@ -73,7 +73,7 @@ export interface UpgradeReport {
     readonly exercised: readonly string[];
     readonly unexercised: readonly string[];
   };
-  /** The versions of the group and of the code. `from` is undefined if the code cannot get there. */
+  /** The versions of the group and of the code. `from` is undefined if the replay fails. */
   readonly version: { readonly from: number | undefined; readonly to: number };
 }
 
