@@ -102,7 +102,7 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
     const untilAdopted = ({ features }: Manifest): Promise<void> =>
       until('all replicas have the manifest', () =>
         cluster.ids.every(
-          (id) => `${machineOf(id).settings?.manifest?.features}` === `${features}`,
+          (id) => machineOf(id).settings?.manifest?.features.join() === features.join(),
         ),
       );
     return { cluster, machineOf, untilAdopted };

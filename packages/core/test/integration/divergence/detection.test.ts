@@ -62,7 +62,9 @@ describe.each<[string, Load]>([
     let error: DivergedError | undefined;
     cluster.replica(3).on('stopped', (event) => void (error = event.error as DivergedError));
     await runLoad(cluster, load, () => error !== undefined);
-    expect(error?.message).toMatch(`commands differ at or before slot ${error?.slot};`);
+    expect(error?.message).toMatch(
+      new RegExp(`commands differ at or before slot ${error?.slot}[,;]`),
+    );
     expect(error?.slot).toBeLessThanOrEqual(cluster.replica(3).executedThrough);
     await pass(2_000);
     expect(conditionsOf(cluster)).toEqual(cluster.ids.map((i) => (i === 3 ? diverged : 'serving')));
@@ -93,7 +95,7 @@ test('names the exact slot under light load', async () => {
   const slot = at(cluster, 1).executedThrough;
   await at(cluster, 1).propose(fine);
   await reach(cluster, 'serving', 'serving', diverged);
-  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot};`);
+  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot}, where it ran `);
 });
 
 test('compares the last slot before quiescing', async () => {
