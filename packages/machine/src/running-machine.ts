@@ -34,7 +34,7 @@ import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
-import type { MachineChecks } from './checks/machine-checks.ts';
+import { type MachineChecks, StateChangedError } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
 import {
@@ -109,6 +109,8 @@ export class RunningMachine implements StateMachine {
   #stateVersion = 1;
   /** True until the state that `state()` created has become the group's, or has been replaced. */
   #isInitialState = true;
+  /** True for a copy on which an upgrade is tried. Its migrations are checked for determinism. */
+  #isTwin = false;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
   /**
@@ -165,7 +167,9 @@ export class RunningMachine implements StateMachine {
   }
 
   createTwin(): RunningMachine {
-    return new RunningMachine(this.#definition, this.#classes, undefined, undefined);
+    const twin = new RunningMachine(this.#definition, this.#classes, undefined, undefined);
+    twin.#isTwin = true;
+    return twin;
   }
 
   lastSlotsOfCommands(): ReadonlyMap<string, Slot> {
@@ -265,8 +269,9 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
+    const isChecked = this.#checks !== undefined || (this.#isTwin && name === 'migrate');
     const result = stopOnException(name === 'migrate' ? index : name, slot.slot, () =>
-      checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run)),
+      checkSynchronous(name, isChecked ? runDeterministically(name, run) : run()),
     );
     if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
     this.#isMutatingState = false;
@@ -471,6 +476,7 @@ export class RunningMachine implements StateMachine {
       const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
       return checkSynchronous(name, this.#runReadOnly(handler, read));
     } catch (cause) {
+      if (cause instanceof StateChangedError) this.release.isStateTainted = true;
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
         throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, {

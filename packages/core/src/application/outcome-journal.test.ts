@@ -21,7 +21,7 @@ class Run {
     const release: Pick<Release, 'checksumState' | 'describeSlotsAfter'> = {
       checksumState: (valuesMax) => {
         this.checksumLimits.push(valuesMax);
-        return { checksum: this.state, work: this.work };
+        return { checksum: this.state, work: this.work, isComplete: this.work < valuesMax };
       },
       describeSlotsAfter: (slot) => `what follows ${slot}`,
     };

@@ -57,6 +57,11 @@ export class OutcomeJournal {
   #hasRecorded = false;
   /** The number of slots whose outcomes have matched their record. */
   verifiedSlots = 0;
+  /**
+   * The slots from this one on await confirmation by a quorum, and are not recorded meanwhile. If
+   * they are wrong, their records would make the replica refuse the correct code.
+   */
+  unconfirmedFrom: Slot = Infinity;
 
   constructor(release: Release | undefined, options: JournalOptions = {}) {
     this.#release = release;
@@ -71,7 +76,13 @@ export class OutcomeJournal {
   }
 
   get hasPending(): boolean {
-    return this.#pending.length > 0;
+    return (this.#pending[0]?.last ?? Infinity) < this.unconfirmedFrom;
+  }
+
+  /** True if a later slot may yet show that the state after `slot` is wrong. */
+  mayRefute(slot: Slot): boolean {
+    const { states, through } = this.#recorded;
+    return slot < through && states.size > 0 && !states.has(slot);
   }
 
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
@@ -113,7 +124,8 @@ export class OutcomeJournal {
 
   #record(slot: Slot, checksum: number): OutcomeRun {
     let run = this.#pending.at(-1);
-    const isOpen = run?.last === slot - 1 && run.state === undefined;
+    const isOpen =
+      run?.last === slot - 1 && run.state === undefined && slot !== this.unconfirmedFrom;
     if (run === undefined || !isOpen || run.checksums.length >= slotsPerRecordMax) {
       this.#pending.push((run = { last: slot, checksums: [], state: undefined }));
       if (this.#pending.length > pendingRecordsMax) this.#pending.shift();
@@ -140,8 +152,7 @@ export class OutcomeJournal {
       return false;
     }
     // A larger checksum may yet find a difference that a periodic one does not cover.
-    if (actual !== undefined && actual.work < (state?.valuesMax ?? 0))
-      this.#stateVerifiedThrough = slot;
+    if (actual?.isComplete === true) this.#stateVerifiedThrough = slot;
     if (expected !== 0) this.verifiedSlots += 1;
     return expected !== 0;
   }
@@ -159,10 +170,11 @@ export class OutcomeJournal {
    * undefined while the state is changing. `isFinal` is true if the replica is closing.
    */
   take(nowMs: number, stateSlot: Slot | undefined, isFinal: boolean): OutcomesRecord[] {
-    const runs = this.#pending;
-    this.#pending = [];
+    const runs = this.#pending.filter(({ last }) => last < this.unconfirmedFrom);
+    this.#pending = this.#pending.slice(runs.length);
     const last = runs.at(-1);
-    if (isFinal && this.#hasRecorded && stateSlot !== undefined) {
+    const isConfirmed = stateSlot !== undefined && stateSlot < this.unconfirmedFrom;
+    if (isFinal && this.#hasRecorded && isConfirmed) {
       const run = last?.last === stateSlot ? last : { last: stateSlot, checksums: [] };
       const final: OutcomeRun = { ...run, state: undefined };
       this.#addState(final, finalValuesMax);
@@ -177,7 +189,8 @@ export class OutcomeJournal {
   /** Adds the checksum of the current state to `run`, and returns the cost. */
   #addState(run: OutcomeRun, valuesMax: number): number {
     const state = this.#release?.checksumState(valuesMax);
-    if (state !== undefined) run.state = { valuesMax, checksum: state.checksum >>> 0 };
+    if (state !== undefined && state.isTainted !== true)
+      run.state = { valuesMax, checksum: state.checksum >>> 0 };
     return state?.work ?? 0;
   }
 }

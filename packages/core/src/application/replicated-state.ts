@@ -63,7 +63,7 @@ export class LocalReplicatedState implements ReplicatedState {
   get canSave(): boolean {
     const { executedThrough, isSnapshotRequested, isVerifyingReplay, journal } = this.#runner;
     // A later slot may yet show that the replay is wrong, and a snapshot would preserve the error.
-    // The state is verified in each slot that requests a snapshot.
+    // A request for a snapshot counts only if the state in its slot was verified.
     const isUnverified = isVerifyingReplay && executedThrough < journal.recordedThrough;
     if (isUnverified && !isSnapshotRequested) return false;
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;

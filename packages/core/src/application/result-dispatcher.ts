@@ -165,10 +165,9 @@ export class ResultDispatcher implements BatchResults {
     for (const { outcome, sequence } of confirmed) this.#settle(sequence, outcome);
   }
 
-  /** Fails the withheld commands, because a snapshot has replaced the state that they came from. */
-  failWithheld(): void {
-    for (const { sequence } of this.#withheld.splice(0))
-      this.#pending.reject(sequence, unconfirmedError());
+  /** Forgets the withheld outcomes, because a snapshot has replaced the state that gave them. */
+  dropWithheld(): void {
+    for (const { sequence } of this.#withheld.splice(0)) this.#pending.markUnanswered(sequence);
   }
 
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
@@ -251,12 +250,6 @@ function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolea
   const cost = Math.max(count / sampledCommandsPerSlot, bytes.length / sampledBytesPerSlot);
   return valueChecksum % Math.min(samplingPeriodMax, Math.ceil(cost)) === 0;
 }
-
-const unconfirmedError = (): RslError =>
-  new RslError(
-    'RSL_RESULT_GONE',
-    'the command executed, but the replica loaded a snapshot before a quorum confirmed the result',
-  );
 
 const maybeSkippedError = (): RslError =>
   new RslError(

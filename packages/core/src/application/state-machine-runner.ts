@@ -154,12 +154,14 @@ export class StateMachineRunner {
 
   /** Delivers the results that were withheld until a quorum confirmed the slots up to `through`. */
   onConfirmed(through: Slot): void {
+    this.journal.unconfirmedFrom = through < this.auditedThrough ? through + 1 : Infinity;
     this.#dispatcher.onConfirmed(through);
   }
 
   get isSnapshotRequested(): boolean {
-    const isRequested = this.#plan.snapshotRequestedAt === this.executedThrough;
-    return isRequested && !this.isMachineAheadOfExecution;
+    const slot = this.executedThrough;
+    if (this.#plan.snapshotRequestedAt !== slot || this.isMachineAheadOfExecution) return false;
+    return !this.isVerifyingReplay || !this.journal.mayRefute(slot);
   }
 
   get isAwaitingSnapshot(): boolean {
@@ -199,7 +201,7 @@ export class StateMachineRunner {
     this.checksums.restart(slot, checksums);
     this.journal.onSnapshotInstalled(slot);
     this.timers.reset();
-    this.#dispatcher.failWithheld();
+    this.#dispatcher.dropWithheld();
     this.#proposals.onSnapshotInstalled();
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
@@ -260,6 +262,7 @@ export class StateMachineRunner {
       throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
     if (slot <= this.#appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
+    if (live && isUsableBatch && this.#plan.isAudited) this.#beginAudit(slot);
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
     if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
@@ -276,9 +279,13 @@ export class StateMachineRunner {
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3: the highest ballot of any executed batch never decreases',
     );
-    if (live && isUsableBatch && this.#plan.isAudited) this.#dispatcher.auditedThrough = slot;
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
+  }
+
+  #beginAudit(slot: Slot): void {
+    this.#dispatcher.auditedThrough = slot;
+    this.journal.unconfirmedFrom = Math.min(this.journal.unconfirmedFrom, slot);
   }
 
   #outcomesHash(isSkipped: boolean): number {

@@ -46,7 +46,7 @@ export function createComponents(options: LocalEngineOptions) {
   const reporters = createReporters(options, io, monitors.memberMonitor);
   const leadership = createLeadership(options, io, monitors.memberMonitor);
   const { application, clock, log, timings } = options;
-  const outcomeWriter = new OutcomeWriter({ ...io, application, clock, log, timings });
+  const outcomeWriter = new OutcomeWriter({ ...io, ...monitors, application, clock, log, timings });
   return { ...io, ...membership, ...monitors, ...reporters, ...leadership, outcomeWriter };
 }
 

@@ -16,6 +16,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { GroupCommit } from './group-commit.ts';
 import type { Lifecycle } from './lifecycle.ts';
+import type { AuditMonitor } from './members/audit-monitor.ts';
 import type { Persist } from './space/append-queue.ts';
 import type { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
 
@@ -28,6 +29,7 @@ interface OutcomeWriterDeps {
   readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
   readonly groupCommit: Pick<GroupCommit, 'add'>;
   readonly persist: Persist;
+  readonly audits: Pick<AuditMonitor, 'isWaiting'>;
 }
 
 /** How many heartbeat intervals a closing follower waits to learn the fate of its last votes. */
@@ -65,9 +67,9 @@ export class OutcomeWriter {
   }
 
   /**
-   * Resolves at the end of a turn in which the replica has executed the slots that it has voted in.
-   * The leader may have acknowledged them. If all members closed without executing them, a majority
-   * could restart with code that gives other results.
+   * Resolves at the end of a turn in which the replica withholds no result, and has executed the
+   * slots that it has voted in. The leader may have acknowledged those slots. If all members closed
+   * without executing them, a majority could restart with code that gives other results.
    */
   prepareToClose(): Promise<void> {
     const { clock, lifecycle, log, timings } = this.#deps;
@@ -87,7 +89,9 @@ export class OutcomeWriter {
     this.#hasDecisionRecord = false;
     if (this.#closing !== undefined) {
       const { resolve, through, untilMs } = this.#closing;
-      if (application.progress.executedThrough >= through || clock.nowMs() >= untilMs) resolve();
+      const isDone =
+        application.progress.executedThrough >= through && !this.#deps.audits.isWaiting;
+      if (isDone || clock.nowMs() >= untilMs) resolve();
     }
     if (!application.hasOutcomes) this.#pendingSinceMs = undefined;
     if (protocol === undefined || !application.hasOutcomes) return;

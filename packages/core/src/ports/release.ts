@@ -14,6 +14,10 @@ export interface StateChecksum {
   readonly checksum: number;
   /** The cost of computing it, in values visited. It may exceed the limit, and sets the pace. */
   readonly work: number;
+  /** True if it covers the whole state. */
+  readonly isComplete?: boolean;
+  /** True if something other than a slot has changed the state, so a replay would differ. */
+  readonly isTainted?: boolean;
 }
 
 /** The circumstances of `Release.rehearseUpgrade`. */

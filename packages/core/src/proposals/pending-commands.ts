@@ -177,6 +177,12 @@ export class PendingCommands {
     this.ring.states[this.ring.indexOf(sequence)] = stateWithheld;
   }
 
+  /** Undoes `markWithheld`. The command may then be resent only if it has a session. */
+  markUnanswered(sequence: number): void {
+    if (this.#stateOf(sequence) === stateWithheld)
+      this.ring.states[this.ring.indexOf(sequence)] = stateSent;
+  }
+
   /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */
   resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (!this.isPending(sequence)) return;

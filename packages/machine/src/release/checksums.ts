@@ -89,7 +89,8 @@ export function checksumOf(root: unknown, classes: ClassTable, valuesMax: number
   } finally {
     walk.close();
   }
-  return { checksum: walk.hash, work: walk.values + walk.overhead };
+  const isComplete = walk.values < valuesMax && !walk.hasSkippedData;
+  return { checksum: walk.hash, work: walk.values + walk.overhead, isComplete };
 }
 
 class StateWalk {
@@ -104,6 +105,7 @@ class StateWalk {
   values = 0;
   /** The work that no limit can avoid, such as listing the keys of an object. */
   overhead = 0;
+  hasSkippedData = false;
 
   constructor(classes: ClassTable, valuesMax: number) {
     this.#classes = classes;
@@ -148,18 +150,20 @@ class StateWalk {
     if (this.values + cost <= this.#valuesMax) {
       this.values += cost;
       this.hash = mix(this.hash, crc32(data));
-    } else this.overhead += this.#valuesMax - this.values; // Shows that the walk is incomplete.
+    } else this.hasSkippedData = true;
   }
 
   #visitObject(object: object): void {
     const number = this.#numbers.get(object);
     if (number !== undefined) return void (this.hash = mix(mix(this.hash, -6), number));
-    this.#numbers.set(object, this.#numbers.size);
+    if (types.isProxy(object)) return;
+    // A frozen object may be a constant in the code, of which a restored state holds a copy.
+    if (!Object.isFrozen(object)) this.#numbers.set(object, this.#numbers.size);
+    // An instance counts the same whether or not its class is listed, so a release can list it.
     const type = this.#classes.typeOf(Object.getPrototypeOf(object) as object | null);
-    this.hash = mix(this.hash, type?.tag ?? -7);
-    if (type === undefined || types.isProxy(object)) return;
-    const { name, tag } = type;
-    if (tag === tags.instance || tag === tags.binary) this.hash = mixPrimitive(this.hash, name);
+    const { name, tag } = type ?? { name: '', tag: tags.instance };
+    this.hash = mix(this.hash, tag);
+    if (tag === tags.binary) this.hash = mixPrimitive(this.hash, name);
     if (tag === tags.date) this.hash = mixNumber(this.hash, (object as Date).getTime());
     else if (isBinary(object)) {
       const { buffer, byteOffset } = ArrayBuffer.isView(object) ? object : new DataView(object);

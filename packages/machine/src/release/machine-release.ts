@@ -15,7 +15,8 @@ import {
 import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
-import type { ClassTable } from '../values/class-table.ts';
+import { ClassTable } from '../values/class-table.ts';
+import { saveState } from '../values/state-codec.ts';
 import { ActiveFeatures } from './active-features.ts';
 import { checksumOf } from './checksums.ts';
 import {
@@ -57,6 +58,8 @@ export class MachineRelease implements Release {
   /** The hooks that the definition has, but that the group does not run yet. */
   inactiveHooks: readonly string[] = [];
   resultsChecksum = 0;
+  /** Set once a query has changed the state. A restart undoes that, so a replay will differ. */
+  isStateTainted = false;
   #isStateCostly = false;
 
   constructor(
@@ -105,7 +108,7 @@ export class MachineRelease implements Release {
     if (this.#definition.save !== undefined) return undefined;
     const result = checksumOf(this.#machine.state, this.#classes, valuesMax);
     this.#isStateCostly = result.work > valuesMax + auditOverheadMax;
-    return result;
+    return { ...result, isTainted: this.isStateTainted };
   }
 
   startAudits(): void {
@@ -143,8 +146,9 @@ export class MachineRelease implements Release {
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
     this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
-    // A state on disk cannot be copied. A replica without slots has no data to try.
-    if (this.#definition.open !== undefined || slot === 0) return;
+    // A state that needs `save` may be on disk, where a second `state()` could overwrite it. A
+    // replica without slots has no data to try.
+    if (this.#definition.save !== undefined || slot === 0) return;
     this.#checkNoInstancesOfMissingClasses();
     const version = this.#definition.version ?? 1;
     if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
@@ -161,11 +165,15 @@ export class MachineRelease implements Release {
 
   #checkNoInstancesOfMissingClasses(): void {
     const missing = this.#missingClasses;
-    if (missing.length === 0 || this.#definition.save !== undefined) return;
+    if (missing.length === 0) return;
+    // Leave out the new classes too. A renamed class would be saved under a name that peers lack.
+    const listed = Object.entries(this.#definition.classes ?? {});
+    const shared = listed.filter(([name]) => this.active.has(`class ${name}`));
+    const classes = new ClassTable(Object.fromEntries(shared));
     try {
-      for (const _discarded of this.#machine.save(1) as Iterable<Uint8Array>);
+      for (const _discarded of saveState({ state: this.#machine.state, version: 1 }, classes));
     } catch (cause) {
-      const problem = `this code lacks the ${missing.join(' and the ')}, and cannot save the state`;
+      const problem = `this code lacks the ${missing.join(' and the ')}, which the state still needs`;
       throw incompatible(problem, 'list it in `classes` under its old name', { cause });
     }
   }

@@ -7,12 +7,19 @@
  *   field of the initial state, as the migrations up to the manifest's version leave it.
  */
 import { InvalidOptionError, type Manifest, RslError, type SlotContext } from '@rsl/core';
+import { runDeterministically } from '../checks/determinism.ts';
 import { createHookContext } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
 import { checkChangedInPlace } from '../initial-state.ts';
 import { checkSynchronous } from '../synchronous.ts';
 import type { ClassTable } from '../values/class-table.ts';
-import { conformFields, describeFields, type Fields, findChanges } from './state-fields.ts';
+import {
+  conformFields,
+  describeFields,
+  type FieldChange,
+  type Fields,
+  findChanges,
+} from './state-fields.ts';
 
 /** The hooks that can change the state, or cause slots that do. */
 export const stateHooks = [
@@ -101,31 +108,50 @@ export class DefinitionManifest {
     const codeVersion = this.#definition.version ?? 1;
     const state = this.#initialStateAt(version);
     const changes = findChanges(state, fields, classes);
-    let change = changes.find(({ kind }) => kind !== 'added');
-    if (change === undefined && changes.length > 0) {
-      conformFields(state, fields, changes, classes);
+    const change = changes.find(({ kind }) => kind === 'removed' || kind === 'type');
+    if (change !== undefined) throw this.#fieldError(change, version);
+    const added = changes.filter(({ kind }) => kind === 'added');
+    if (added[0] === undefined) return;
+    const inNewGroup = describeFields(this.#initialStateAt(codeVersion), classes);
+    conformFields(state, fields, added, classes);
+    try {
       this.#migrate(state, version, codeVersion);
-      const inNewGroup = describeFields(this.#initialStateAt(codeVersion), classes);
-      change = findChanges(state, inNewGroup, classes).find(({ kind }) => kind === 'removed');
-      change &&= { ...change, kind: 'added', problem: 'is new, and no new migration adds it' };
+    } catch (cause) {
+      const problem = 'is new, and a new migration fails without it';
+      throw this.#fieldError({ ...added[0], problem }, version, { cause });
     }
-    if (change === undefined) return;
-    const source = version === 1 ? '`state()`' : '`state()` or an earlier migration';
-    const next = Math.max(codeVersion, version + 1);
-    const undo = change.kind === 'added' ? '' : 'undo that, ';
-    throw incompatible(
-      `${source} has changed since the group reached version ${version}: ${change.path} ` +
-        change.problem,
-      `${undo}set \`version\` to ${next}, and change the field in \`migrate[${next}]\``,
-    );
+    const missing = findChanges(state, inNewGroup, classes).find(({ kind }) => kind === 'removed');
+    const problem = 'is new, and no new migration adds it';
+    if (missing !== undefined)
+      throw this.#fieldError({ ...missing, kind: 'added', problem }, version);
   }
 
-  /** Makes an initial state at `version` the one that a group with this manifest started from. */
+  /**
+   * Makes an initial state at `version` the one that a group with this manifest started from.
+   * Throws RSL_INCOMPATIBLE if a value differs. Values matter only here, not after a snapshot.
+   */
   conform(state: unknown, group: Manifest, version: number): void {
     if (this.#definition.save !== undefined) return;
     const fields = fieldsOf(group);
-    const added = findChanges(this.#initialStateAt(version), fields, this.#classes);
-    conformFields(state, fields, added, this.#classes);
+    const changes = findChanges(this.#initialStateAt(version), fields, this.#classes);
+    const change = changes.find(({ kind }) => kind !== 'added');
+    if (change !== undefined) throw this.#fieldError(change, version);
+    conformFields(state, fields, changes, this.#classes);
+  }
+
+  #fieldError(
+    { kind, path, problem }: FieldChange,
+    version: number,
+    options?: ErrorOptions,
+  ): Error {
+    const source = version === 1 ? '`state()`' : '`state()` or an earlier migration';
+    const next = Math.max(this.#definition.version ?? 1, version + 1);
+    const [undo, verb] = kind === 'added' ? ['', 'create'] : ['undo that, ', 'change'];
+    return incompatible(
+      `${source} has changed since the group reached version ${version}: ${path} ${problem}`,
+      `${undo}set \`version\` to ${next}, and ${verb} the field in \`migrate[${next}]\``,
+      options,
+    );
   }
 
   #initialStateAt(version: number): unknown {
@@ -141,7 +167,9 @@ export class DefinitionManifest {
       const context = createHookContext(offlineContext(0, 0, to), 'migrate', version);
       let result: unknown;
       try {
-        result = migration.call(this.#definition, state, { ...context, version });
+        result = runDeterministically('migrate', () =>
+          migration.call(this.#definition, state, { ...context, version }),
+        );
       } catch (cause) {
         const problem = `threw on the initial state, as it would in a new group: ${String(cause)}`;
         throw new InvalidOptionError(`migrate.${key}`, problem, { cause });

@@ -16,7 +16,7 @@ export type Fields = ReadonlyMap<string, string>;
 
 /** How a state differs from a description in one field. */
 export interface FieldChange {
-  readonly kind: 'added' | 'removed' | 'changed';
+  readonly kind: 'added' | 'removed' | 'type' | 'value';
   readonly path: string;
   readonly problem: string;
 }
@@ -101,7 +101,7 @@ export function findChanges(state: unknown, fields: Fields, classes: ClassTable)
     if (before === after) continue;
     const [from, to] = [before, after].map((text) => text.split(' #')[0]);
     const problem = from === to ? 'has another value' : `has changed from ${from} to ${to}`;
-    changes.push({ kind: 'changed', path, problem });
+    changes.push({ kind: from === to ? 'value' : 'type', path, problem });
   }
   for (const path of fields.keys())
     if (!found.has(path)) changes.push({ kind: 'removed', path, problem: 'is missing' });

@@ -2,7 +2,7 @@
 import { ApplicationError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import { afterEach, describe, expect, test } from 'vitest';
-import { clusterMode, until } from '../../../core/test/cluster.ts';
+import { clusterMode, until, wait } from '../../../core/test/cluster.ts';
 import { errorWith, MachineGroup } from '../fixture.ts';
 
 const releaseWith = (factor: number) =>
@@ -102,5 +102,28 @@ test('a withheld command is not sent again to a new leader', async () => {
   const next = (await group.cluster.leader()).id === 1 ? 2 : 1;
   await group.replica(next).campaign();
   expect(await added).toBe(5);
+  expect(await group.queries(3).total()).toBe(5);
+});
+
+test('a graceful close delivers a withheld result', async () => {
+  const group = await startWithEdit();
+  await group.restart(3);
+  await group.queries(3).total();
+  const slot = group.replica(3).executedThrough;
+  const added = group.commands(3).add(5);
+  await until('the command to execute', () => group.replica(3).executedThrough > slot);
+  await group.replica(3).close();
+  expect(await added).toBe(5);
+});
+
+test('the previous code starts after wrong code was closed before any verdict', async () => {
+  const group = await startWithEdit(3);
+  await group.cluster.stop(2);
+  await group.commands(3).ping();
+  const added = group.commands(3).add(5);
+  const rejection = expect(added).rejects.toMatchObject({ outcome: 'unknown' });
+  await wait(300);
+  await group.restart(3, original);
+  await rejection;
   expect(await group.queries(3).total()).toBe(5);
 });

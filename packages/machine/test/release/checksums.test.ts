@@ -39,7 +39,7 @@ test.each([10, 2_048, 100_000])('a restored state has the same checksum of %i va
 test('the checksums never change, because logs hold them', () => {
   expect([checksum(createState()), mixResult(0, createState())]).toMatchInlineSnapshot(`
     [
-      -485535005,
+      1041547793,
       -1600726473,
     ]
   `);
@@ -82,4 +82,14 @@ test('different results have different checksums, and a throwing getter is ignor
     },
   };
   expect(mixResult(7, throwing)).toBe(7);
+});
+
+test('data that is too long to read counts as incomplete, but not as work', () => {
+  const buffers = Array.from({ length: 60 }, () => Buffer.alloc(150_000));
+  expect(checksumOf(buffers, classes, 2_048)).toMatchObject({ work: 61, isComplete: false });
+});
+
+test('a shared frozen constant counts like its copies', () => {
+  const [constant, copy] = [Object.freeze(['a']), Object.freeze(['a'])];
+  expect(checksum([constant, constant])).toBe(checksum([copy, constant]));
 });

@@ -2,7 +2,7 @@
 import { defineMachine, type Machine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { until, wait } from '../../../core/test/cluster.ts';
-import { errorWith, MachineGroup } from '../fixture.ts';
+import { errorWith, MachineGroup, Solo } from '../fixture.ts';
 
 type State = Record<string, unknown>;
 const define = (definition: object): Machine =>
@@ -10,23 +10,23 @@ const define = (definition: object): Machine =>
 const initial = () => ({ total: 0, limits: { daily: 10 }, names: ['a'] });
 const addNote = { version: 2, migrate: { 2: (state: State) => void (state['note'] = '') } };
 
-/** Checks `next` against a group that runs `previous`. */
-function check(previous: object, next: object): void {
+/** Checks `next` against a group that runs `previous`, in its first slot or after a snapshot. */
+function check(previous: object, next: object, isFirstSlot = true): void {
   const { release, version: applicationVersion = 1 } = define(previous).create();
   const manifest = release.manifestAt(applicationVersion);
   const settings = { protocolVersion: 1, applicationVersion, payloadBytesMax: 1, manifest };
-  define(next).create().release.onGroupSettings(settings);
+  const solo = new Solo(define(next).create({ checks: false }));
+  solo.machine.release.onGroupSettings(settings);
+  if (isFirstSlot) Object.assign(solo, { version: applicationVersion }).execute();
 }
 
 test.each<[string, () => object]>([
   ['state.note is new, and no new migration adds it', () => ({ ...initial(), note: '' })],
   ['state.limits.weekly is new', () => ({ ...initial(), limits: { daily: 10, weekly: 1 } })],
   ['state.limits.daily is missing', () => ({ ...initial(), limits: {} })],
-  ['state.limits.daily has another value', () => ({ ...initial(), limits: { daily: 20 } })],
   ['state.total has changed from number to bigint', () => ({ ...initial(), total: 0n })],
   ['state.names has changed from Array to Set', () => ({ ...initial(), names: new Set('a') })],
   ['state.limits has changed from Object to Map', () => ({ ...initial(), limits: new Map() })],
-  ['state.names has another value', () => ({ ...initial(), names: [] })],
 ])('refuses a changed state(): %s', (message, state) => {
   expect(() => check({ state: initial }, { state, version: 2 })).toThrow(
     errorWith('RSL_INCOMPATIBLE', message),
@@ -47,6 +47,26 @@ test.each<[string, object, object]>([
   ],
 ])('refuses: %s', (message, previous, next) => {
   expect(() => check(previous, next)).toThrow(errorWith('RSL_INCOMPATIBLE', message));
+});
+
+test('another initial value is refused only if the replica starts from the initial state', () => {
+  const next = { state: () => ({ ...initial(), limits: { daily: 20 } }) };
+  expect(() => check({ state: initial }, next)).toThrow('state.limits.daily has another value');
+  expect(() => check({ state: initial }, next, /* isFirstSlot */ false)).not.toThrow();
+});
+
+test('names a new field that a migration uses without creating it', () => {
+  const migrate = { 2: (state: { stats: { n: number } }) => void (state.stats.n = 1) };
+  const next = { state: () => ({ ...initial(), stats: { n: 0 } }), version: 2, migrate };
+  expect(() => check({ state: initial }, next)).toThrow(
+    errorWith('RSL_INCOMPATIBLE', 'state.stats is new, and a new migration fails without it'),
+  );
+});
+
+test('a migration that reads the clock is refused, even without the development checks', () => {
+  const migrate = { 2: (state: State) => void (state['at'] = Date.now()) };
+  const { release } = define({ version: 2, migrate }).create({ checks: false });
+  expect(() => release.manifestAt(2)).toThrow(errorWith('RSL_INVALID_OPTION', 'Date.now()'));
 });
 
 test('describes a large initial state within the limit, and still finds a change in it', () => {
@@ -110,6 +130,7 @@ test.each<[string, object]>([
   ['migration 2', { version: 2, migrate: { 2: failOnData } }],
   ['the hook beginSlot', { beginSlot: failOnData }],
   ['the hook sessionEnded', { sessionEnded: failOnData }],
+  ['Math.random', { version: 2, migrate: { 2: (s: State) => void (s['total'] && Math.random()) } }],
   ['wakeAtMs', { wakeAtMs: failOnData }],
   ['state.bad', { version: 2, migrate: { 2: (s: State) => void (s['bad'] = s['total'] && Date) } }],
 ])('a replica does not start if %s would stop the group', async (name, change) => {

@@ -13,6 +13,8 @@ export interface PeerStatus {
   readonly reply: StatusReply;
   /** False after a disconnection, since the peer may have restarted with other capabilities. */
   isCurrent: boolean;
+  /** True if the peer has yet to execute slots that were decided before it connected. */
+  readonly isBehind?: boolean;
 }
 
 export class Compatibility {
@@ -76,7 +78,8 @@ export class Compatibility {
       const reported = id === this.#self ? this.#local : this.#statuses.get(id)?.reply;
       if (reported === undefined) return [];
       const { isHeld = false, manifest = own, supported } = reported;
-      return { id, version: supported.applicationVersion, manifest, isHeld };
+      const isBehind = this.#statuses.get(id)?.isBehind === true;
+      return { id, version: supported.applicationVersion, manifest, isHeld, isBehind };
     });
     const previous = this.#releases;
     this.#releases = releases;
@@ -84,6 +87,12 @@ export class Compatibility {
       previous[i]?.id === id && previous[i].manifest === manifest;
     if (releases.length !== previous.length || !releases.every(isKnown))
       this.blockedFeatures = blockedFeaturesOf(own.features, releases);
+  }
+
+  /** True if the group may have to drop a feature as soon as this voter has caught up. */
+  awaitsCatchUp(id: ReplicaId): boolean {
+    const isBehind = this.#releases.some((voter) => voter.id === id && voter.isBehind);
+    return isBehind && this.blockedFeatures.size > 0;
   }
 
   /** True if every other member is connected and has reported its status. */

@@ -17,7 +17,13 @@ function parse(text: string): { applicationVersion: number; manifest: Manifest |
 const votersOf = (texts: string): VoterRelease[] =>
   texts.split(' ').map((text, i) => {
     const { applicationVersion: version, manifest } = parse(text);
-    return { id: i + 1, version, manifest: manifest as Manifest, isHeld: text.endsWith(':held') };
+    return {
+      id: i + 1,
+      version,
+      manifest: manifest as Manifest,
+      isHeld: text.endsWith(':held'),
+      isBehind: text.endsWith(':behind'),
+    };
   });
 
 test.each([
@@ -31,6 +37,7 @@ test.each([
   ['an absent voter blocks a new feature', '1:a:', '1:ab: 1:ab:', false, '1:a:'],
   ['a held voter blocks a new feature', '1:a:', '1:ab: 1:ab::held', true, '1:a:'],
   ['a feature that one voter loses is dropped', '1:ab:', '1:ab: 1:a:', true, '1:a:'],
+  ['a voter that is behind drops nothing', '1:ab:', '1:abc: 1:ac::behind', true, '1:acb:'],
   ['an absent voter does not delay a drop', '1:ab:', '1:ab: 1:a:', false, '1:a:'],
   ['a rename first drops the old name', '1:ab:', '1:ab: 1:ac:', true, '1:a:'],
   ['a requirement that all voters have is adopted', '1:a:', '1:a:H 1:a:H', true, '1:a:H'],

@@ -15,6 +15,8 @@ export interface VoterRelease {
   readonly manifest: Manifest;
   /** True if `groupVersionMax` is below the version of the voter's code. */
   readonly isHeld: boolean;
+  /** True until the voter has caught up after its start. */
+  readonly isBehind?: boolean;
 }
 
 type GroupRelease = Pick<GroupSettings, 'applicationVersion' | 'manifest'>;
@@ -53,9 +55,14 @@ export function targetRelease(
   const requirements = adopts ? offered : current.manifest.requirements;
   // A new command may need the migrated state, so it waits for the version of its code.
   const mayAdd = areAllCurrent && !isHeld && applicationVersion === oldest.version;
-  // Each voter's manifest fits, but the group may still have the requirements of other code.
-  const fits = encodeManifest({ features: common, requirements }).length <= manifestBytesMax;
-  const features = mayAdd && fits ? common : current.manifest.features.filter(isCommon);
+  // A voter that is behind may yet stop at a call that it lacks. Keep the feature for the others.
+  const kept = current.manifest.features.filter((feature) =>
+    sets.every((set, i) => set.has(feature) || voters[i]?.isBehind === true),
+  );
+  const all = [...new Set([...common, ...kept])];
+  // Each voter's manifest fits, but the group may still have the entries of other code.
+  const fits = encodeManifest({ features: all, requirements }).length <= manifestBytesMax;
+  const features = mayAdd && fits ? all : kept;
   const isUnchanged =
     areEqual(features, current.manifest.features) &&
     areEqual(requirements, current.manifest.requirements);

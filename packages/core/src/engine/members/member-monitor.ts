@@ -77,6 +77,8 @@ interface MemberMonitorDeps extends TimeoutSources {
 /** The polling state of a connected peer. */
 interface Poll {
   readonly connectedAtMs: number;
+  /** The last slot that this replica had executed when the peer connected. */
+  readonly connectedAtSlot: Slot;
   requestedAtMs: number;
   /** When the oldest unanswered request was sent. */
   unansweredSinceMs: number | undefined;
@@ -328,6 +330,7 @@ export class MemberMonitor implements GroupView {
       const connectedAtMs = wholeMs(this.#deps.clock.nowMs());
       const poll: Poll = {
         connectedAtMs,
+        connectedAtSlot: this.#deps.application.progress.executedThrough,
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
         hasPeerAsked: false,
@@ -348,10 +351,9 @@ export class MemberMonitor implements GroupView {
     const wallMs = readWallMs(this.#deps.clock);
     for (const [id, poll] of this.#polls) {
       const isUpToDate = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
+      const isUrgent = this.hasReportedFullLog(id) || this.#compatibility.awaitsCatchUp(id);
       const intervalMs =
-        isUpToDate && !this.hasReportedFullLog(id)
-          ? statusIntervalMs
-          : Math.min(heartbeatMs, statusIntervalMs);
+        isUpToDate && !isUrgent ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
     const hadSkewed = this.#skewedMembers.length > 0;
@@ -455,7 +457,9 @@ export class MemberMonitor implements GroupView {
     if (isNewRun && hasHistory && this.#hasMemberId(from))
       this.#deps.application.onMemberRestarted();
     const manifest = this.contactWith(from)?.reply.manifest ?? reply.manifest;
-    this.#statuses.set(from, { reply: { ...reply, manifest }, isCurrent: true, receivedAtMs });
+    const isBehind = reply.executedThrough < poll.connectedAtSlot;
+    const status = { reply: { ...reply, manifest }, isBehind, isCurrent: true, receivedAtMs };
+    this.#statuses.set(from, status);
     if (this.#hasMemberId(from)) this.#updateCompatibility();
     // Ignore the rest of a non-member's reply.
     if (!this.#isMember(from)) return;
@@ -545,9 +549,9 @@ export class MemberMonitor implements GroupView {
     return this.#unresolvedSinceMs !== undefined || this.#isStopping;
   }
 
-  /** True if a quorum is known to have this replica's checksums at `slot` or later. */
+  /** True if a quorum is known to have this replica's checksums for `slot`. */
   isConfirmed(slot: Slot): boolean {
-    const range = { suspectAfter: Infinity, slot };
+    const range = { suspectAfter: slot - 1, slot };
     return this.#divergenceDetector.quorumAgreesOnRange(range, this.#quorum);
   }
 

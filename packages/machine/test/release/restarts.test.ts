@@ -1,0 +1,65 @@
+/** Tests restarts that a check of the code must not refuse, and those that it must. */
+import { defineMachine, type Machine } from '@rsl/machine';
+import { expect, test } from 'vitest';
+import { until, wait } from '../../../core/test/cluster.ts';
+import { errorWith, MachineGroup } from '../fixture.ts';
+
+class Account {
+  balance = 1;
+}
+const state = () => ({ items: [] as unknown[] });
+type Items = ReturnType<typeof state>;
+const commands = {
+  add: ({ items }: Items, item: number) => items.push(item),
+  open: ({ items }: Items) => items.push(new Account()),
+};
+const queries = { min: ({ items }: Items) => items.sort()[0] };
+const plain = defineMachine({ state, commands, queries });
+
+/** Long enough for every replica to execute and record the last slot. */
+const settle = (): Promise<void> => wait(200);
+const start = (machine: Machine = plain) =>
+  new MachineGroup(machine as typeof plain, { checks: false }).bootstrap();
+
+test('a release may list the class of instances that are already in the state', async () => {
+  const group = await start();
+  await group.commands().open();
+  await settle();
+  await group.restart(3, defineMachine({ state, commands, queries, classes: { Account } }));
+  expect(await group.commands(3).open()).toBe(2);
+});
+
+test.each([
+  ['remove', {}],
+  ['rename', { Renamed: Account }],
+])('a release may not %s the class of instances that are in the state', async (_, classes) => {
+  const group = await start(defineMachine({ state, commands, classes: { Account } }));
+  await group.commands().open();
+  await settle();
+  await expect(group.restart(3, defineMachine({ state, commands, classes }))).rejects.toEqual(
+    errorWith('RSL_INCOMPATIBLE', 'lacks the class Account'),
+  );
+});
+
+test('a restart undoes the change that a query has made', async () => {
+  const group = await start();
+  for (const item of [2, 1]) await group.commands().add(item);
+  await expect(group.queries(3).min()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
+  await group.commands().add(3);
+  await settle();
+  await group.restart(3);
+  expect(group.machine(3).state.items).toEqual([2, 1, 3]);
+});
+
+test('a voter that stops at a command that it lacks does not take it from the group', async () => {
+  const group = await start();
+  await settle();
+  await group.cluster.stop(3);
+  await group.commands().add(1);
+  group.releases.set(3, defineMachine({ state, commands: { open: commands.open } }));
+  await group.cluster.start(3);
+  await until('replica 3 to stop', () => group.replica(3).status().state === 'stopped');
+  expect(group.replica(3).status().reason).toEqual(errorWith('RSL_INCOMPATIBLE', 'command add'));
+  await settle();
+  expect(await group.commands().add(2)).toBe(2);
+});
