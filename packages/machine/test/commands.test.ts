@@ -5,7 +5,6 @@ import { defineMachine } from '@rsl/machine';
 import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { until } from '../../core/test/cluster.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 class Account {

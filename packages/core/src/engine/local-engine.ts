@@ -435,10 +435,10 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #perform(effect: Effect): void {
     const { application, counters, log, logger, metrics } = this.#options;
-    const { admission, bootstrapper, groupCommit, outbound } = this.#components;
+    const { admission, bootstrapper, groupCommit, outbound, outcomeWriter } = this.#components;
     switch (effect.kind) {
       case 'persist':
-        this.#components.outcomeWriter.onPersist(effect.records);
+        outcomeWriter.onPersist(effect.records);
         return groupCommit.add(effect.records, effect.then);
       case 'send':
         return outbound.sendPaxosMessage(effect.to, effect.message);
@@ -458,7 +458,6 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#configurationEndSlot = effect.slot;
         return counters.increment('configurationsEnded');
       case 'configured':
-        this.#configurationEndSlot = undefined;
         return this.#onConfigured(effect.membership);
       case 'reconfiguration-complete':
         admission.onReconfigurationComplete(this.#components.tracker.membership.number);
@@ -566,6 +565,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #onConfigured(membership: Membership): void {
     const { bootstrapper, rollbackDetector } = this.#components;
+    this.#configurationEndSlot = undefined;
     this.#setMembership(membership);
     bootstrapper.onConfigured(membership);
     const isNewStore = this.#options.recovered.info.created;

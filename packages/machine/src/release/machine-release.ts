@@ -173,7 +173,7 @@ export class MachineRelease implements Release {
     try {
       for (const _discarded of saveState({ state: this.#machine.state, version: 1 }, classes));
     } catch (cause) {
-      const problem = `this code lacks the ${missing.join(' and the ')}, which the state still needs`;
+      const problem = `this code lacks the ${missing.join(' and the ')}, which the state needs`;
       throw incompatible(problem, 'list it in `classes` under its old name', { cause });
     }
   }

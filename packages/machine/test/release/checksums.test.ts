@@ -17,8 +17,7 @@ function createState() {
   const shared = { n: 1 };
   return {
     numbers: [1, -0, 0.5, Number.NaN, 2n ** 70n, null, undefined, true],
-    // biome-ignore lint/suspicious/noSparseArray: A hole must be restored too.
-    sparse: [1, , 3],
+    sparse: Object.assign([1], { 2: 3 }),
     text: `${'x'.repeat(500)}\ud800`,
     map: new Map<unknown, unknown>([[shared, new Set([shared, 'a'])]]),
     large: new SnapshotMap(range(5_000)),
