@@ -157,6 +157,7 @@ const fieldChanges: readonly Change[] = [
     name: 'change the initial value of a field',
     edit: withFields({ total: 1 }),
     verdict: /^RSL_INCOMPATIBLE: .*state\.total has another value/,
+    afterSnapshot: 'safe',
   },
   {
     name: 'reorder the fields',
@@ -206,6 +207,7 @@ const versionChanges: readonly Change[] = [
     name: 'edit a migration',
     edit: { migrate: { 2: (shop: Shop) => void (shop['currency'] = 'USD') } },
     verdict: /^RSL_INCOMPATIBLE: .*earlier migration.*state\.currency/,
+    afterSnapshot: 'safe',
   },
   {
     name: 'remove a migration',
