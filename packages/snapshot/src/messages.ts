@@ -143,7 +143,10 @@ export type SnapshotRequest =
   | { readonly kind: 'divergence-unresolved' }
   /** No member's state is known to differ from this replica's any more. No response. */
   | { readonly kind: 'divergence-ended' }
-  /** Logs a warning: no peer has served a snapshot that covers `neededSlot` in time. */
+  /**
+   * No peer has served a snapshot that covers `neededSlot` in time. Response: `wait-cancelled` if
+   * the replica can do without one, and otherwise none.
+   */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
   /** Ends the fetch that `fetch-requested` began. No response. */
   | { readonly kind: 'fetch-ended'; readonly outcome: FetchOutcome }
@@ -196,5 +199,7 @@ export type SnapshotResponse =
   | { readonly kind: 'copy-failed'; readonly code: string; readonly requestId: number }
   /** The state reflects every slot up to `slot`. */
   | { readonly kind: 'installed'; readonly slot: Slot; readonly membership: Membership }
+  /** The replica no longer waits for a snapshot, and is ready to execute its log from slot 1. */
+  | { readonly kind: 'wait-cancelled' }
   /** The state is unchanged. If the snapshot was corrupt, it has been set aside. */
   | { readonly kind: 'install-failed'; readonly code: string };

@@ -1,7 +1,7 @@
 /** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { SnapshotProgress } from '../src/index.ts';
 import { clock, Group, until } from './group.ts';
 
@@ -33,6 +33,21 @@ class DivergingMachine extends DigestMachine {
   override execute(batch: Batch, results: BatchResults): void {
     super.execute(batch, results);
     if (batch.slot >= this.#fromSlot) this.digest ^= 1;
+  }
+}
+
+/** Has the state of a plain `DigestMachine`, but reports an error in the given slot. */
+class FailingMachine extends DigestMachine {
+  readonly #faultySlot: number;
+
+  constructor(faultySlot: number) {
+    super();
+    this.#faultySlot = faultySlot;
+  }
+
+  override execute(batch: Batch, results: BatchResults): void {
+    if (batch.slot === this.#faultySlot) results.recordError('faulty');
+    super.execute(batch, results);
   }
 }
 
@@ -153,6 +168,73 @@ test('without a quorum, both sides reject reads until the third member decides',
   await group.start(3);
   await until('replica 2 is outvoted', () => isStopped(2) && alarmsOf(1) === '2');
   await group.replica(1).barrier('linearizable');
+});
+
+describe('a diverged replica with a complete log and a quarantined snapshot', () => {
+  const snapshots = { compareEverySlots: 0, noSourceMs: 5_000, stallMs: 2_000 };
+  /** For each faulty replica, the slot in which it diverges in its next run. */
+  let faults: Record<number, number>;
+
+  async function startGroup(initialFaults: typeof faults): Promise<void> {
+    faults = initialFaults;
+    const machine = (id: number) => new FailingMachine(faults[id] ?? Infinity);
+    group = await new Group({ snapshots, machine }).bootstrap();
+    await group.proposeCommands(3);
+    await group.waitForConvergence();
+    for (const id of group.ids) await group.layer(id).saveNow();
+    group.hasQuarantinedFiles = true;
+  }
+
+  async function runThrough(slot: number): Promise<void> {
+    await group.leader();
+    while (group.replica(1).executedThrough < slot) await group.proposeCommands(1);
+  }
+
+  async function outvoteThirdReplica(): Promise<void> {
+    await runThrough(10);
+    await until('replica 3 stops', () => isStopped(3));
+    expect(group.replica(3).status().firstSlot).toBe(1);
+    await group.stop(3);
+    faults[3] = Infinity;
+  }
+
+  test('loads the snapshot of a peer', async () => {
+    await startGroup({ 3: 10 });
+    await outvoteThirdReplica();
+    await group.start(3);
+    await until('the alarm ends', () => alarmsOf(3) === '');
+    expect(group.layer(3).list).toHaveLength(1);
+    await group.waitForConvergence();
+  });
+
+  test('replays its log to decide between peers that refuse to serve snapshots', async () => {
+    await startGroup({ 2: 20, 3: 10 });
+    await outvoteThirdReplica();
+    await runThrough(20);
+    await until('no quorum agrees', () => group.ids.slice(0, 2).every(doubtsItself));
+    await group.start(3);
+    expect(group.replica(3).executedThrough).toBe(0);
+    await until('replica 2 is outvoted', () => isStopped(2) && !doubtsItself(1));
+    await group.replica(1).barrier('linearizable');
+  });
+
+  test('replays its log if its peers wait for a snapshot too', async () => {
+    await startGroup({ 2: 10 });
+    await group.stop(3);
+    await runThrough(10);
+    await until('no quorum agrees', () => [1, 2].every(doubtsItself));
+    for (const id of [1, 2]) await group.stop(id);
+    faults = {};
+    for (const id of [1, 2]) {
+      group.snapshotDisk(id).snapshots.clear();
+      expect((await group.start(id)).executedThrough).toBe(0);
+    }
+    await until('the alarms end', () => ![1, 2].some(doubtsItself));
+    await group.proposeCommands(1);
+    await group.waitForConvergence();
+  });
+
+  const doubtsItself = (id: number): boolean => alarmsOf(id).split(',').includes(`${id}`);
 });
 
 test('the right replica serves reads while the third member is slow to hash', async () => {

@@ -43,6 +43,12 @@ export interface GroupOptions {
 
 const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
 
+const withQuarantinedFile = (factory: Factory<SnapshotStore>): Factory<SnapshotStore> => ({
+  ...factory,
+  open: async (context) =>
+    Object.assign(await factory.open(context), { findQuarantined: async () => 'memory' }),
+});
+
 export class Group {
   readonly #options: GroupOptions;
   /** Return false to drop a frame. */
@@ -57,6 +63,8 @@ export class Group {
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
   /** Applies to replicas that are started after it is set. */
   snapshotOverrides: GroupOptions['snapshots'];
+  /** Makes every in-memory store report a quarantined snapshot, from its next start on. */
+  hasQuarantinedFiles = false;
   /** Replaces options of a replica, from its next start on. */
   readonly overrides = new Map<number, Overrides>();
   readonly disks = new Map<number, MemoryDisk>();
@@ -77,7 +85,10 @@ export class Group {
   async start(id: number): Promise<Replica> {
     const disk = this.disks.get(id) as MemoryDisk;
     const snapshotDisk = this.snapshotDisks.get(id) as MemorySnapshotDisk;
-    const store = this.#options.store?.(id) ?? memorySnapshots(snapshotDisk);
+    const inMemory = memorySnapshots(snapshotDisk);
+    const store =
+      this.#options.store?.(id) ??
+      (this.hasQuarantinedFiles ? withQuarantinedFile(inMemory) : inMemory);
     const { onProgress } = this;
     const layer = snapshots(
       withInternalOptions({

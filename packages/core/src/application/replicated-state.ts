@@ -124,6 +124,10 @@ export class LocalReplicatedState implements ReplicatedState {
     }
   }
 
+  cancelSnapshotWait(): void {
+    this.#runner.cancelSnapshotWait();
+  }
+
   /** Validates the header before any state is changed. */
   #checkHeader(slot: Slot, header: ImageHeader): void {
     const { slot: actual, highestBatchBallot, sessions, settings } = header;

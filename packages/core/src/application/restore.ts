@@ -22,7 +22,7 @@ export interface SnapshotSource {
   /**
    * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`
    * (the start of the log), or the state machine's stored state remains untrusted, resolves to
-   * `awaiting-snapshot` and fetches a snapshot from a peer.
+   * `awaiting-snapshot` and fetches a snapshot from a peer. It may also do so after a divergence.
    */
   startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
@@ -72,7 +72,9 @@ export async function openStateMachine(
     if (membership !== undefined && !mayPeersReplaceState(membership, log.store))
       throw stored.error('cannot be matched with the log, and there is no snapshot to replace it');
   }
-  if (hasGap || stored.status === 'untrusted') runner.awaitSnapshot(decidedThrough);
+  const replacesWholeLog = willFetch && runner.executedThrough === 0;
+  if (hasGap || stored.status === 'untrusted' || replacesWholeLog)
+    runner.awaitSnapshot(decidedThrough);
   if (!wasUntrusted) return;
   const reason = position.history === undefined ? 'has no history' : 'does not match the log';
   logger.warn({ ...position }, `the stored state ${reason}; rebuilding it from a snapshot`);

@@ -140,12 +140,16 @@ export class StateMachineRunner {
   }
 
   /**
-   * Suspends execution until a snapshot is installed, because the log no longer holds the next
-   * slot. When execution resumes, the slots up to `replayThrough` are treated as log replay.
+   * Suspends execution until a snapshot is installed, usually because the log no longer holds the
+   * next slot. When execution resumes, the slots up to `replayThrough` are treated as log replay.
    */
   awaitSnapshot(replayThrough: Slot): void {
     this.#isAwaitingSnapshot = true;
     this.#replayThrough = replayThrough;
+  }
+
+  cancelSnapshotWait(): void {
+    this.#isAwaitingSnapshot = false;
   }
 
   get auditedThrough(): Slot {

@@ -159,6 +159,9 @@ export function createEngine(
       (inner, layer) => layer.wrap(inner, layerContext),
       (membership, restored) => makePaxos(membership, restored, services.links()),
     );
+    // A replica that has diverged may wait for a snapshot by choice. If its stored state is also
+    // untrusted, `openStateMachine` has made this check, because the log belongs to a group.
+    if (recovered.recordedDivergence !== undefined) return makeProtocol;
     return withStoredStateCheck(makeProtocol, store);
   };
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));

@@ -182,7 +182,7 @@ export interface ApplicationLayer {
    * this method must restore the state through at least `firstSlot - 1`. It must also replace an
    * `untrusted` stored state. If no local snapshot will do, resolves to `awaiting-snapshot`. The
    * engine side must then fetch a snapshot from other replicas, and let no slot execute until that
-   * snapshot is loaded.
+   * snapshot is loaded. After a divergence, a layer may wait even if the log is complete.
    */
   start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** Handles a request from the engine side. Requests arrive in the order they were sent. */
@@ -248,4 +248,9 @@ export interface ReplicatedState {
    * executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /**
+   * Lets slots execute without the snapshot that `ApplicationLayer.start` chose to wait for. The
+   * log must start at slot 1, and `storedState` must not be `untrusted`.
+   */
+  cancelSnapshotWait(): void;
 }

@@ -1,8 +1,8 @@
 /**
  * Wraps the protocol of a replica that has lost its state: it has no valid snapshot, and its log
- * has been truncated or its state machine holds a state that does not match the log. The log still
- * holds the replica's promise and votes, so the protocol runs and votes, but it executes nothing
- * and does not lead until a peer's snapshot is installed.
+ * has been truncated, its state machine holds a state that does not match the log, or it has
+ * diverged. The log still holds the replica's promise and votes, so the protocol runs and votes,
+ * but it executes nothing and does not lead until a peer's snapshot is installed.
  *
  * For example, suppose that the log starts at slot 101 and is decided through slot 150. The inner
  * protocol starts as if it had executed slots 1 to 100. It gets slots 101 to 150 as its `backlog`:

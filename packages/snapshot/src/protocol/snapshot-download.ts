@@ -55,6 +55,11 @@ export class SnapshotDownload {
     return this.#source === undefined || (window.hasPendingRequests && this.#isStalled(nowMs));
   }
 
+  /** True while the store verifies and commits the complete file. */
+  get isCommitting(): boolean {
+    return this.#isCommitting;
+  }
+
   /** True if no bytes have been received, so abandoning this download would lose nothing. */
   get isEmpty(): boolean {
     return this.#window?.hasReceivedNothing === true;

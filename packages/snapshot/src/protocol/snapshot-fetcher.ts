@@ -63,7 +63,10 @@ export class SnapshotFetcher {
   #requestId = 0;
   #missingBytes = 0;
   #lastQueryAtMs = -Infinity;
-  /** When the fetch last had a responsive source, or last sent the `no-source` warning. */
+  /**
+   * When the fetch last made progress, or last sent the `no-source` warning. An offer is not
+   * progress: a peer whose state is in doubt offers its snapshots, but refuses to read them.
+   */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
 
@@ -196,11 +199,8 @@ export class SnapshotFetcher {
   /** Warns the operator every `noSourceMs` without a source. The fetch continues regardless. */
   #warnIfNoSource(nowMs: number, out: SnapshotOutbox): void {
     const { goal } = this.#target;
-    const hasResponsiveSource =
-      this.#state.kind === 'copying' && !this.#state.copy.isStuck(/* timeoutMs */ 0, nowMs);
-    if (hasResponsiveSource) {
+    if (this.#state.kind === 'copying' && this.#state.copy.isCommitting)
       this.#noSourceSinceMs = nowMs;
-    }
     if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.noSourceMs)
       return;
     this.#noSourceSinceMs = nowMs;
@@ -286,6 +286,7 @@ export class SnapshotFetcher {
       case 'copying':
         return state.copy.onFileOpened(response.bytes, nowMs, out);
       case 'written':
+        this.#noSourceSinceMs = nowMs;
         return state.copy.onWritten(response.bytes, nowMs, out);
       case 'copied':
         return this.#onCopied(state.copy, response.meta, out);

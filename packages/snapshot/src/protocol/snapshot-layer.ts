@@ -290,6 +290,7 @@ export class SnapshotLayer implements Protocol {
 
   #onResponse(response: SnapshotResponse, nowMs: number): void {
     if (response.kind === 'installed') return this.#onInstalled(response, nowMs);
+    if (response.kind === 'wait-cancelled') return this.#onWaitCancelled(nowMs);
     if (response.kind === 'state-digest') {
       const { digest, layout, slot } = response;
       return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
@@ -366,6 +367,13 @@ export class SnapshotLayer implements Protocol {
     this.#divergence.onInstalled(nowMs, this.#out);
     this.#flushBuffered(nowMs);
     this.#truncateLog(nowMs);
+  }
+
+  /** Reports the initial state as a snapshot of slot 0, unless a real one has arrived meanwhile. */
+  #onWaitCancelled(nowMs: number): void {
+    const { dispatchedThrough, membership } = this.#inner.view;
+    if (this.#fetcher.isInstalling || dispatchedThrough > 0) return;
+    this.#stepInner({ kind: 'snapshot-installed', slot: 0, membership }, nowMs);
   }
 
   #flushBuffered(nowMs: number): void {

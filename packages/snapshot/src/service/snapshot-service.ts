@@ -86,6 +86,8 @@ export class SnapshotService implements ApplicationLayer {
   #queueLength = 0;
   /** True while the replica has no usable state, and waits for a snapshot from a peer. */
   #isAwaitingSnapshot = false;
+  /** True if the replica waits for a snapshot although it could replay its log from slot 1. */
+  #isWaitOptional = false;
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
@@ -116,14 +118,41 @@ export class SnapshotService implements ApplicationLayer {
       const { membership } = result.meta;
       if (membership.number !== emptyMembership.number) replica.setMembership(membership);
     }
+    this.#isWaitOptional = result.kind === 'none' && (await this.#prefersPeerSnapshot(replica));
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
     alarms.onSnapshots(catalog.loadable);
     this.#sendToEngine({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
     space.onSnapshots();
-    if (result.kind !== 'awaiting-snapshot') return;
+    if (result.kind !== 'awaiting-snapshot' && !this.#isWaitOptional) return;
     this.#isAwaitingSnapshot = true;
     return 'awaiting-snapshot';
+  }
+
+  /**
+   * True if the replica has diverged and quarantined its snapshots. The code may have changed since
+   * those snapshots, so a replay of the slots that they covered could diverge again.
+   */
+  async #prefersPeerSnapshot(replica: ApplicationLayerContext): Promise<boolean> {
+    const { logger, self } = this.#context;
+    const hasPeers = replica.membership?.members.some(({ id }) => id !== self) === true;
+    if (!hasPeers || replica.divergence() === undefined) return false;
+    if ((await this.#store.findQuarantined?.()) === undefined) return false;
+    logger.warn({}, 'the replica had diverged; waiting for a snapshot from a peer');
+    return true;
+  }
+
+  /**
+   * Ends an optional wait for a snapshot. Peers serve none while their own state is in doubt, and
+   * they may need this replica's checksums to find out which of them is correct.
+   */
+  #replayLogIfPossible(): void {
+    const { state } = this.#startedComponents.replica;
+    if (!this.#isWaitOptional || state.executedThrough > 0) return;
+    this.#context.logger.warn({}, 'no usable snapshot; replaying the whole log');
+    this.#isAwaitingSnapshot = false;
+    state.cancelSnapshotWait();
+    this.#sendToEngine({ kind: 'wait-cancelled' });
   }
 
   onExecuted(slot: Slot, value: Value): void {
@@ -356,7 +385,8 @@ export class SnapshotService implements ApplicationLayer {
         const { neededSlot } = request;
         const message = 'no peer is serving the needed snapshot; check the other replicas';
         this.#context.logger.warn({ neededSlot }, message);
-        return reporter.report({ kind: 'no-source', neededSlot });
+        reporter.report({ kind: 'no-source', neededSlot });
+        return this.#replayLogIfPossible();
       }
     }
   }
