@@ -171,7 +171,8 @@ test('without a quorum, both sides reject reads until the third member decides',
 });
 
 describe('a diverged replica with a complete log and a quarantined snapshot', () => {
-  const snapshots = { compareEverySlots: 0, noSourceMs: 5_000, stallMs: 2_000 };
+  const timeouts = { queryIntervalMs: 100, chunkRetryMs: 200, stallMs: 400, noSourceMs: 1_000 };
+  const snapshots = { ...timeouts, compareEverySlots: 0 };
   /** For each faulty replica, the slot in which it diverges in its next run. */
   let faults: Record<number, number>;
 
