@@ -48,6 +48,8 @@ export class FakeSnapshotService {
   #requestId = 0;
   /** Digests of snapshots whose reads return one corrupt byte, as on faulty hardware. */
   readonly corruptOnRead = new Set<string>();
+  /** Fails every read, like a replica whose state is in doubt. */
+  refusesReads = false;
   /** Digests of snapshots whose next install fails. */
   readonly unloadable = new Set<string>();
   /** Every request received, oldest first. */
@@ -122,6 +124,8 @@ export class FakeSnapshotService {
   }
 
   #read({ bytesMax, digest, offset, requestId }: SnapshotRequest & { kind: 'read' }): void {
+    if (this.refusesReads)
+      return this.#respond({ kind: 'read-failed', requestId, code: 'RSL_DIVERGED' });
     const snapshot = this.#open.get(digest) ?? this.snapshotDisk.snapshots.get(digest);
     if (snapshot === undefined) {
       return this.#respond({ kind: 'read-failed', requestId, code: 'RSL_SNAPSHOT_GONE' });

@@ -83,6 +83,14 @@ test('switches snapshots at once if the chosen one is deleted before any chunk a
   expect(cluster.lagging.service.committed.map(({ meta }) => meta.slot)).toEqual([1_005]);
 });
 
+test('reports no-source if peers offer a snapshot, but refuse to send it', () => {
+  const noSourceMs = 10_000;
+  const cluster = createLaggingCluster({ replicas: 3, options: { noSourceMs } });
+  for (const { service } of cluster.nodes) service.refusesReads = true;
+  cluster.run(2 * noSourceMs);
+  expect(cluster.lagging.service.requests.some(({ kind }) => kind === 'no-source')).toBe(true);
+});
+
 test('does not report no-source for a slow copy that makes progress', () => {
   const noSourceMs = 10_000;
   const options = { noSourceMs, bytesPerSecondMax: 2_000 };
