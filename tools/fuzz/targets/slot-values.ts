@@ -38,6 +38,7 @@ const controls: Control[] = [
   { kind: 'settings', settings },
   { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum: 4 },
   { kind: 'reset-time' },
+  { kind: 'no-op' },
 ];
 
 const header = { origin: 2, runId: 5, firstSequence: 9 };

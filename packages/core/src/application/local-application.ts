@@ -40,6 +40,7 @@ import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine, HeapNews } from '../boundary.ts';
 import { HeapGuard } from './heap/heap-guard.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
+import { encodeControl } from '../sessions/control.ts';
 import { sessionIdOf } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
@@ -83,6 +84,8 @@ type ApplicationEngine = Pick<
 
 const overloadLogIntervalMs = 10_000;
 const engineChannel = 0;
+const auditTimeoutMs = 5_000;
+const ignoredResults: ResultListener = { result() {}, error() {} };
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
@@ -431,7 +434,17 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onMemberRestarted(): void {
-    this.#options.stateMachine.release?.startAudits();
+    const { clock, stateMachine } = this.#options;
+    stateMachine.release?.startAudits();
+    // The slots that the member has missed were not audited. Audit the state that they led to.
+    if (!this.leadership.isLeading || stateMachine.release?.takeAuditRequest() !== true) return;
+    const tag = { session: controlMarker, isAudited: true } as const;
+    try {
+      const deadlineMs = clock.nowMs() + auditTimeoutMs;
+      this.propose([encodeControl({ kind: 'no-op' })], ignoredResults, deadlineMs, tag);
+    } catch {
+      // The replica accepts no commands now. The next call of any command is audited anyway.
+    }
   }
 
   onConfirmed(through: Slot): void {

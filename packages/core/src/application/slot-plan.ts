@@ -222,6 +222,7 @@ export class SlotPlan implements Batch {
     const control = decodeControl(
       bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
     );
+    if (control.kind === 'no-op') return emptyResult;
     if (control.kind === 'settings') {
       const current = this.settings;
       if (control.manifestChecksum !== checksumOfManifest(current.manifest)) return emptyResult;

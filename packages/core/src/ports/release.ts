@@ -51,12 +51,12 @@ export interface Release {
    */
   rehearseUpgrade(context: RehearsalContext): Promise<void>;
   /**
-   * Called when a member has restarted, and so may run other code. The next few calls of each
-   * command should be *audited*: their slots' outcomes include a checksum of the state, and their
-   * results are withheld until a quorum has the same outcomes.
+   * Called when a member has restarted, and so may run other code. The next proposal, and the
+   * next few calls of each command, should be *audited*: their slots' outcomes include a checksum
+   * of the state, and their results are withheld until a quorum has the same outcomes.
    */
   startAudits(): void;
-  /** Called for each proposal. True if the commands encoded since the last call need an audit. */
+  /** Called for each proposal. True if it must be audited, given the commands just encoded. */
   takeAuditRequest(): boolean;
   /** A cheap 32-bit checksum of all results of the last `execute`, even of unwanted ones. */
   readonly resultsChecksum: number;

@@ -8,6 +8,7 @@
  *   keep-alive        u8 3; key; u64 acknowledged      result: empty
  *   settings          u8 4; settings; u32; manifest    result: empty
  *   reset-time        u8 5                             result: empty
+ *   no-op             u8 6                             result: empty
  * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
  * user who may use the session, and is encoded as: u8 length; ASCII characters.
  */
@@ -39,9 +40,19 @@ export type Control =
       readonly manifestChecksum?: number;
     }
   /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
-  | { readonly kind: 'reset-time' };
+  | { readonly kind: 'reset-time' }
+  /** Only causes a slot. */
+  | { readonly kind: 'no-op' };
 
-const tags = { open: 1, openWithOwner: 129, close: 2, keepAlive: 3, settings: 4, resetTime: 5 };
+const tags = {
+  open: 1,
+  openWithOwner: 129,
+  close: 2,
+  keepAlive: 3,
+  settings: 4,
+  resetTime: 5,
+  noOp: 6,
+};
 
 export function encodeControl(control: Control): Uint8Array {
   const out = new ByteWriter();
@@ -68,6 +79,9 @@ export function encodeControl(control: Control): Uint8Array {
       break;
     case 'reset-time':
       out.u8(tags.resetTime);
+      break;
+    case 'no-op':
+      out.u8(tags.noOp);
   }
   return out.copy();
 }
@@ -94,6 +108,7 @@ function readControl(reader: ByteReader): Control {
     return { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum };
   }
   if (kind === tags.resetTime) return { kind: 'reset-time' };
+  if (kind === tags.noOp) return { kind: 'no-op' };
   throw frameError(`unknown control command kind ${kind}`);
 }
 

@@ -41,7 +41,7 @@ export class ActiveFeatures {
   readonly #admittedClasses: ClassTable;
   manifest: Manifest | undefined;
   areAllClassesActive = true;
-  /** True if a call that was admitted since the last proposal must be audited. */
+  /** True if the next proposal must be audited. */
   needsAudit = false;
 
   constructor(own: readonly string[], classes: ClassTable) {

@@ -112,6 +112,7 @@ export class MachineRelease implements Release {
   }
 
   startAudits(): void {
+    this.active.needsAudit = true;
     for (const name of this.#commands.names)
       this.#commands.get(name).auditsLeft = auditedCallsPerCommand;
   }

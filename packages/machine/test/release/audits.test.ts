@@ -127,3 +127,15 @@ test('the previous code starts after wrong code was closed before any verdict', 
   await rejection;
   expect(await group.queries(3).total()).toBe(5);
 });
+
+test('a member stops if it executes the calls that it missed differently', async () => {
+  const group = await startWithEdit();
+  await group.cluster.stop(3);
+  await group.commands(1).addSilently(5);
+  await group.restart(3, edited);
+  await expect(group.queries(3).total()).rejects.toThrow('diverged');
+  expect(await reasonOfStop(group, 3)).toEqual(errorWith('RSL_DIVERGED', 'addSilently'));
+  await group.restart(3, original);
+  await until('the alarm to end', () => group.replica(3).status().alarms.length === 0);
+  expect(await group.queries(3).total()).toBe(5);
+});
