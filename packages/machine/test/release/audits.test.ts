@@ -132,7 +132,8 @@ test('a member stops if it executes the calls that it missed differently', async
   const group = await startWithEdit();
   await group.cluster.stop(3);
   await group.commands(1).addSilently(5);
-  await group.restart(3, edited);
+  group.releases.set(3, edited);
+  await group.cluster.start(3);
   await expect(group.queries(3).total()).rejects.toThrow('diverged');
   expect(await reasonOfStop(group, 3)).toEqual(errorWith('RSL_DIVERGED', 'addSilently'));
   await group.restart(3, original);
