@@ -5,12 +5,16 @@ import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { DecidedLog } from '@rsl/core/protocol';
 import { openDecidedLog } from '@rsl/log-file/inspect';
-import * as offline from '@rsl/snapshot/offline';
+import {
+  type CheckUpgradeOptions as OfflineOptions,
+  checkUpgrade as checkOffline,
+  type UpgradeReport,
+} from '@rsl/snapshot/offline';
 import { describeValue } from './addresses.ts';
 import { defaultLocation, readLocation } from './log-location.ts';
 
 /** Options for `checkUpgrade`. Most programs need only `machine` and `dataDir`. */
-export interface CheckUpgradeOptions extends Omit<offline.CheckUpgradeOptions, 'snapshots'> {
+export interface CheckUpgradeOptions extends Omit<OfflineOptions, 'snapshots'> {
   /**
    * A member's `dataDir` or a copy of it, or else a backup: a snapshot file, or a directory of
    * snapshots. `log` is needed only if the member keeps its log elsewhere.
@@ -35,7 +39,7 @@ const optionNames: OptionNames<CheckUpgradeOptions> = {
  * Rejects with RSL_INVALID_OPTION if `dataDir` holds no data. See `checkUpgrade` in
  * `@rsl/snapshot/offline` for the details and the other errors.
  */
-export async function checkUpgrade(options: CheckUpgradeOptions): Promise<offline.UpgradeReport> {
+export async function checkUpgrade(options: CheckUpgradeOptions): Promise<UpgradeReport> {
   checkOptionNames(options, optionNames);
   const { dataDir, ...rest } = options;
   if (typeof dataDir !== 'string' || !fs.existsSync(dataDir)) {
@@ -45,7 +49,7 @@ export async function checkUpgrade(options: CheckUpgradeOptions): Promise<offlin
   const log = options.log ?? (await openLog(dataDir));
   const directory = join(dataDir, 'snapshots');
   const backup = log === undefined ? dataDir : undefined;
-  return offline.checkUpgrade({
+  return checkOffline({
     ...rest,
     log,
     snapshots: fs.existsSync(directory) ? directory : backup,

@@ -111,6 +111,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #exceptionLogLimit = new ExceptionLogLimit();
   #timerAlarm: Alarm | undefined;
   #overloadLoggedAtMs = -Infinity;
+  #confirmedThrough: Slot = 0;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
@@ -448,11 +449,15 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onConfirmed(through: Slot): void {
+    this.#confirmedThrough = through;
     this.#runner.onConfirmed(through);
   }
 
   describeSlotsAfter(slot: Slot): string | undefined {
-    return this.#options.stateMachine.release?.describeSlotsAfter(slot);
+    // An audit finds a difference in the state, which any slot since the last audit may have made.
+    const after =
+      this.#runner.auditedThrough > slot ? Math.min(slot, this.#confirmedThrough) : slot;
+    return this.#options.stateMachine.release?.describeSlotsAfter(after);
   }
 
   get hasOutcomes(): boolean {

@@ -273,7 +273,7 @@ export class DivergedError extends RslError {
       state: 'the saved states differ',
     }[subject];
     const advice = 'see "Divergence" in docs/guide/operations.md';
-    const ran = suspects === undefined ? '' : `, where it ran ${suspects}`;
+    const ran = suspects === undefined ? '' : `, after it ran ${suspects}`;
     const finding = `${evidence} at or before slot ${slot}${ran}`;
     const message =
       remedy === undefined

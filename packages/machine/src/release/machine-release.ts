@@ -124,13 +124,13 @@ export class MachineRelease implements Release {
   }
 
   describeSlotsAfter(slot: Slot): string {
-    const commands = this.#commands.names.filter(
-      (name) => this.#commands.get(name).lastSlot > slot,
+    const commands = this.#commands.names.map(
+      (name) => [`command ${name}`, this.#commands.get(name).lastSlot] as const,
     );
-    const suspects = [
-      ...commands.map((name) => `the command ${name}`),
-      ...[...this.lastSlots].flatMap(([name, last]) => (last > slot ? name : [])),
-    ].map((name) => name.replace(/^hook/, 'the hook'));
+    const suspects = [...commands, ...this.lastSlots]
+      .filter(([, last]) => last > slot)
+      .sort(([, a], [, b]) => b - a)
+      .map(([name]) => (name.startsWith('migration') ? name : `the ${name}`));
     const others = suspects.splice(shownSuspectsMax);
     if (others.length > 0) suspects.push(`${others.length} others`);
     const missing = this.#missingClasses;

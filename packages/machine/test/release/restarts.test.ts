@@ -13,7 +13,7 @@ const commands = {
   add: ({ items }: Items, item: number) => items.push(item),
   open: ({ items }: Items) => items.push(new Account()),
 };
-const queries = { min: ({ items }: Items) => items.sort()[0] };
+const queries = { min: ({ items }: Items) => items.sort((a, b) => Number(a) - Number(b))[0] };
 const plain = defineMachine({ state, commands, queries });
 
 /** Long enough for every replica to execute and record the last slot. */
