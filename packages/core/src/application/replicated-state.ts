@@ -64,7 +64,8 @@ export class LocalReplicatedState implements ReplicatedState {
     const { executedThrough, isSnapshotRequested, isVerifyingReplay, journal } = this.#runner;
     // A later slot may yet show that the replay is wrong, and a snapshot would preserve the error.
     // A request for a snapshot counts only if the state in its slot was verified.
-    const isUnverified = isVerifyingReplay && executedThrough < journal.recordedThrough;
+    const hasReplayed = isVerifyingReplay && executedThrough > 0;
+    const isUnverified = hasReplayed && executedThrough < journal.recordedThrough;
     if (isUnverified && !isSnapshotRequested) return false;
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
