@@ -162,9 +162,12 @@ describe('a new record', () => {
 
 describe('state checksums', () => {
   test('are paced by the work that they take', () => {
-    const run = new Run([]).with({ work: 10_000 });
-    const counts = [0, 99, 100, 199].map((ms) => run.execute(10).write(ms).checksumLimits.length);
-    expect(counts).toEqual([1, 1, 2, 2]);
+    const run = new Run([]).with({ work: 20_000 });
+    const counts = [0, 0, 1_999, 2_000, 3_999].map(
+      (ms) => run.execute(10).write(ms).checksumLimits.length,
+    );
+    // The first one is paid for by the idle time before it.
+    expect(counts).toEqual([1, 2, 2, 3, 3]);
   });
 
   test('end after one that would block the thread, except for the one at close', () => {

@@ -28,8 +28,10 @@ const slotsPerRecordMax = 1_024;
 const pendingRecordsMax = 256;
 /** The state checksum at close covers this many values, which takes a fraction of a second. */
 const finalValuesMax = 2_000_000;
-/** Periodic state checksums visit at most this many values per ms: less than 1 % of a core. */
-const workPerMs = 100;
+/** Periodic state checksums visit this many values per ms on average: about 0.1 % of a core. */
+const workPerMs = 10;
+/** They may use the unspent work of this period, so that a burst of commands is fully covered. */
+const burstMs = 2_000;
 /** A periodic state checksum that costs more is the last one, because it blocks the thread. */
 const periodicWorkMax = 100_000;
 
@@ -181,7 +183,8 @@ export class OutcomeJournal {
       if (final.state !== undefined) runs.splice(run === last ? -1 : runs.length, 1, final);
     } else if (last !== undefined && last.last === stateSlot && nowMs >= this.#stateDueAtMs) {
       const work = this.#addState(last, periodicValuesMax);
-      this.#stateDueAtMs = work > periodicWorkMax ? Infinity : nowMs + work / workPerMs;
+      const paidFromMs = Math.max(this.#stateDueAtMs, nowMs - burstMs);
+      this.#stateDueAtMs = work > periodicWorkMax ? Infinity : paidFromMs + work / workPerMs;
     }
     return runs.map((run) => encodeOutcomes(this.#generation, run, this.#retainThrough));
   }

@@ -8,7 +8,8 @@
  */
 import type { Application } from '../boundary.ts';
 import type { Timings } from '../limits.ts';
-import { decidedThroughIntervalMs } from '../paxos/learning/decided-through-writer.ts';
+import { recordIntervalMsMin, recordIntervalOf } from '../paxos/learning/decided-through-writer.ts';
+import type { LinkView } from '../paxos/links/link-view.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Protocol } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -24,6 +25,7 @@ interface OutcomeWriterDeps {
   readonly application: Pick<Application, 'hasOutcomes' | 'progress' | 'takeOutcomes'>;
   readonly clock: Clock;
   readonly timings: Timings;
+  readonly links?: Pick<LinkView, 'delays'>;
   readonly log: Pick<LogStore, 'info'>;
   readonly lifecycle: Pick<Lifecycle, 'isRolledBack' | 'protocol'>;
   readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
@@ -99,8 +101,8 @@ export class OutcomeWriter {
     this.#pendingSinceMs ??= nowMs;
     // The margins keep both kinds of record in step, although their clock readings differ.
     const isDue = hasDecisionRecord
-      ? nowMs - this.#writtenAtMs >= 0.8 * decidedThroughIntervalMs
-      : nowMs - this.#pendingSinceMs >= 1.5 * decidedThroughIntervalMs;
+      ? nowMs - this.#writtenAtMs >= 0.8 * recordIntervalMsMin
+      : nowMs - this.#pendingSinceMs >= 1.5 * recordIntervalOf(this.#deps.links);
     if (!isDue) return;
     this.#writtenAtMs = nowMs;
     this.#pendingSinceMs = undefined;

@@ -18,7 +18,7 @@ import { type DivergenceFinding, RslError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
-import { decidedThroughIntervalMs } from '../paxos/learning/decided-through-writer.ts';
+import { recordIntervalMsMin } from '../paxos/learning/decided-through-writer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -252,7 +252,7 @@ export class EngineProxy implements Engine {
     this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
     this.#commandFeed.scheduleChecksums();
     this.#executeSlotsAndSendCommands();
-    const isDue = clock.nowMs() - this.#outcomesSentAtMs >= decidedThroughIntervalMs;
+    const isDue = clock.nowMs() - this.#outcomesSentAtMs >= recordIntervalMsMin;
     // The engine takes no records before it runs, and a replay may yet be refused.
     const isRunning = this.#stopped === undefined && !application.progress.isVerifyingReplay;
     if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes(/* isFinal */ false);

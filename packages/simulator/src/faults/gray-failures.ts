@@ -46,7 +46,11 @@ export class GrayFailures {
     const asked = random.chance(50) ? victim() : undefined;
     const mayAsk = asked !== undefined && !this.#isFrozen(asked);
     const stoppable = await (mayAsk ? this.#ask(asked) : this.#watchStatuses());
-    if (stoppable !== undefined) await this.#checkStop(stoppable);
+    if (stoppable !== undefined) {
+      // With slow writes and tiny batches, the clients alone can make every command time out.
+      for (const client of clients) client.isPaused = true;
+      await this.#checkStop(stoppable);
+    }
     if (this.#hung.size > 0 && random.chance(15)) await this.#checkHungNodesExit();
     // A disk's latency is fixed when an access starts, so only a restart ends a hang.
     faults.disk.heal();

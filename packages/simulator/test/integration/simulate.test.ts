@@ -10,8 +10,7 @@ const shortRun = { durationMs: 1, faultPhaseMs: 2_000, replicas: 3, safetyOnly: 
 test('a seed produces the same report, even while other simulations run', async () => {
   const run = (seed: number) => new Simulation({ seed, ...shortRun }).run();
   const alone = await run(15);
-  const other = new Simulation({ seed: 16, ...shortRun, faults: 'none' });
-  const [concurrent] = await Promise.all([run(15), other.run()]);
+  const [concurrent] = await Promise.all([run(15), run(16)]);
   expect(concurrent).toEqual(alone);
 });
 

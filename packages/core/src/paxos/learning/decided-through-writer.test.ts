@@ -1,6 +1,6 @@
 /** Tests when `decided-through` records are written. */
 import { expect, test } from 'vitest';
-import { DecidedThroughWriter } from './decided-through-writer.ts';
+import { DecidedThroughWriter, recordIntervalOf } from './decided-through-writer.ts';
 import { Executor } from '../executor.ts';
 import { Outbox } from '../outbox.ts';
 import { batch, group, recordsOf, settingsOf } from '../../../test/paxos/fixture.ts';
@@ -37,4 +37,10 @@ test('writes a record after 50 ms if new slots were dispatched', () => {
   expect(write(12, 10_049)).toEqual([]);
   expect(write(12, 10_050)).toEqual([{ kind: 'decided-through', slot: 12 }]);
   expect(write(12, 20_000)).toEqual([]);
+});
+
+test('the interval grows with the time of a write, but not with that of a round trip', () => {
+  const intervalOf = (roundTripMs: number, voteMs: number): number =>
+    recordIntervalOf({ delays: { roundTripMs, voteMs } });
+  expect([intervalOf(200, 201), intervalOf(1, 21), intervalOf(1, 900)]).toEqual([50, 200, 500]);
 });

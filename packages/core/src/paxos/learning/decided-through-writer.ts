@@ -7,22 +7,34 @@
  */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';
+import type { LinkView } from '../links/link-view.ts';
 import type { Outbox } from '../outbox.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
 /** Short, because a restart can verify only the slots that it replays before it joins its group. */
-export const decidedThroughIntervalMs = 50;
+export const recordIntervalMsMin = 50;
+const recordIntervalMsMax = 500;
+/** A vote may have to wait for a record, so an interval lasts this many writes. */
+const writesPerInterval = 10;
+
+/** The time between two records, which is longer on a slow disk. */
+export function recordIntervalOf(links: Pick<LinkView, 'delays'> | undefined): number {
+  const writeMs = links === undefined ? 0 : links.delays.voteMs - links.delays.roundTripMs;
+  return Math.min(recordIntervalMsMax, Math.max(recordIntervalMsMin, writesPerInterval * writeMs));
+}
 
 export class DecidedThroughWriter {
   readonly #intervalSlots: number;
   readonly #executor: Executor;
+  readonly #links: LinkView | undefined;
   #writtenThrough: Slot;
   #writtenAtMs: number;
 
   constructor(settings: PaxosSettings, executor: Executor, nowMs: number) {
     this.#intervalSlots = settings.limits.slotsInFlightMax;
     this.#executor = executor;
+    this.#links = settings.links;
     this.#writtenThrough = executor.dispatchedThrough;
     this.#writtenAtMs = nowMs;
   }
@@ -36,7 +48,7 @@ export class DecidedThroughWriter {
   writeIfDue(nowMs: number, out: Outbox): void {
     const isDue =
       this.#lastRecordable() - this.#writtenThrough >= this.#intervalSlots ||
-      nowMs - this.#writtenAtMs >= decidedThroughIntervalMs;
+      nowMs - this.#writtenAtMs >= recordIntervalOf(this.#links);
     if (isDue) this.write(nowMs, out);
   }
 
