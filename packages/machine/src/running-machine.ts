@@ -567,7 +567,8 @@ export class RunningMachine implements StateMachine {
 const missingCodeError = (place: string, feature: string): Error =>
   incompatible(
     `${place} holds the ${feature}, which this code lacks`,
-    'start a release that defines it under that name',
+    'start a release that defines it under that name. To remove it, save a snapshot after its ' +
+      'last use',
   );
 
 const reusedInstanceError = (slot: Slot): Error =>

@@ -54,7 +54,7 @@ const waitUntilCurrent = (client: ServerAddress): Promise<unknown> =>
 
 async function replayLog(
   reader: LogReader,
-  { data, skipSlot: skip, through, to }: ReplayOptions,
+  { acceptMismatchAt, data, skipSlot: skip, through, to }: ReplayOptions,
 ): Promise<void> {
   const log = await withProgress(() => reader.openDecidedLog({ onProgress: showLogProgress }));
   const snapshots = join(data, 'snapshots');
@@ -64,6 +64,7 @@ async function replayLog(
       log,
       stateMachine,
       skip,
+      ...(acceptMismatchAt === undefined ? {} : { acceptMismatchAt }),
       logger: stderrLogger,
       onProgress: showOfflineProgress,
       ...(existsSync(snapshots) ? { snapshots } : {}),

@@ -33,6 +33,8 @@ export interface ReplayOptions {
   readonly through?: number;
   /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skipSlot: readonly number[];
+  /** The slot of an RSL_REPLAY_MISMATCH to accept. */
+  readonly acceptMismatchAt?: number;
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;
 }
@@ -67,6 +69,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .option('--log <nvm:path>', 'its log, if that is on persistent memory', parseNvmLogPath)
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
     .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
+    .option('--accept-mismatch-at <slot>', 'accept a replay that differs in this slot', parseSlot)
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);

@@ -5,6 +5,7 @@ import {
   parseGroupName,
   parseNvmLogPath,
   parseReplicaId,
+  parseSlot,
 } from '../cli-common/option-parsers.ts';
 
 export interface RecoverOptions {
@@ -24,6 +25,8 @@ export interface RecoverOptions {
    * already marks as skipped by an operator need not be listed.
    */
   readonly skipSlot: readonly number[];
+  /** The slot of an RSL_REPLAY_MISMATCH to accept. */
+  readonly acceptMismatchAt?: number;
   /** Skips the confirmation prompt. */
   readonly yes: boolean;
 }
@@ -42,6 +45,7 @@ export function addRecoverCommand(root: Command, actions: RecoverActions): void 
     .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
     .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)
     .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
+    .option('--accept-mismatch-at <slot>', 'accept a replay that differs in this slot', parseSlot)
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => actions.recover(options));
 }

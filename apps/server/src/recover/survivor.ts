@@ -21,7 +21,7 @@ export interface Survivor {
 
 export async function loadSurvivor(
   reader: LogReader,
-  { data, skipSlot: skip }: RecoverOptions,
+  { acceptMismatchAt, data, skipSlot: skip }: RecoverOptions,
 ): Promise<Survivor> {
   const directory = join(data, 'snapshots');
   const hasDirectory = existsSync(directory);
@@ -37,6 +37,7 @@ export async function loadSurvivor(
     log,
     stateMachine,
     skip,
+    ...(acceptMismatchAt === undefined ? {} : { acceptMismatchAt }),
     logger: stderrLogger,
     onProgress: showOfflineProgress,
   };

@@ -93,6 +93,8 @@ export class OutcomeJournal {
     this.#retainThrough = this.#recorded.through;
     this.#generation += 1;
     this.#recorded = noOutcomes;
+    // An empty record makes the new generation durable, even if no slot executes for a while.
+    this.#pending.push({ last: 0, checksums: [], state: undefined });
   }
 
   /**

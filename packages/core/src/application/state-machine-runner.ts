@@ -270,7 +270,7 @@ export class StateMachineRunner {
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
     if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
-    else this.#addOutcomes(slot, value, isUsableBatch ? this.#outcomesHash(isSkipped) : 0);
+    else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
     this.isExecuting = false;
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
@@ -292,18 +292,21 @@ export class StateMachineRunner {
     this.journal.unconfirmedFrom = Math.min(this.journal.unconfirmedFrom, slot);
   }
 
-  #outcomesHash(isSkipped: boolean): number {
-    if (isSkipped) return skippedSlotHash;
-    const { outcomesHash } = this.#dispatcher;
+  /** Adds what a slot has produced to the journal and to the running checksums. */
+  #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
     const { release } = this.#machine;
-    if (release === undefined) return outcomesHash;
-    const state = this.#plan.isAudited ? release.checksumState(auditedValuesMax) : undefined;
-    return mixHash(mixHash(outcomesHash, release.resultsChecksum), state?.checksum ?? 0);
-  }
-
-  #addOutcomes(slot: Slot, value: Value, outcomesHash: number): void {
-    this.journal.onExecuted(slot, outcomesHash, this.#plan.snapshotRequestedAt === slot);
-    this.checksums.add(value.checksum, outcomesHash);
+    const isSkipped = this.#slotsToSkip.has(slot);
+    let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
+    let isReproducible = true;
+    if (!isUsableBatch) hash = 0;
+    else if (!isSkipped && release !== undefined) {
+      const state = this.#plan.isAudited ? release.checksumState(auditedValuesMax) : undefined;
+      hash = mixHash(mixHash(hash, release.resultsChecksum), state?.checksum ?? 0);
+      isReproducible = state?.isTainted !== true;
+    }
+    if (isReproducible)
+      this.journal.onExecuted(slot, hash, this.#plan.snapshotRequestedAt === slot);
+    this.checksums.add(value.checksum, hash);
   }
 
   /** Throws RSL_WRONG_STATE if the state machine cannot have applied this value in `slot`. */

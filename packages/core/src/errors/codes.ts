@@ -241,7 +241,8 @@ const descriptions = {
       'data is intact.',
     action:
       'Start the previous release again, then follow "Fixing a bug in a handler" in ' +
-      'docs/guide/upgrades.md.',
+      'docs/guide/upgrades.md. If no release reproduces the log, replace the member, or as a ' +
+      'last resort set `acceptMismatchAt`.',
   },
   RSL_UPGRADE_FAILED: {
     outcome: 'none',

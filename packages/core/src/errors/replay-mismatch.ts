@@ -24,11 +24,11 @@ export class ReplayMismatchError extends RslError {
       'RSL_REPLAY_MISMATCH',
       `replaying slot ${slot} gives ${difference} than the slot gave originally. ` +
         (suspects === undefined ? '' : `${slots} ran ${suspects}. `) +
-        'Either the code was changed, or it breaks a rule in docs/guide/machines.md, as by ' +
-        'calling Math.random or changing the state in a query. The data is intact: ' +
-        'start the previous release again. To change what a command does, raise ' +
-        '`version` and keep the old behavior for the older versions; see "Fixing a bug in a ' +
-        'handler" in docs/guide/upgrades.md',
+        'Either the code was changed (a constructor counts too), or it breaks a rule in ' +
+        'docs/guide/machines.md, as by calling Math.random, storing a shared constant or ' +
+        'changing the state in a query. The data is intact: start the previous release again. ' +
+        'To change what a command does, raise `version` and keep the old behavior for the older ' +
+        'versions; see "Fixing a bug in a handler" in docs/guide/upgrades.md',
     );
     this.slot = slot;
     this.subject = subject;

@@ -63,3 +63,19 @@ test('a voter that stops at a command that it lacks does not take it from the gr
   await settle();
   expect(await group.commands().add(2)).toBe(2);
 });
+
+test('a restart undoes the change that a query has made before an audited call', async () => {
+  const group = await start();
+  for (const item of [2, 1]) await group.commands().add(item);
+  await settle();
+  // With one change in all three states, the audit passes, and only the records could be wrong.
+  await group.restart(3);
+  await settle();
+  for (const id of [1, 2, 3])
+    await expect(group.queries(id).min()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
+  await group.commands().add(3);
+  await settle();
+  await group.cluster.stop(3);
+  await group.cluster.start(3);
+  expect(group.machine(3).state.items).toEqual([2, 1, 3]);
+});
