@@ -126,7 +126,15 @@ export class StateMachineRunner {
   announceSettings(settings: GroupSettings): void {
     const problem = versionProblemOf(settings, this.#machine.version ?? 1);
     if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
-    this.#machine.release?.onGroupSettings(settings);
+    const { release } = this.#machine;
+    if (release === undefined && settings.manifest !== undefined) {
+      const message =
+        'the data was written by a machine from defineMachine, so it may belong to another ' +
+        'application. Check the data directory. If this state machine wraps that machine, give ' +
+        'it the `release` of that machine';
+      throw new RslError('RSL_INCOMPATIBLE', message);
+    }
+    release?.onGroupSettings(settings);
   }
 
   /** Sets the listener for exceptions that the state machine has turned into command errors. */

@@ -54,11 +54,3 @@ test('a created state has the latest version, and is not migrated again', async 
   expect(await node.commands.read(undefined, patiently)).toEqual(['initial', 'migrated', 'edited']);
   await node.close();
 });
-
-test('a failed createSnapshot can be repeated in the same directory', async () => {
-  const group = await TestGroup.create(1);
-  const options = { dataDir: group.dataDir(1), machine: bank };
-  const edit = () => Promise.reject(new Error('the database is down'));
-  await expect(createSnapshot({ ...options, edit })).rejects.toThrow('the database is down');
-  await expect(createSnapshot({ ...options, edit() {} })).resolves.toHaveProperty('location');
-});

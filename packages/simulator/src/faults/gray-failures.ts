@@ -14,6 +14,14 @@ import type { FaultKind } from './fault-profile.ts';
 const pollMs = 250;
 /** More than one packet, so that a link which loses large packets cannot carry the command. */
 const commandBytes = 2_000;
+/**
+ * With `sync: 'inline'`, writes block the node's thread, and a new segment takes several in a row.
+ * With slower writes, the node is silent for so long that its peers drop their connections.
+ */
+const inlineWriteMsMax = 200;
+
+const writesInline = ({ limits, options }: SimProcess): boolean =>
+  options.node.log?.(limits).sync === 'inline';
 /** The chance that a kind takes part in the phase, for each intensity. */
 const percentByLevel = [0, 40, 70, 100] as const;
 
@@ -62,8 +70,7 @@ export class GrayFailures {
 
   /** With `sync: 'inline'`, a hung disk blocks the node's own thread, so it answers nothing. */
   #isFrozen(process: SimProcess): boolean {
-    const { limits, options } = process;
-    return this.#hung.has(process) && options.node.log?.(limits).sync === 'inline';
+    return this.#hung.has(process) && writesInline(process);
   }
 
   #inject(kind: FaultKind, pickVictim: () => SimProcess): void {
@@ -85,7 +92,10 @@ export class GrayFailures {
     } else if (kind === 'slowWrites') {
       const writeMs = 100 + random.nextInt(random.pick([500, 2_900]));
       this.#voteMs += writeMs;
-      for (const process of affected) faults.disk.setWriteMs(process, writeMs);
+      for (const process of affected) {
+        const writeMsMax = writesInline(process) ? inlineWriteMsMax : Infinity;
+        faults.disk.setWriteMs(process, Math.min(writeMs, writeMsMax));
+      }
     } else if (kind === 'hungDisk') {
       for (const process of random.chance(80) ? [victim] : [victim, pickVictim()]) {
         this.#hung.add(process);

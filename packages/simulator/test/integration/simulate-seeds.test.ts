@@ -14,7 +14,7 @@ test('seeds 1 to 8 pass and produce the golden traces', async () => {
     if (!report.safetyOnly) expect(report.acknowledged).toBeGreaterThanOrEqual(10);
     hash = crc32(report.traceHash, hash);
   }
-  expect(hash.toString(16).padStart(8, '0')).toBe('8e4395ac');
+  expect(hash.toString(16).padStart(8, '0')).toBe('c5e00d16');
 });
 
 test('a soak run with rare faults passes', async () => {

@@ -9,14 +9,10 @@ import { checkPath, withStorageErrors } from '../errors.ts';
  */
 const depthMax = 2;
 
-/** A directory's lock holds no data, and stays behind even after an attempt that wrote nothing. */
-const lockPattern = /^lock\.[0-9]+$/;
-
 /**
  * Returns the path of the first file found under `directory`, or undefined if the directory is
- * missing or has no files. Ignores locks, and also empty subdirectories and `lost+found`, which
- * appear where new volumes are mounted. Rejects with RSL_STORAGE_FAILED if a directory cannot be
- * read.
+ * missing or has no files. Ignores empty subdirectories and `lost+found`, which appear where new
+ * volumes are mounted. Rejects with RSL_STORAGE_FAILED if a directory cannot be read.
  */
 export async function findExistingFile(directory: string): Promise<string | undefined> {
   checkPath('directory', directory);
@@ -29,7 +25,7 @@ async function findIn(directory: string, levelsLeft: number): Promise<string | u
     throw error;
   });
   for (const name of names) {
-    if (name === 'lost+found' || lockPattern.test(name)) continue;
+    if (name === 'lost+found') continue;
     const path = join(directory, name);
     const stats = await fs.stat(path).catch(() => undefined);
     const found =

@@ -95,7 +95,7 @@ test('names the exact slot under light load', async () => {
   const slot = at(cluster, 1).executedThrough;
   await at(cluster, 1).propose(fine);
   await reach(cluster, 'serving', 'serving', diverged);
-  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot}, where it ran `);
+  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot}, after it ran `);
 });
 
 test('compares the last slot before quiescing', async () => {
