@@ -11,6 +11,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     transfer: { from: 'anna', to: 'ben', amount: i },
   }),
   counter: (i) => ({ reset: undefined, add: i }),
+  deployed: (i) => ({ add: i }),
   jobQueue: (i) => ({ put: `job ${i}`, claim: 1_000, acknowledge: { id: i, attempt: i % 2 } }),
   jobs: (i) => ({
     put: `job ${i}`,
@@ -27,6 +28,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   locks: (i) => ({ request: `lock ${i % 3}` }),
   lockService: (i) => ({ acquire: `lock ${i}`, release: `lock ${i % 3}` }),
   machine: () => ({ add: 1, block: 0 }),
+  next: (i) => ({ add: i }),
   notebook: (i) => ({ append: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
   savings: (i) => ({ deposit: { id: i % 7, amount: i } }),
