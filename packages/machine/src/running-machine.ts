@@ -110,7 +110,7 @@ export class RunningMachine implements StateMachine {
   /** True until the state that `state()` created has become the group's, or has been replaced. */
   #isInitialState = true;
   /** True for a copy on which an upgrade is tried. Its migrations are checked for determinism. */
-  #isTwin = false;
+  #isRehearsalCopy = false;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
   /**
@@ -166,10 +166,10 @@ export class RunningMachine implements StateMachine {
     return this.#stateVersion;
   }
 
-  createTwin(): RunningMachine {
-    const twin = new RunningMachine(this.#definition, this.#classes, undefined, undefined);
-    twin.#isTwin = true;
-    return twin;
+  createRehearsalCopy(): RunningMachine {
+    const copy = new RunningMachine(this.#definition, this.#classes, undefined, undefined);
+    copy.#isRehearsalCopy = true;
+    return copy;
   }
 
   lastSlotsOfCommands(): ReadonlyMap<string, Slot> {
@@ -269,7 +269,7 @@ export class RunningMachine implements StateMachine {
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
-    const isChecked = this.#checks !== undefined || (this.#isTwin && name === 'migrate');
+    const isChecked = this.#checks !== undefined || (this.#isRehearsalCopy && name === 'migrate');
     const result = stopOnException(name === 'migrate' ? index : name, slot.slot, () =>
       checkSynchronous(name, isChecked ? runDeterministically(name, run) : run()),
     );

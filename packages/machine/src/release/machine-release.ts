@@ -27,7 +27,7 @@ import {
   upgradeGuide,
 } from './manifest.ts';
 
-type Twin = StateMachine & { readonly release: MachineRelease };
+type RehearsalCopy = StateMachine & { readonly release: MachineRelease };
 
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
@@ -35,7 +35,7 @@ export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
   /** Returns a new instance with an initial state, for which every feature is active. */
-  createTwin(): Twin;
+  createRehearsalCopy(): RehearsalCopy;
 }
 
 const shownSuspectsMax = 12;
@@ -153,15 +153,15 @@ export class MachineRelease implements Release {
     this.#checkNoInstancesOfMissingClasses();
     const version = this.#definition.version ?? 1;
     if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
-    const twin = this.#machine.createTwin();
+    const copy = this.#machine.createRehearsalCopy();
     try {
       if (!(await hasRoomForCopy(heap))) throw new Error('the heap is too small for two states');
-      await twin.load(toAsync(this.#machine.save(version)), version);
+      await copy.load(toAsync(this.#machine.save(version)), version);
     } catch (err) {
       const message = 'cannot copy the state to try the upgrade on; try it with checkUpgrade';
       return logger.warn({ err }, message);
     }
-    await rehearse(twin, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
+    await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
   }
 
   #checkNoInstancesOfMissingClasses(): void {
@@ -180,20 +180,20 @@ export class MachineRelease implements Release {
   }
 }
 
-/** Runs what the group would run first after adopting the release of `twin`. */
-async function rehearse(twin: Twin, batch: Batch, newHooks: readonly string[]) {
+/** Runs what the group would run first after adopting the release of `copy`. */
+async function rehearse(copy: RehearsalCopy, batch: Batch, newHooks: readonly string[]) {
   try {
-    twin.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
-    if (newHooks.includes('timeReset')) twin.timeReset?.(batch.timeMs, batch);
-    if (newHooks.includes('sessionEnded')) twin.sessionEnded?.('1.0', batch);
-    twin.endSlot?.(batch);
-    if (newHooks.includes('wakeAtMs')) twin.release.lastSlots.set('hook wakeAtMs', batch.slot);
-    twin.wakeAtMs?.();
-    for await (const _discarded of twin.save(batch.version));
+    copy.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
+    if (newHooks.includes('timeReset')) copy.timeReset?.(batch.timeMs, batch);
+    if (newHooks.includes('sessionEnded')) copy.sessionEnded?.('1.0', batch);
+    copy.endSlot?.(batch);
+    if (newHooks.includes('wakeAtMs')) copy.release.lastSlots.set('hook wakeAtMs', batch.slot);
+    copy.wakeAtMs?.();
+    for await (const _discarded of copy.save(batch.version));
   } catch (error) {
     // That error's advice is for a slot that has been decided.
     const cause = error instanceof StateMachineFailedError ? error.cause : error;
-    const ran = twin.release.describeSlotsAfter(0);
+    const ran = copy.release.describeSlotsAfter(0);
     const problem = `the upgrade ran ${ran} on a copy of the state, and failed`;
     const advice = 'The data is intact; correct the code, or start the previous release again';
     const message = `${problem}: ${messageOf(cause)}. ${advice}; ${upgradeGuide}`;

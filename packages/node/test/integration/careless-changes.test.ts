@@ -19,7 +19,7 @@ type Deploy = (
 const notActive = { code: 'RSL_VERSION_NOT_ACTIVE' };
 
 const call = (group: ShopGroup, id: number, command: string): Promise<unknown> | undefined =>
-  group.node(id).commands[command]?.('desk', patiently);
+  group.node(id).commands[command]?.('sofa', patiently);
 
 const deployOneAtATime: Deploy = async (group, { adds, edit, removes }) => {
   for (const id of group.ids) {

@@ -153,7 +153,7 @@ test('a created or rewritten snapshot refuses code that does not fit its state',
     await expect(group.start(1, withNewField)).rejects.toMatchObject(newField);
     await expect(group.start(1, withBadMigration)).rejects.toMatchObject(failedMigration);
     await group.create();
-    expect(await group.node(1).commands.stock('desk', patiently)).toBe(2);
+    expect(await group.node(1).commands.stock('sofa', patiently)).toBe(2);
     await group.stop(1);
     const report = await check(target.dataDir, doubling);
     expect(report).toMatchObject({ firstSlot: 2, difference: { code: 'RSL_REPLAY_MISMATCH' } });

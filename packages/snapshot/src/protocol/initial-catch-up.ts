@@ -8,7 +8,7 @@
  * the reply and further requests are dropped, which the protocol treats as message loss. The log is
  * used after all once no connected peer offers a snapshot, or if the download keeps failing.
  *
- * A founding member that votes in the first slot never requests it, and so is not affected.
+ * A member of a new group votes in the first slot and never requests it, so it is not affected.
  */
 import type { ReplicaId, Slot } from '@rsl/core';
 import type { Input, ReplicaView, SnapshotMeta } from '@rsl/core/protocol';

@@ -3,7 +3,7 @@
  * command after a member has restarted, perhaps with other code. A start verifies only the slots
  * that it replays, so it cannot find an edit to a command that those slots lack. Until an audited
  * slot is confirmed, the replica withholds results and linearizable reads. A replica whose code is
- * in the minority therefore stops before any caller has seen its results.
+ * in the minority therefore stops before any caller has seen the results of those calls.
  */
 import type { Application } from '../../boundary.ts';
 import type { Timings } from '../../limits.ts';
