@@ -22,12 +22,6 @@ import {
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
-import {
-  workBetweenPauses,
-  saveState,
-  StateLoader,
-  type VersionedState,
-} from './values/state-codec.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
@@ -36,7 +30,6 @@ import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import { type MachineChecks, StateChangedError } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
-import { saveVerified } from './checks/verified-save.ts';
 import {
   pushApplicationError,
   pushDecodeError,
@@ -63,7 +56,8 @@ import {
 import { InactiveFeatureError, notActiveError } from './release/active-features.ts';
 import { mixResult } from './release/checksums.ts';
 import { MachineRelease } from './release/machine-release.ts';
-import { incompatible } from './release/manifest.ts';
+import { missingCodeError } from './release/manifest.ts';
+import { StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
@@ -71,8 +65,6 @@ type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 /** Decoding a larger slot can take longer than a heartbeat interval. */
 const slowSlotBytes = 128 * 1024;
 const callFailed = Symbol('call failed');
-/** While a snapshot of up to this size is loaded, the old state stays in memory. */
-const smallSnapshotBytesMax = 256 * 1024;
 const emptyBytes = new Uint8Array(0);
 const hookEntries = {
   beginSlot: 'hook beginSlot',
@@ -104,6 +96,7 @@ export class RunningMachine implements StateMachine {
   /** The few checks that run while the development checks are off. */
   readonly #sampledChecks: SampledChecks | undefined;
   readonly #coalescer: CallCoalescer;
+  readonly #storage: StateStorage;
   #state: object;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
@@ -122,12 +115,10 @@ export class RunningMachine implements StateMachine {
   #callCount = 0;
   #endedSessionCount = 0;
   /**
-   * True while commands, a hook or `load` change the state. It stays true if an exception
+   * True while commands or a hook change the state. It stays true if an exception
    * interrupts the change and stops the replica.
    */
   #isMutatingState = false;
-  /** True from when `load` drops the old state until it has loaded a new one. */
-  #isStateReleased = false;
 
   constructor(
     definition: AnyDefinition,
@@ -153,6 +144,10 @@ export class RunningMachine implements StateMachine {
         : () => runDeterministically('state', () => definition.state());
     const usesDefaultSave = definition.save === undefined;
     this.#state = usesDefaultSave ? createPlainState(create, classes) : createState(create);
+    this.#storage = new StateStorage(definition, classes, checks !== undefined, {
+      get: () => this.#state,
+      set: (state) => (this.#state = state),
+    });
     if (definition.open !== undefined) this.open = () => this.#open();
     const roles = new Map(Object.entries(definition.roles ?? {}));
     if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
@@ -463,8 +458,7 @@ export class RunningMachine implements StateMachine {
   #runQuery({ name, args }: Invocation): unknown {
     const handler = this.#queries.get(name);
     const { run } = handler;
-    if (this.#isStateReleased)
-      throw new QueryFailedError('the replica has yet to load a snapshot; use another');
+    this.#storage.checkReadable();
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
@@ -505,71 +499,20 @@ export class RunningMachine implements StateMachine {
 
   // ---- snapshots
 
-  save(_version: number, heap?: Heap): Iterable<Uint8Array> {
-    const { save } = this.#definition;
-    const version = this.#stateVersion;
-    const versioned =
-      save === undefined
-        ? { state: this.#state, version }
-        : { state: { saved: save(this.#state) }, version, slot: this.#slot };
-    return this.#checks === undefined
-      ? saveState(versioned, this.#classes, workBetweenPauses, heap)
-      : saveVerified(versioned, this.#classes, heap);
+  save(_version: number, heap?: Heap): ReturnType<StateMachine['save']> {
+    return this.#storage.save({ version: this.#stateVersion, slot: this.#slot }, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { load } = this.#definition;
-    const { slot, state, version } = await this.#decodeSnapshot(chunks).catch((error: unknown) => {
-      if (!(error instanceof UnknownClassError)) throw error;
-      throw missingCodeError('the snapshot', `class ${error.className}`);
-    });
-    const usedCustomSave = slot !== undefined;
-    if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
-    if (load === undefined || slot === undefined) this.#state = state as object;
-    else {
-      const { saved } = state as { saved: never };
-      this.#isMutatingState = true;
-      checkSynchronous('load', load(this.#state, saved, { slot, version }));
-      this.#slot = slot;
-    }
+    const { slot = this.#slot, version } = await this.#storage.load(chunks);
+    this.#slot = slot;
     this.#isMutatingState = false;
-    this.#isStateReleased = false;
     this.#isInitialState = false;
     this.#lastBatchSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
   }
-
-  async #decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<VersionedState> {
-    const loader = new StateLoader(this.#classes);
-    const mayRelease = this.#definition.load === undefined;
-    let loadedBytes = 0;
-    for await (const chunk of chunks) {
-      loadedBytes += chunk.length;
-      if (mayRelease && loadedBytes > smallSnapshotBytesMax) this.#releaseState();
-      loader.add(chunk);
-    }
-    return loader.end();
-  }
-
-  /** Drops the state that a snapshot is about to replace, since the heap may not hold both. */
-  #releaseState(): void {
-    if (this.#isStateReleased) return;
-    this.#isStateReleased = true;
-    this.#state = this.#definition.state() as object;
-  }
 }
-
-/**
- * The error that stops a replica whose code lacks something that the group has used. Failing only
- * the command would silently drop a write that may have been acknowledged.
- */
-const missingCodeError = (place: string, feature: string): Error =>
-  incompatible(
-    `${place} holds the ${feature}, which this code lacks`,
-    'start a release that defines it under that name. To remove it, save a snapshot after its ' +
-      'last use',
-  );
 
 const reusedInstanceError = (slot: Slot): Error =>
   new RslError(
@@ -583,12 +526,6 @@ const otherInstanceError = (): Error =>
     'replica',
     'runs another instance of the machine, so queries would not see its commands. Call queries() ' +
       'on the instance that was passed to startReplica',
-  );
-
-const saveMismatchError = (usedCustomSave: boolean): Error =>
-  new Error(
-    `the snapshot was saved by a machine ${usedCustomSave ? 'with' : 'without'} \`save\`, unlike ` +
-      'this one. A release cannot add or remove `save` and `load`; run the earlier code',
   );
 
 function textOf(exception: unknown): string {

@@ -190,3 +190,14 @@ export const offlineContext = (slot: number, timeMs: number, version: number): S
 
 export const incompatible = (problem: string, advice: string, options?: ErrorOptions): RslError =>
   new RslError('RSL_INCOMPATIBLE', `${problem}; ${advice}; ${upgradeGuide}`, options);
+
+/**
+ * The error that stops a replica whose code lacks something that the group has used. Failing only
+ * the command would silently drop a write that may have been acknowledged.
+ */
+export const missingCodeError = (place: string, feature: string): Error =>
+  incompatible(
+    `${place} holds the ${feature}, which this code lacks`,
+    'start a release that defines it under that name. To remove it, save a snapshot after its ' +
+      'last use',
+  );
