@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Logger, RslError, startReplica } from '@rsl/core';
+import { type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
@@ -43,7 +43,21 @@ import { logWhileWaiting } from './waiting-log.ts';
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
-export async function startNode(options: NodeOptions): Promise<unknown> {
+export function startNode(options: NodeOptions): Promise<unknown> {
+  return assembleNode(options);
+}
+
+/** What a node shares with the nodes of other groups in its process, apart from its options. */
+export interface SharedParts {
+  readonly runtime: Runtime;
+  readonly network: Network;
+}
+
+/** Starts a node. Without `shared`, the node has its own port, and its own log in `dataDir`. */
+export async function assembleNode(
+  options: NodeOptions,
+  shared?: SharedParts,
+): Promise<RunningNode> {
   const members = checkNodeOptions(options);
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
   const { dataDir, group = defaultGroup, id, limits, listen } = options;
@@ -51,19 +65,12 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
   const { log, snapshots } = resolveStorage(options);
-  const network = resolveNetwork(options, ownMember);
+  const network = shared?.network ?? resolveNetwork(options, ownMember);
   const { instance, stateMachine } = resolveMachine(options, logger);
   const reporter = new FailureReporter(options, group, logger);
-  let onRetired = (): void => {};
-  const retired = new Promise<void>((resolve) => {
-    onRetired = resolve;
-  });
-  const membershipLayer = configChange({
-    renewsLostStores: options.renewsLostStores ?? true,
-    onRetired,
-  });
-  if (dataDir !== undefined)
-    await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
+  const { membershipLayer, retired } = createMembershipLayer(options);
+  const ownsLog = dataDir !== undefined && shared === undefined;
+  if (ownsLog) await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   const replica = await startReplica<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,
@@ -72,7 +79,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     stateMachine,
     heap: resolveHeap(options),
     log,
-    transport: network.transport,
+    ...(shared === undefined ? { transport: network.transport } : { runtime: shared.runtime }),
     layers: [snapshots, membershipLayer],
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
@@ -89,13 +96,22 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
-    if (dataDir !== undefined) recordLogLocation(dataDir, log);
-    if (dataDir !== undefined) warnOfFileSystem(dataDir, logger);
+    if (ownsLog) recordLogLocation(dataDir, log);
+    if (ownsLog) warnOfFileSystem(dataDir, logger);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   logWhileWaiting(replica, logger);
   new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
   return node;
+}
+
+/** `retired` resolves once this node was removed, and no member needs its log any more. */
+function createMembershipLayer({ renewsLostStores = true }: NodeOptions) {
+  let onRetired = (): void => {};
+  const retired = new Promise<void>((resolve) => {
+    onRetired = resolve;
+  });
+  return { membershipLayer: configChange({ renewsLostStores, onRetired }), retired };
 }
 
 /**
