@@ -269,6 +269,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       timeMs: this.timeMs,
       pendingCommands: this.#pending.length,
       pendingBytes: 0,
+      effects: [],
       log: { mode: 'none', bytesUsed: 0, bytesFree: 0 },
       counters: {},
     };

@@ -36,8 +36,9 @@ const requestBody: Arbitrary<RequestBody> = fc.oneof(
     consistency: fc.oneof(kind('local'), kind('linearizable'), fc.record({ atLeast: fc.nat() })),
   }),
   fc.record({ what: kind('status') }),
-  fc.record({ what: kind('watch'), on: fc.boolean() }),
+  fc.record({ what: kind('ping') }),
 );
+const ids = fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }));
 
 const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('hello'), version: u16, group: text }),
@@ -58,7 +59,8 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('request'), number: u32, timeoutMs: u32, body: requestBody, bytes }),
   fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
   fc.record({ kind: kind('denied'), number: u32, error: wireError }),
-  fc.record({ kind: kind('status'), bytes }),
+  fc.record({ kind: kind('watch'), removed: ids, added: ids, bytes }),
+  fc.record({ kind: kind('changes'), slot: fc.nat(), isConfirmed: fc.boolean(), ids, bytes }),
 );
 
 const frameOf = (original: ClientMessage): Uint8Array =>

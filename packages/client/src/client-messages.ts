@@ -11,6 +11,7 @@
  *     │ ◀─ results 1 … 64 ─────────── │
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
+import { put32, u32At } from '@rsl/bytes';
 import { unreachable } from '@rsl/contracts';
 import type { Outcome, ReadLevel } from '@rsl/core';
 import {
@@ -133,7 +134,7 @@ export interface ClientRequest {
 
 /**
  * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
- * up to which the client needs no more results. `watch` turns periodic `status` messages on or off.
+ * up to which the client needs no more results. `ping` only asks for a response.
  */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
@@ -141,7 +142,7 @@ export type RequestBody =
   | { readonly what: 'close'; readonly session: string }
   | { readonly what: 'queries'; readonly consistency: ReadLevel }
   | { readonly what: 'status' }
-  | { readonly what: 'watch'; readonly on: boolean };
+  | { readonly what: 'ping' };
 
 export interface ClientResponse {
   readonly kind: 'response';
@@ -158,9 +159,24 @@ export interface RequestDenied {
   readonly error: WireError;
 }
 
-/** A ReplicaStatus as JSON, sent periodically to clients that are watching. */
-export interface StatusMessage {
-  readonly kind: 'status';
+/** Ends and starts watches, whose IDs the client chooses, and allows one `changes` message. */
+export interface WatchRequest {
+  readonly kind: 'watch';
+  readonly removed: readonly number[];
+  readonly added: readonly number[];
+  /** A batch with the query of each added watch, or empty. */
+  readonly bytes: Uint8Array;
+}
+
+/** The new results of some watches. A watch whose result is a failure has ended. */
+export interface WatchChanges {
+  readonly kind: 'changes';
+  /** No result reflects a later slot than this one. */
+  readonly slot: number;
+  /** True if a quorum has confirmed the replica's state since the last such message. */
+  readonly isConfirmed: boolean;
+  readonly ids: readonly number[];
+  /** One result for each ID, encoded like the response to a batch of queries, or empty. */
   readonly bytes: Uint8Array;
 }
 
@@ -175,7 +191,8 @@ export type ClientMessage =
   | ClientRequest
   | ClientResponse
   | RequestDenied
-  | StatusMessage;
+  | WatchRequest
+  | WatchChanges;
 export type ClientMessageKind = ClientMessage['kind'];
 
 /** These codes are part of the wire format and must never change. */
@@ -190,7 +207,8 @@ export const clientMessageKinds = {
   request: 8,
   response: 9,
   denied: 10,
-  status: 11,
+  watch: 11,
+  changes: 12,
 } as const satisfies Record<ClientMessageKind, number>;
 
 const kindOfCode = new Map<number, ClientMessageKind>(
@@ -254,7 +272,14 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'denied':
       fields.u32(message.number);
       return writeJson(message.error, out);
-    case 'status':
+    case 'watch':
+      writeIds(message.removed, out);
+      writeIds(message.added, out);
+      return out.bytes(message.bytes);
+    case 'changes':
+      fields.u64(message.slot);
+      fields.u8(Number(message.isConfirmed));
+      writeIds(message.ids, out);
       return out.bytes(message.bytes);
     default:
       return unreachable(message);
@@ -272,7 +297,8 @@ export const readClientMessage = (bytes: Uint8Array): ClientMessage =>
 export function readMessageFromClient(bytes: Uint8Array): ClientMessage {
   const frame = readFrame(bytes);
   const kind = kindOfCode.get(frame.kind);
-  if (kind === 'hello' || kind === 'commands' || kind === 'request') return readClientFrame(frame);
+  if (kind === 'commands' || kind === 'request' || kind === 'watch' || kind === 'hello')
+    return readClientFrame(frame);
   throw frameError(`unexpected ${kind ?? 'unknown'} message from a client`);
 }
 
@@ -329,11 +355,34 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
       return { kind, number: fields.u32(), error: parseWireError(next()) };
-    case 'status':
-      return { kind, bytes: next() };
+    case 'watch':
+      return { kind, removed: readIds(next()), added: readIds(next()), bytes: next() };
+    case 'changes': {
+      const header = { slot: fields.slot(), isConfirmed: readBoolean(fields.u8()) };
+      return { kind, ...header, ids: readIds(next()), bytes: next() };
+    }
     default:
       return unreachable(kind);
   }
+}
+
+const idsMax = 4_096;
+
+function writeIds(ids: readonly number[], out: FrameWriter): void {
+  const bytes = new Uint8Array(4 * ids.length);
+  for (const [i, id] of ids.entries()) put32(bytes, 4 * i, id);
+  out.bytes(bytes);
+}
+
+function readIds(bytes: Uint8Array): number[] {
+  if (bytes.length % 4 !== 0 || bytes.length > 4 * idsMax)
+    throw frameError(`expected up to ${idsMax} watch IDs of 4 bytes, got ${bytes.length} bytes`);
+  return Array.from({ length: bytes.length / 4 }, (_, i) => u32At(bytes, 4 * i));
+}
+
+function readBoolean(byte: number): boolean {
+  if (byte > 1) throw frameError(`expected a boolean, got ${byte}`);
+  return byte === 1;
 }
 
 const writeText = (value: string, out: FrameWriter): void => out.bytes(Buffer.from(value));
@@ -399,7 +448,7 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   if (value.length > requestBodyBytesMax) {
     throw frameError(`a request has ${value.length} bytes; the limit is ${requestBodyBytesMax}`);
   }
-  const { acknowledged, consistency, on, session, ttlMs, what } = parseJsonObject(value);
+  const { acknowledged, consistency, session, ttlMs, what } = parseJsonObject(value);
   const hasSession = typeof session === 'string';
   if (what === 'open' && isNumber(ttlMs)) return { what, ttlMs };
   if (what === 'use' && hasSession && isNumber(acknowledged)) {
@@ -407,8 +456,7 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   }
   if (what === 'close' && hasSession) return { what, session };
   if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
-  if (what === 'status') return { what };
-  if (what === 'watch' && typeof on === 'boolean') return { what, on };
+  if (what === 'status' || what === 'ping') return { what };
   throw frameError('unknown or malformed request');
 }
 

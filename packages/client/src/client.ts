@@ -3,7 +3,6 @@ import { tracingChannel } from 'node:diagnostics_channel';
 import {
   type CallOptions,
   InvalidOptionError,
-  type Logger,
   type ProposeOptions,
   type ReadMessage,
   type ReplicaStatus,
@@ -18,6 +17,7 @@ import {
   systemClock,
   systemRandom,
 } from '@rsl/core/internal';
+import type { Watch } from '@rsl/machine';
 import {
   callOptionNames,
   type ClientOptions,
@@ -25,7 +25,8 @@ import {
   validateClientOptions,
 } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
-import { QueryApi } from './query-api.ts';
+import { decodeQueryResult, encodeQuery, QueryApi } from './query-api.ts';
+import { Watchers } from './watches/watchers.ts';
 import { parseJsonObject } from './client-messages.ts';
 
 const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
@@ -76,6 +77,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * If this method throws, nothing is sent.
    */
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
+  /** Yields the result of a query, and then each changed one, across failovers; see `Watch`. */
+  watch<Q = Uint8Array, A = Uint8Array>(query: Q, options?: CallOptions): Watch<A>;
   /**
    * The highest slot reflected by any query result so far, or 0. Pass it as
    * `consistency: { atLeast }` to get monotonic reads across replicas. To be sure to see a write,
@@ -84,15 +87,13 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   readonly seenThrough: Slot;
   /** Fetches the status of the connected replica. */
   status(options?: CallOptions): Promise<ReplicaStatus>;
-  /** Calls `listener` periodically with the replica's status. Returns an unsubscribe function. */
-  watch(listener: (status: ReplicaStatus) => void): () => void;
   /** The address of the connected replica, or undefined while disconnected. */
   readonly connectedTo: string | undefined;
   /** The session's ID. The first command opens a session, and an expired session is replaced. */
   readonly session: SessionId | undefined;
   /**
-   * Rejects new calls, closes the session if connected (waiting up to 1 s), and then fails the
-   * calls that are still pending. Idempotent.
+   * Rejects new calls, ends the watches, closes the session if connected (waiting up to 1 s), and
+   * then fails the calls that are still pending. Idempotent.
    */
   close(): Promise<void>;
   /** Calls `close`, for `await using`. */
@@ -113,9 +114,8 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
 class RunningClient<C, R> implements Client<C, R> {
   readonly #queryApi: QueryApi;
   readonly #dispatcher: RequestDispatcher<C, R>;
-  readonly #logger: Logger;
   readonly #stopTicks: () => void;
-  readonly #watchers = new Set<(status: ReplicaStatus) => void>();
+  readonly #watchers: Watchers;
   #closing: Promise<void> | undefined;
 
   constructor(options: ClientOptions<C, R>) {
@@ -127,14 +127,29 @@ class RunningClient<C, R> implements Client<C, R> {
       throw new InvalidOptionError('random', 'expected a Random');
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
-    this.#logger = logger;
-    const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
-    const context = { addresses, codec, connector, group, clock, logger, random, onStatus };
+    const onWatchesConfirmed = (): void => this.#watchers.onConfirmed();
+    const context = {
+      addresses,
+      codec,
+      connector,
+      group,
+      clock,
+      logger,
+      random,
+      onWatchesConfirmed,
+    };
     // Use `Object.assign`, because a spread would give each client's options a different V8 hidden
     // class, which slows down property access.
     this.#dispatcher = new RequestDispatcher(Object.assign(context, resolved));
     const target = this.#dispatcher;
     this.#queryApi = new QueryApi({ target, codec: codec ?? {}, calls: target.calls });
+    this.#watchers = new Watchers({
+      subscribe: (query, subscriber) => target.addWatch(query, subscriber),
+      encodeQuery: (query) => encodeQuery(codec ?? {}, query),
+      decodeResult: (result) => decodeQueryResult(codec ?? {}, result),
+      timeoutError: () => target.timeoutError(),
+      clock,
+    });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
   }
 
@@ -184,16 +199,11 @@ class RunningClient<C, R> implements Client<C, R> {
     checkOptionNames(options, callOptionNames);
     const deadlineMs = this.#dispatcher.calls.computeDeadline(options.timeoutMs);
     const response = await this.#dispatcher.request({ what: 'status' }, deadlineMs, options.signal);
-    return parseStatus(response.bytes);
+    return parseJsonObject(response.bytes) as unknown as ReplicaStatus;
   }
 
-  watch(listener: (status: ReplicaStatus) => void): () => void {
-    this.#watchers.add(listener);
-    if (this.#watchers.size === 1) this.#dispatcher.setWatching(true);
-    return () => {
-      if (this.#watchers.delete(listener) && this.#watchers.size === 0)
-        this.#dispatcher.setWatching(false);
-    };
+  watch<Q, A>(query: Q, options?: CallOptions): Watch<A> {
+    return this.#watchers.open(query, options) as Watch<A>;
   }
 
   close(): Promise<void> {
@@ -206,22 +216,9 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   async #close(): Promise<void> {
+    this.#watchers.close();
     await this.#dispatcher.closeSession();
     this.#stopTicks();
     this.#dispatcher.close();
   }
-
-  #onStatus(bytes: Uint8Array): void {
-    const status = parseStatus(bytes);
-    for (const listener of this.#watchers) {
-      try {
-        listener(status);
-      } catch (error) {
-        this.#logger.error({ err: error }, 'a status listener threw');
-      }
-    }
-  }
 }
-
-const parseStatus = (bytes: Uint8Array): ReplicaStatus =>
-  parseJsonObject(bytes) as unknown as ReplicaStatus;

@@ -378,7 +378,6 @@ test('closes a client whose frame limit is too small for the refusal of its pass
 type Fixture = ReturnType<typeof createFixture>;
 
 test.each<[string, (fixture: Fixture) => void]>([
-  ['a status', ({ gateway }) => gateway.sendStatus(bytes('{}'))],
   ['a leader hint', ({ gateway }) => gateway.sendLeaderHint(hint)],
   [
     'an error',

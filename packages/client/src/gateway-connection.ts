@@ -27,10 +27,12 @@ import {
   readMessageFromClient,
   type SessionKey,
 } from './client-messages.ts';
-import { replicaSideTimeoutMs } from './client-options.ts';
+import { fixedClientLimits, replicaSideTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
+import { ConnectionWatches } from './watches/connection-watches.ts';
+import type { WatchHub } from './watches/watch-hub.ts';
 import { type WorkShare, workSliceMs } from './work-share.ts';
 
 type SubBatch = ReturnType<typeof decodeSubBatch>;
@@ -51,6 +53,7 @@ export interface GatewayContext {
   readonly query: Query | undefined;
   /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
+  readonly hub?: WatchHub | undefined;
   readonly access: AccessControl;
   readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
@@ -112,8 +115,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** The resume callbacks of query requests that are waiting for `#unsent` to empty. */
   #waitingQueries: (() => void)[] = [];
   #lastTurn = Promise.resolve();
-  /** Whether the client has subscribed to periodic status messages. */
-  isWatching = false;
+  /** Undefined until the client starts a watch. */
+  #watches: ConnectionWatches | undefined;
 
   constructor(context: GatewayContext) {
     this.#context = context;
@@ -149,12 +152,13 @@ export class GatewayConnection implements ClientConnectionEvents {
       return void this.#held.push(message);
     }
     if (message.kind === 'commands') return this.#onCommands(message, principal);
-    if (message.kind !== 'request')
+    if (message.kind !== 'request' && message.kind !== 'watch')
       throw frameError(`unexpected ${message.kind} message from a client`);
     const { share } = this.#context;
     const start = (): void => {
       const startMs = share.clock.nowMs();
-      void this.#onRequest(message, principal);
+      if (message.kind === 'request') void this.#onRequest(message, principal);
+      else (this.#watches ??= this.#createWatches(principal)).onRequest(message);
       share.charge(startMs);
     };
     if (share.mustWait) this.#hold(message, principal, share.turn(), start);
@@ -176,6 +180,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#pendingCount > 0) this.#context.share.busyCount -= 1;
     this.#waitingQueries = [];
     this.#abort.abort();
+    this.#watches?.close();
     this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
     this.#results.clear();
     this.#unsent = [];
@@ -193,7 +198,8 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #measureMemory(): number {
     const { queuedBytes, receiveBufferBytes = 0 } = this.#context.connection;
-    return queuedBytes + receiveBufferBytes + this.#results.memoryBytes + this.#messageBytes;
+    const heldBytes = this.#results.memoryBytes + (this.#watches?.memoryBytes ?? 0);
+    return queuedBytes + receiveBufferBytes + heldBytes + this.#messageBytes;
   }
 
   #updateMemory(): void {
@@ -224,11 +230,6 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   sendLeaderHint(hint: LeaderHint): void {
     if (this.#principal !== undefined) this.#sendOrQueue(hint);
-  }
-
-  sendStatus(bytes: Uint8Array): void {
-    // Skip this update if the client is slow to read. The next status supersedes it anyway.
-    if (this.#unsent.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
   #onHello({ auth, group, version }: Hello): void {
@@ -486,8 +487,7 @@ export class GatewayConnection implements ClientConnectionEvents {
         return { slot: 0, bytes: emptyBytes };
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
-      case 'watch':
-        this.isWatching = body.on;
+      case 'ping':
         return { slot: 0, bytes: emptyBytes };
       default:
         return unreachable(body);
@@ -539,17 +539,34 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** Wraps `query` so that it first checks the role that each query needs. */
   #withRoleCheck(query: Query, role: Role): Query {
-    const { queryRole } = this.#context;
-    if (queryRole === undefined || role === 'admin') return query;
+    if (this.#context.queryRole === undefined || role === 'admin') return query;
     return (bytes) => {
-      try {
-        checkRole(role, queryRole(bytes) ?? 'read-only', 'this query');
-      } catch (error) {
-        this.#logIfDenied(error);
-        throw error;
-      }
+      this.#checkQueryRole(bytes, role);
       return query(bytes);
     };
+  }
+
+  #checkQueryRole(query: Uint8Array, role: Role): void {
+    try {
+      if (role !== 'admin')
+        checkRole(role, this.#context.queryRole?.(query) ?? 'read-only', 'this query');
+    } catch (error) {
+      this.#logIfDenied(error);
+      throw error;
+    }
+  }
+
+  #createWatches({ role }: Principal): ConnectionWatches {
+    const { connection, hub, replica } = this.#context;
+    return new ConnectionWatches({
+      hub,
+      watchesMax: fixedClientLimits.watchesMax,
+      checkRole: (query) => this.#checkQueryRole(query, role),
+      executedThrough: () => replica.executedThrough,
+      send: (message) => connection.send(encodeClientMessage(message)),
+      scheduleFlush: () => this.#scheduleFlush(),
+      close: () => this.end(),
+    });
   }
 
   #updatePending(delta: number): void {
@@ -640,6 +657,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       (session, sequence) => this.#onResultTooLarge(session, sequence),
     );
     this.#hasUnsentResults = !this.#results.isEmpty;
+    this.#watches?.flush();
     if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
       this.#account.onProgress();
     this.#updateMemory();
@@ -658,6 +676,12 @@ export class GatewayConnection implements ClientConnectionEvents {
 function memoryBytesOf(message: ClientMessage): number {
   if ('subBatch' in message) return messageOverheadBytes + message.subBatch.length;
   if ('error' in message) return messageOverheadBytes + JSON.stringify(message.error).length;
+  if (message.kind === 'watch')
+    return (
+      messageOverheadBytes +
+      message.bytes.length +
+      8 * (message.added.length + message.removed.length)
+    );
   return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
 }
 

@@ -6,4 +6,5 @@ export {
   type BufferHolder,
   defaultBufferBytesMax,
 } from './buffer-budget.ts';
+export { createLocalWatchers, localWatches } from './watches/local-watches.ts';
 export { WorkShare } from './work-share.ts';

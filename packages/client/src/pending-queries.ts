@@ -48,7 +48,7 @@ export interface SentBatch {
 const suspectRequestsMax = 64;
 
 /** A replica can restart unnoticed, so a suspect also fails after this many losses of one run. */
-const lossesMax = 4;
+export const lossesMax = 4;
 
 type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
 
@@ -354,7 +354,7 @@ function requestFor(
   return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
 }
 
-const abandonedError = (reason: string): RslError =>
+export const abandonedError = (reason: string): RslError =>
   new RslError(
     'RSL_QUERY_ABANDONED',
     `the connection was lost repeatedly while this query was in flight (last: ${reason}), so the ` +

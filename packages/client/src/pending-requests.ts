@@ -1,4 +1,4 @@
-/** Resends a client's session, status and watch requests until they are answered or time out. */
+/** Resends a client's session and status requests until they are answered or time out. */
 import { OverloadedError, RslError } from '@rsl/core';
 import { abortedError } from '@rsl/core/protocol';
 import type {

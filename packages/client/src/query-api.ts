@@ -12,7 +12,7 @@ import { checkInteger, checkOptionNames, suggestName } from '@rsl/core/internal'
 import { type QueryOptions, queryOptionNames } from './client-options.ts';
 import type { Consistency, PendingQuery } from './pending-queries.ts';
 
-type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
+export type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
 
 export interface QueryApiOptions {
   readonly target: {
@@ -40,11 +40,7 @@ export class QueryApi {
       const { calls, codec, target } = this.#options;
       const consistency = checkQueryOptions(options);
       const deadlineMs = calls.computeDeadline(options?.timeoutMs);
-      // Copy a raw query, because it is sent later and the caller may reuse its buffer meanwhile.
-      const bytes =
-        codec.encodeQuery === undefined
-          ? Buffer.from(checkBytes(query))
-          : checkBytes(codec.encodeQuery(query));
+      const bytes = encodeQuery(codec, query);
       target.checkRoomForQueries(1, bytes.length);
       const signal = options?.signal;
       target.addQuery(
@@ -71,6 +67,16 @@ export class QueryApi {
     }
   }
 }
+
+/** Copies a raw query, because it is sent later and the caller may reuse its buffer meanwhile. */
+export const encodeQuery = (codec: QueryCodec, query: unknown): Uint8Array =>
+  codec.encodeQuery === undefined
+    ? Buffer.from(checkBytes(query))
+    : checkBytes(codec.encodeQuery(query));
+
+/** Returns a value that the caller may change. */
+export const decodeQueryResult = (codec: QueryCodec, result: Uint8Array): unknown =>
+  codec.decodeQueryResult === undefined ? copyBytes(result) : codec.decodeQueryResult(result);
 
 /** A query whose caller awaits a promise. */
 class AwaitedQuery implements PendingQuery {

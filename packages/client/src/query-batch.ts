@@ -47,17 +47,24 @@ export function executeQueryBatch(
     try {
       response.addResult(runQuery(view.subarray(offsets[i], offsets[i + 1])));
     } catch (error) {
-      response.addFailure(error instanceof RslError ? error : queryFailedError(error));
+      response.addFailure(asQueryError(error));
     }
     if (isTimeUp()) break;
   }
   return response.encode();
 }
 
-const queryFailedError = (thrown: unknown): RslError =>
-  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), {
-    cause: thrown,
-  });
+export function asQueryError(thrown: unknown): RslError {
+  if (thrown instanceof RslError) return thrown;
+  const reason = thrown instanceof Error ? String(thrown) : inspect(thrown);
+  return new QueryFailedError(reason, { cause: thrown });
+}
+
+/** A result that is not bytes would corrupt the offsets of the other results. */
+export function checkQueryResult(result: Uint8Array): Uint8Array {
+  if (ArrayBuffer.isView(result)) return result;
+  throw new TypeError('`query` must return a Uint8Array');
+}
 
 /**
  * Shortens a response that does not fit in a frame: keeps the first half of its results, or
@@ -107,7 +114,7 @@ export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse
   return { count: header.count, offsets, failures };
 }
 
-class ResponseBuilder {
+export class ResponseBuilder {
   readonly #results = new SubBatchBuilder();
   readonly #failures = new SubBatchBuilder();
 
@@ -117,9 +124,7 @@ class ResponseBuilder {
   }
 
   addResult(result: Uint8Array): void {
-    // Check the type, because a result that is not bytes would corrupt the other results' offsets.
-    if (!ArrayBuffer.isView(result)) throw new TypeError('`query` must return a Uint8Array');
-    this.#results.add(result, 0, result.length);
+    this.#results.add(checkQueryResult(result), 0, result.length);
   }
 
   addFailure(error: RslError): void {

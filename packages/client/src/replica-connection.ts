@@ -118,6 +118,10 @@ export class ReplicaConnection {
     return this.#isUp ? this.#address : undefined;
   }
 
+  get groupId(): string | undefined {
+    return this.#groupId;
+  }
+
   get isUp(): boolean {
     return this.#isUp;
   }

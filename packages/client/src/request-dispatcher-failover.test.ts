@@ -26,9 +26,9 @@ test('leaves an unresponsive replica, doubling the timeout each time', async () 
     const current = replicas.last;
     visited.push(current.address);
     let waited = 0;
-    // Status messages do not count as responses.
+    // The changes of watches do not count as responses.
     for (; !current.isClosed && waited <= 2 * responseTimeoutMsMax; waited += 20) {
-      current.send({ kind: 'status', bytes: bytes('well') });
+      current.send({ kind: 'changes', slot: 1, isConfirmed: true, ids: [], bytes: bytes('') });
       await wait(20);
     }
     waits.push(waited);

@@ -29,8 +29,7 @@ async function createFixtureAt(addresses: string[], queries: string[]) {
     while (replicas.last === old) {
       await wait(100);
       for (const { body, number } of isResponsive ? old.takeReceived('request') : [])
-        if (body.what === 'watch')
-          old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
+        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
     }
     replicas.last.acceptConnection('', 7 + (addresses.length > 1 ? replicas.all.length : 0));
   }

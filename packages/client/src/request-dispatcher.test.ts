@@ -300,22 +300,6 @@ test('holds a command under backpressure and then sends it once', async () => {
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 2: y']);
 });
 
-test('resumes watching the status after a reconnect', async () => {
-  const { dispatcher, outcomes, replicas, turn, wait } = await createConnectedFixture();
-  dispatcher.setWatching(true);
-  await turn();
-  expect(replicas.last.takeReceived('request').map(({ body }) => body)).toEqual([
-    { what: 'watch', on: true },
-  ]);
-  replicas.last.send({ kind: 'status', bytes: bytes('well') });
-  expect(outcomes).toEqual(['status well']);
-  replicas.last.on.closed(undefined);
-  await wait(100);
-  replicas.last.acceptConnection();
-  await wait(0);
-  expect(replicas.last.takeReceived('request').length).toBeGreaterThan(0);
-});
-
 test('fails pending commands on close and rejects new calls', async () => {
   const { dispatcher, outcomes, propose, replicas } = await createConnectedFixture('x');
   takeCommands(replicas.last);

@@ -23,6 +23,8 @@ import type {
   ClientMessage,
   RequestBody,
   RequestDenied,
+  WatchChanges,
+  WatchRequest,
   Welcome,
 } from './client-messages.ts';
 import {
@@ -36,6 +38,8 @@ import { ResponseTimeout } from './response-timeout.ts';
 import { fromWireError } from './wire-error.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { PendingRequests, tooLargeError } from './pending-requests.ts';
+import { RemoteWatches } from './watches/remote-watches.ts';
+import { confirmIntervalMs, type Subscriber } from './watches/watchers.ts';
 
 export interface RequestDispatcherOptions<C, R>
   extends ResolvedClientOptions,
@@ -44,13 +48,15 @@ export interface RequestDispatcherOptions<C, R>
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Receives the replica's periodic status (JSON), after `setWatching(true)`. */
-  readonly onStatus: (bytes: Uint8Array) => void;
+  /** A quorum has confirmed that the results of the watches are current. */
+  readonly onWatchesConfirmed: () => void;
 }
 
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
+/** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
+const probedAfterMs = 1.5 * confirmIntervalMs;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -70,12 +76,14 @@ export class RequestDispatcher<C, R> {
   readonly #sender: SessionSender<C, R>;
   readonly #requests: PendingRequests;
   readonly #queries: PendingQueries;
+  readonly #watches: RemoteWatches;
   readonly #responseTimeout: ResponseTimeout;
+  /** Separate, because a replica that has lost its quorum still answers some requests. */
+  readonly #confirmationTimeout: ResponseTimeout;
   readonly #probe = new LivenessProbe();
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
   #isOpeningSession = false;
-  #isWatching = false;
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
   #sessionUsedAtMs = 0;
@@ -89,6 +97,8 @@ export class RequestDispatcher<C, R> {
     this.#options = options;
     const { clock, limits } = options;
     this.#responseTimeout = new ResponseTimeout(options.timings);
+    this.#confirmationTimeout = new ResponseTimeout(options.timings);
+    this.#watches = new RemoteWatches(limits);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const onQueued = (): void => this.#scheduleSend();
     this.#sender = new SessionSender(options, { throwIfClosed, onQueued });
@@ -116,9 +126,9 @@ export class RequestDispatcher<C, R> {
     return this.#sender.session;
   }
 
-  /** The highest slot reported in any response to a query. */
+  /** The highest slot reported in any response to a query or watch. */
   get seenThrough(): Slot {
-    return this.#queries.seenThrough;
+    return Math.max(this.#queries.seenThrough, this.#watches.seenThrough);
   }
 
   // ---- calls from the client
@@ -149,9 +159,19 @@ export class RequestDispatcher<C, R> {
     this.#scheduleSend();
   }
 
-  setWatching(on: boolean): void {
-    this.#isWatching = on;
-    this.#sendWatch();
+  /** Returns a function that cancels. Throws RSL_OVERLOADED. */
+  addWatch(query: Uint8Array, subscriber: Subscriber): () => void {
+    const cancel = this.#watches.add(query, subscriber);
+    this.#scheduleSend();
+    return () => {
+      cancel();
+      this.#scheduleSend();
+    };
+  }
+
+  /** Returns the error for a call, other than a command, that has timed out. */
+  timeoutError(): RslError {
+    return this.#connection.timeoutError(/* mayExecute */ false);
   }
 
   /** Rejects new calls, and ends the session if there is a connection. Never rejects. */
@@ -178,6 +198,7 @@ export class RequestDispatcher<C, R> {
     const errorFor = memoizeErrors(createError);
     this.#requests.failAll(errorFor(/* mayExecute */ false));
     this.#queries.failAll(errorFor(/* mayExecute */ false));
+    this.#watches.failAll(errorFor(/* mayExecute */ false));
     this.#sender.pending.rejectEach(errorFor);
   }
 
@@ -187,15 +208,21 @@ export class RequestDispatcher<C, R> {
       this.#sender.pending.doneThrough,
       this.#connection.partialFrameBytes,
     );
-    const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
-    if (isOverdue) {
+    const isWatching = this.#connection.isUp && this.#watches.count > 0;
+    if (isWatching) this.#confirmationTimeout.onProgress(0, this.#connection.partialFrameBytes);
+    const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, nowMs);
+    if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs) || isUnconfirmed) {
       const isReplicaGone = this.#probe.isOverdue(nowMs, this.#responseTimeout.roundTripMs);
       this.#connection.disconnect('response timed out', { isReplicaGone });
     }
     const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
-    this.#probe.onTick(isAwaitingQueries, nowMs, this.#sendProbe);
+    this.#probe.onTick(
+      isAwaitingQueries || this.#confirmationTimeout.waitedMs > probedAfterMs,
+      nowMs,
+      this.#sendProbe,
+    );
     const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
-    if (callCount > 0) this.#connection.redialIfRefused();
+    if (callCount + this.#watches.count > 0) this.#connection.redialIfRefused();
     this.#connection.onTick();
     if (callCount > 0) this.#expire(nowMs);
     if (nowMs - this.#sessionUsedAtMs >= this.#options.ttlMs / 3) this.#keepAlive();
@@ -225,7 +252,7 @@ export class RequestDispatcher<C, R> {
   /** Sends a request that changes nothing, and returns its number. */
   readonly #sendProbe = (): number => {
     const number = this.#requests.nextNumber();
-    const body = { what: 'watch', on: this.#isWatching } as const;
+    const body = { what: 'ping' } as const;
     const request = { number, body, timeoutMs: replicaSideTimeoutMs, bytes: new Uint8Array(0) };
     // If the send queue is full, the probe counts as unanswered, as the replica is not reading.
     this.#connection.send({ kind: 'request', ...request });
@@ -235,11 +262,14 @@ export class RequestDispatcher<C, R> {
   #onDown(reason: string, lostRun: number | undefined): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#probe.reset();
+    this.#confirmationTimeout.checkExpired(false, this.#options.clock.nowMs());
+    this.#watches.onDisconnected(reason, lostRun);
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
   }
 
   #onUp(welcome: Welcome, roundTripMs: number): void {
     this.#responseTimeout.onConnected(roundTripMs);
+    this.#confirmationTimeout.onConnected(roundTripMs);
     // The replica refuses commands that do not fit into its queue, so a frame must fit.
     this.#frameBytesMax = Math.min(
       this.#options.limits.frameCommandBytesMax,
@@ -249,7 +279,6 @@ export class RequestDispatcher<C, R> {
     this.#sender.onConnected(welcome);
     this.#requests.requeueAll();
     this.#queries.requeueAll();
-    if (this.#isWatching) this.#sendWatch();
     this.#scheduleSend();
   }
 
@@ -271,12 +300,20 @@ export class RequestDispatcher<C, R> {
         return this.#onDenied(message);
       case 'leader':
         this.#connection.onLeaderHint(message);
-        return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
-      case 'status':
-        return this.#options.onStatus(message.bytes);
+        return this.#queries.count + this.#watches.count > 0 ? this.#scheduleSend() : undefined;
+      case 'changes':
+        return this.#onChanges(message);
       default:
         throw frameError(`unexpected ${message.kind} message from a replica`);
     }
+  }
+
+  #onChanges(message: WatchChanges): void {
+    this.#watches.onChanges(message, this.#connection.groupId);
+    this.#scheduleSend();
+    if (!message.isConfirmed) return;
+    this.#confirmationTimeout.onResponse();
+    this.#options.onWatchesConfirmed();
   }
 
   #onDenied(message: RequestDenied): void {
@@ -398,12 +435,15 @@ export class RequestDispatcher<C, R> {
 
   #sendPending(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
+    if (!this.#connection.isUp || this.#isClosed) return;
+    const send = (request: ClientRequest | WatchRequest): boolean => this.#connection.send(request);
+    // Watches do not back off, because they add nothing to the replica's queue of commands.
+    this.#watches.sendQueued(send, this.#connection.hasLeader);
+    if (nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#sender.pending.count > 0) this.#openSession();
     // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
     // keep filling the replica's queue, and the retried commands would never get in.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
-    const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.sendQueued(nowMs, send);
     this.#queries.sendQueued(nowMs, send, this.#connection.hasLeader);
     if (this.session !== undefined) this.#sendCommands();
@@ -442,14 +482,6 @@ export class RequestDispatcher<C, R> {
       }
       return true;
     }
-  }
-
-  #sendWatch(): void {
-    if (!this.#connection.isUp) return;
-    const body = { what: 'watch', on: this.#isWatching } as const;
-    const deadlineMs = this.#options.clock.nowMs() + replicaSideTimeoutMs;
-    this.#requests.add(body, deadlineMs).catch(() => undefined);
-    this.#scheduleSend();
   }
 
   #backOff(): void {

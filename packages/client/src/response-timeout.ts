@@ -36,6 +36,10 @@ export class ResponseTimeout {
     this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
+  get waitedMs(): number {
+    return this.#waitedMs;
+  }
+
   onConnected(roundTripMs: number): void {
     this.roundTripMs = roundTripMs;
     this.#wasIdle = false;

@@ -1,17 +1,13 @@
 /** Accepts client connections on behalf of a replica. */
-import { isNativeError } from 'node:util/types';
 import {
   type Clock,
   type Factory,
   InvalidOptionError,
   type Logger,
-  QueryFailedError,
   type Replica,
   type ReplicaStatus,
-  RslError,
-  type StateMachine,
 } from '@rsl/core';
-import { type ClientConnection, type ClientListener, ExceptionLogLimit } from '@rsl/core/protocol';
+import type { ClientConnection, ClientListener } from '@rsl/core/protocol';
 import {
   checkNoDuplicateCore,
   checkOptionNames,
@@ -25,14 +21,16 @@ import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import { type QueryMachine, withExceptionLog } from './query-machine.ts';
+import { watchHubOf } from './watches/local-watches.ts';
 import { WorkShare } from './work-share.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
   /** A factory for the listener, such as `tcpListener(address)`. */
   readonly listen: Factory<ClientListener>;
-  /** The state machine passed to `startReplica`. Without it, queries fail. */
-  readonly stateMachine?: Pick<StateMachine, 'query' | 'queryRole'>;
+  /** The state machine passed to `startReplica`. Without it, queries and watches fail. */
+  readonly stateMachine?: QueryMachine;
   /**
    * The contents of a users file, or the result of `createUsers`. Clients then need either a
    * certificate that specifies a role, or a password. Without `users`, a TLS client needs such a
@@ -144,7 +142,8 @@ class Gateway<C, R> implements ClientServer {
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
     const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare(clock) };
-    const sharedOptions = { replica, query, queryRole, access, leaderHint, ...bounds };
+    const hub = watchHubOf(replica, stateMachine, { clock, logger });
+    const sharedOptions = { replica, query, queryRole, hub, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });
@@ -161,7 +160,6 @@ class Gateway<C, R> implements ClientServer {
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {
       for (const connection of this.#connections) connection.onTick();
-      this.#sendStatusToWatchers();
       this.#dropClientsIfNotAdmitted();
     });
     this.#unsubscribe = () => {
@@ -220,18 +218,11 @@ class Gateway<C, R> implements ClientServer {
 
   /**
    * Disconnects clients if the group does not accept this replica as a member, so that they try
-   * another replica instead of timing out. Clients that watch the status stay connected.
+   * another replica instead of timing out.
    */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
-    for (const connection of this.#connections) if (!connection.isWatching) connection.end();
-  }
-
-  #sendStatusToWatchers(): void {
-    const watchers = [...this.#connections].filter(({ isWatching }) => isWatching);
-    if (watchers.length === 0) return;
-    const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
-    for (const connection of watchers) connection.sendStatus(bytes);
+    for (const connection of this.#connections) connection.end();
   }
 }
 
@@ -245,27 +236,4 @@ function conditionOf(status: ReplicaStatus): string {
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
   if (leader === undefined) return noLeaderCondition;
   return leader === self ? 'is the leader' : `follows replica ${leader}`;
-}
-
-type Query = (bytes: Uint8Array) => Uint8Array;
-
-/**
- * Logs the exceptions of `runQuery`, because a client receives no stack. An RslError is a refusal,
- * and is not logged unless a handler caused it.
- */
-function withExceptionLog(runQuery: Query, logger: Logger, clock: Clock): Query {
-  const limit = new ExceptionLogLimit();
-  return (bytes) => {
-    try {
-      return runQuery(bytes);
-    } catch (error) {
-      const { cause, query } = error instanceof QueryFailedError ? error : {};
-      const isException = query !== undefined || !(error instanceof RslError);
-      if (isException && limit.tryLog(query, clock.nowMs())) {
-        const err = isNativeError(cause) ? cause : error;
-        logger.warn({ query, err }, 'a query failed with an exception');
-      }
-      throw error;
-    }
-  };
 }

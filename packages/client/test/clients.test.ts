@@ -286,16 +286,6 @@ test('an idle client keeps its session alive beyond the TTL', async () => {
   expect(client.session).toBe(session);
 });
 
-test('watch delivers the status to its listener', async () => {
-  await startCluster();
-  const client = connect();
-  const groups: string[] = [];
-  const unwatch = client.watch(({ group }) => groups.push(group));
-  await until('a status', () => groups.length > 0);
-  unwatch();
-  expect(groups[0]).toBe('tested');
-});
-
 test('a closed client rejects later calls', async () => {
   await startCountingCluster();
   const client = connect();

@@ -33,7 +33,7 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     clock,
     random: new SeededRandom(1),
     logger: silentLogger,
-    onStatus: (status) => void outcomes.push(`status ${text(status)}`),
+    onWatchesConfirmed: () => {},
   });
   const outcomes: string[] = [];
   const turn = async (): Promise<void> => {

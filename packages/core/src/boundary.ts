@@ -205,6 +205,7 @@ export interface Engine {
 /** The engine's part of `ReplicaStatus`. */
 export type EngineStatus = Omit<
   ReplicaStatus,
+  | 'effects'
   | 'executedThrough'
   | 'group'
   | 'pendingBytes'

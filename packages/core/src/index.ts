@@ -88,6 +88,7 @@ export type {
   Batch,
   CommandCodec,
   BatchResults,
+  EffectBacklog,
   SlotContext,
   StoredPosition,
   StateMachine,

@@ -98,5 +98,6 @@ export {
   type Transport,
   type Endpoint,
 } from './ports/transport.ts';
+export { StreamEndPacer } from './system/stream-end-pacer.ts';
 export { hasRole, roles } from './api/roles.ts';
 export { createOpenContext } from './migration/migration-options.ts';

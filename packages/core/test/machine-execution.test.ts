@@ -93,7 +93,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
 const hookRecorder = defineMachine({
   onException: 'stop',
   state: (): string[] => [],
-  beginSlot: (calls, { slot, live }) => void calls.push(`begin ${slot} ${live}`),
+  beginSlot: (calls, { slot }) => void calls.push(`begin ${slot}`),
   endSlot: (calls, { slot }) => void calls.push(`end ${slot}`),
   commands: {
     record: (calls, text: string, { slot, offset }) => calls.push(`${text} ${slot}.${offset}`),
@@ -109,7 +109,7 @@ const hookRecorder = defineMachine({
 /** The calls that `hookRecorder` has recorded from the start of `slot` on. */
 function callsFrom(slot: number): string[] {
   const calls = (cluster?.machines.get(1) as MachineInstance<string[]> | undefined)?.state ?? [];
-  return calls.slice(calls.indexOf(`begin ${slot} true`));
+  return calls.slice(calls.indexOf(`begin ${slot}`));
 }
 
 test('calls beginSlot and endSlot around every slot, even an empty one', async () => {
@@ -121,11 +121,11 @@ test('calls beginSlot and endSlot around every slot, even an empty one', async (
   // The slot that opens a session has no commands for the machine.
   const session = await replicaOf(1).openSession();
   expect(callsFrom(slot)).toEqual([
-    `begin ${slot} true`,
+    `begin ${slot}`,
     `a ${slot}.0`,
     `b ${slot}.2`,
     `end ${slot}`,
-    `begin ${slot + 1} true`,
+    `begin ${slot + 1}`,
     `end ${slot + 1}`,
   ]);
   await session.close();
@@ -140,7 +140,7 @@ test('does not call endSlot after an exception that stops the replica', async ()
     outcome: 'unknown',
   });
   expect(replicaOf(1).status().reason?.message).toMatch('a fault');
-  expect(callsFrom(slot)).toEqual([`begin ${slot} true`]);
+  expect(callsFrom(slot)).toEqual([`begin ${slot}`]);
 });
 
 test('beginSlot gets the time of the slot', () => {

@@ -8,12 +8,15 @@ import {
   type ReadLevel,
 } from '@rsl/core';
 import { checkOptionNames, type OptionNames, suggestName } from '@rsl/core/internal';
-import type { Invocation, QueryCallOptions } from './definition.ts';
+import type { Invocation, QueryCallOptions, Watch } from './definition.ts';
 
 export type Invoke = (
   call: Invocation,
   options?: QueryCallOptions & ProposeOptions,
-) => Promise<unknown>;
+) => Promise<unknown> | Watch<unknown>;
+
+/** A function of kind `watch` reports its errors through the watch, and never returns a promise. */
+type CallKind = 'call' | 'watch';
 
 const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 const proposeOptionNames: OptionNames<ProposeOptions> = {
@@ -43,9 +46,9 @@ export function consistencyOf(options: QueryCallOptions): ReadLevel {
 }
 
 const functionFor =
-  (name: string, invoke: Invoke) =>
-  (args?: unknown, options?: CallOptions): Promise<unknown> =>
-    options === undefined || typeof options === 'object'
+  (name: string, invoke: Invoke, kind: CallKind) =>
+  (args?: unknown, options?: CallOptions): ReturnType<Invoke> =>
+    options === undefined || typeof options === 'object' || kind === 'watch'
       ? invoke({ name, args }, options)
       : Promise.reject(secondArgumentError(name, options));
 
@@ -54,19 +57,23 @@ function secondArgumentError(name: string, options: unknown): InvalidOptionError
   return new InvalidOptionError('options', `expected an object, got ${typeof options}; ${advice}`);
 }
 
-export const callsByName = (names: readonly string[], invoke: Invoke): object =>
-  Object.freeze(Object.fromEntries(names.map((name) => [name, functionFor(name, invoke)])));
+export const callsByName = (
+  names: readonly string[],
+  invoke: Invoke,
+  kind: CallKind = 'call',
+): object =>
+  Object.freeze(Object.fromEntries(names.map((name) => [name, functionFor(name, invoke, kind)])));
 
 /**
  * Returns a proxy that has a function for every name. Clients use it because they do not have the
  * machine's definition. The replica rejects unknown names.
  */
-export function createCallProxy(invoke: Invoke): object {
+export function createCallProxy(invoke: Invoke, kind: CallKind = 'call'): object {
   return new Proxy(Object.freeze({}), {
     // `await` and `JSON.stringify` probe for `then` and `toJSON`, and must not send a command.
     get: (_, name) =>
       typeof name === 'symbol' || name === 'then' || name === 'toJSON'
         ? undefined
-        : functionFor(name, invoke),
+        : functionFor(name, invoke, kind),
   });
 }

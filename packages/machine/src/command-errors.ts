@@ -9,6 +9,7 @@ import {
   StateMachineFailedError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
+import { backlogFullError } from './effects/outbox.ts';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 import { notActiveError } from './release/active-features.ts';
 
@@ -32,6 +33,13 @@ export function pushNotActive(feature: string, codec: ResultEncoder, results: Ba
   const error = notActiveError(feature);
   results.recordError(error.code);
   results.push(codec.encodeResult(resultKinds.notActive, feature), error);
+}
+
+/** Fails a command that has not run, because too many effects named `effect` are pending. */
+export function pushBacklogFull(effect: string, codec: ResultEncoder, results: BatchResults): void {
+  const error = backlogFullError(effect);
+  results.recordError(error.code);
+  results.push(codec.encodeResult(resultKinds.backlogFull, effect), error);
 }
 
 /**

@@ -2,9 +2,16 @@
 import type { SessionId, Slot, SlotContext, StoredPosition } from '@rsl/core';
 import type { CommandContext, MachineContext } from './definition.ts';
 
+/** The parts of a context that belong to the machine instead of the slot. */
+export type ContextServices = Pick<
+  MachineContext<Record<string, unknown>>,
+  'effects' | 'markChanged'
+>;
+
 /** Creates a command's context. It must be a plain object, because handlers may spread it. */
 export function createCommandContext(
-  { live, requestSnapshot, slot, timeMs, version }: SlotContext,
+  { requestSnapshot, slot, timeMs, version }: SlotContext,
+  { effects, markChanged }: ContextServices,
   offset: number,
   session: SessionId | undefined,
 ): CommandContext {
@@ -15,7 +22,8 @@ export function createCommandContext(
     random,
     slot,
     version,
-    live,
+    effects,
+    markChanged,
     requestSnapshot,
     offset,
     session,
@@ -38,12 +46,14 @@ export type HookName = keyof typeof hookStreams;
 
 /** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
-  { history, live, requestSnapshot, slot, timeMs, version }: SlotContext,
+  { history, requestSnapshot, slot, timeMs, version }: SlotContext,
+  services: ContextServices,
   hook: HookName,
   index: number,
-): MachineContext & StoredPosition {
+): MachineContext<Record<string, unknown>> & StoredPosition {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
-  return { now: new Date(timeMs), timeMs, random, slot, version, history, live, requestSnapshot };
+  const now = new Date(timeMs);
+  return { now, timeMs, random, slot, version, history, requestSnapshot, ...services };
 }
 
 /**

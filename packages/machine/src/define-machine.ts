@@ -18,6 +18,7 @@ import {
 import { coreModuleUrl, messageOf, roles as allRoles } from '@rsl/core/protocol';
 import { type Classes, ClassTable } from './values/class-table.ts';
 import { isEncodedLosslessly } from './values/tokens.ts';
+import type { ChangeFeed } from './change-feed.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
 import { SampledChecks } from './checks/sampled-checks.ts';
 import { Warnings } from './checks/warnings.ts';
@@ -30,13 +31,19 @@ import type {
   QueryCalls,
   QueryHandlers,
   Schema,
+  WatchCalls,
 } from './definition.ts';
+import type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
+import { effect, type EffectHandlers, type Effects } from './effects/effect.ts';
 import { nameBytesMax } from './handler-table.ts';
 import type { Invocation } from './machine-codec.ts';
 import { RunningMachine } from './running-machine.ts';
 
-/** A machine's definition. `S` is its state; `C` and `Q` are its command and query functions. */
-export interface Machine<S = unknown, C = unknown, Q = unknown> {
+/**
+ * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and `E`
+ * holds the payload types of its effects.
+ */
+export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
   /**
    * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
    * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
@@ -45,6 +52,8 @@ export interface Machine<S = unknown, C = unknown, Q = unknown> {
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
   /** The definition's `classes`. A client needs them to send and receive class instances. */
   readonly classes: Classes;
+  /** The definition's `effects`. */
+  readonly effects: Effects<E>;
 }
 
 /** Options for `Machine.create`. */
@@ -62,6 +71,7 @@ export interface CreateMachineOptions {
 export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
   readonly codec: CommandCodec<Invocation, unknown>;
   readonly release: Release;
+  readonly changes: ChangeFeed;
   /** The current state, for tests and debugging. Do not modify it or keep references into it. */
   readonly state: S;
   /**
@@ -76,12 +86,22 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier'>): Q;
+  /**
+   * Runs the pending effects whenever `replica` leads, until it stops. `startNode` calls this method
+   * for you. Throws RSL_INVALID_OPTION if a function is missing, or on a second call.
+   */
+  runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
 }
 
 /** The command functions of a machine, as in `Commands<typeof bank>`. */
 export type Commands<M> = M extends Machine<unknown, infer C> ? C : never;
 /** The query functions of a machine. */
 export type Queries<M> = M extends Machine<unknown, unknown, infer Q> ? Q : never;
+/** The functions that watch the queries of a machine. */
+export type Watches<M> = WatchCalls<Queries<M>>;
+/** The functions that an application must supply to run the effects of a machine. */
+export type EffectsOf<M> =
+  M extends Machine<unknown, infer C, unknown, infer E> ? EffectHandlers<E, C> : object;
 /** The state of a machine. */
 export type State<M> = M extends Machine<infer S> ? S : never;
 
@@ -90,19 +110,21 @@ export type State<M> = M extends Machine<infer S> ? S : never;
  * arguments and results, and saves and restores the state; docs/guide/machines.md lists the values
  * that it supports. Throws RSL_INVALID_OPTION if the definition is invalid.
  *
- * @typeParam S - The state. All four type arguments are inferred from the definition.
+ * @typeParam S - The state. All type arguments are inferred from the definition.
  * @typeParam C - The handlers of the commands.
  * @typeParam Q - The handlers of the queries.
  * @typeParam V - The schemas.
+ * @typeParam E - The payloads of the effects.
  */
 export function defineMachine<
   S,
-  C extends CommandHandlers<S, V>,
+  C extends CommandHandlers<S, V, E>,
   Q extends QueryHandlers<S>,
   V extends Readonly<Record<string, Schema>> = Record<never, never>,
+  E = Record<never, never>,
 >(
-  definition: MachineDefinition<S, C, Q, V>,
-): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>>;
+  definition: MachineDefinition<S, C, Q, V, E>,
+): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>, E>;
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
   const classes = new ClassTable(definition.classes);
@@ -116,7 +138,8 @@ export function defineMachine(definition: AnyDefinition): Machine {
     const sampledChecks = isSampled ? new SampledChecks(warnings) : undefined;
     return new RunningMachine(definition, classes, checks, sampledChecks);
   };
-  return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {} });
+  const { effects = {} } = definition;
+  return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {}, effects });
 }
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
@@ -128,6 +151,9 @@ const optionNames: OptionNames<AnyDefinition> = {
   schemas: false,
   commands: false,
   queries: false,
+  watchKeys: false,
+  effects: false,
+  effectStore: true,
   onException: false,
   version: false,
   roles: false,
@@ -169,6 +195,8 @@ function checkDefinition(definition: AnyDefinition): void {
     throw new InvalidOptionError('onException', reason);
   }
   checkVersions(definition);
+  checkWatchKeys(definition);
+  checkEffects(definition);
   checkRoles(definition);
   checkFreesMemory(definition);
   checkStorage(definition);
@@ -196,11 +224,15 @@ function checkHandlers(option: string, handlers: unknown): void {
       const reason = `${caller} would call it implicitly; give the handler another name`;
       throw new InvalidOptionError(`${option}.${name}`, reason);
     }
-    if (!isEncodedLosslessly(name))
-      throw new InvalidOptionError(`${option}.${name}`, 'the name is not well-formed text');
-    if (Buffer.byteLength(name) > nameBytesMax)
-      throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
+    checkName(`${option}.${name}`, name);
   }
+}
+
+function checkName(option: string, name: string): void {
+  if (!isEncodedLosslessly(name))
+    throw new InvalidOptionError(option, 'the name is not well-formed text');
+  if (Buffer.byteLength(name) > nameBytesMax)
+    throw new InvalidOptionError(option, `the name exceeds ${nameBytesMax} bytes`);
 }
 
 function checkFunction(option: string, value: unknown): void {
@@ -231,6 +263,36 @@ function checkVersions(definition: AnyDefinition): void {
     checkInteger(option, Number(target), 2, version);
     checkFunction(option, migration);
   }
+}
+
+function checkWatchKeys({ queries = {}, watchKeys = {} }: AnyDefinition): void {
+  checkTable('watchKeys', watchKeys, 'function');
+  for (const [name, keysOf] of Object.entries(watchKeys)) {
+    checkHandlerExists(`watchKeys.${name}`, name, Object.keys(queries));
+    checkFunction(`watchKeys.${name}`, keysOf);
+  }
+}
+
+function checkEffects({ effects = {}, effectStore, endSlot, open }: AnyDefinition): void {
+  checkTable('effects', effects, 'effect()');
+  for (const [name, declared] of Object.entries(effects)) {
+    checkName(`effects.${name}`, name);
+    if (
+      typeof declared !== 'object' ||
+      Object.keys(effect()).some((key) => !(key in (declared ?? {})))
+    ) {
+      const reason = 'expected effect(). Pass the function that runs the effect to startNode';
+      throw new InvalidOptionError(`effects.${name}`, reason);
+    }
+    effect(declared);
+  }
+  if (effectStore !== undefined && (open === undefined || endSlot === undefined))
+    throw new InvalidOptionError('effectStore', 'is only for a machine with `open` and `endSlot`');
+  if (effectStore !== undefined || open === undefined || Object.keys(effects).length === 0) return;
+  const reason =
+    'is required with `open` and `effects`, because a restart does not execute the stored slots ' +
+    'again, and would lose their effects; see docs/guide/effects.md';
+  throw new InvalidOptionError('effectStore', reason);
 }
 
 function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {

@@ -8,12 +8,17 @@ import type {
   Slot,
   StoredPosition,
 } from '@rsl/core';
+import type { EffectRecorders, Effects, EffectStore } from './effects/effect.ts';
 import type { Classes } from './values/class-table.ts';
 
+/** Names a part of the state for watches, such as one account; see `watchKeys`. */
+export type WatchKey = string | number;
+
 /**
- * Describes the executing slot to a hook such as `beginSlot`. Only `live` differs between replicas.
+ * Describes the executing slot to a hook such as `beginSlot`, in the same way on every replica. `E`
+ * maps the names of the machine's effects to their payloads.
  */
-export interface MachineContext {
+export interface MachineContext<E = unknown> {
   /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
   readonly now: Date;
   /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
@@ -26,14 +31,16 @@ export interface MachineContext {
   readonly slot: Slot;
   /** The application version that the group runs. */
   readonly version: number;
-  /** False while the log is replayed at startup. The state and results must not depend on it. */
-  readonly live: boolean;
+  /** One function for each of `effects`. If the command then throws, its effects are discarded. */
+  readonly effects: EffectRecorders<E>;
+  /** Has the watches with this key, or without a key all watches, evaluated again promptly. */
+  readonly markChanged: (key?: WatchKey) => void;
   /** Makes every replica save a snapshot of the state at the end of this slot. */
   readonly requestSnapshot: () => void;
 }
 
 /** The third argument of a command's handler. */
-export interface CommandContext extends MachineContext {
+export interface CommandContext<E = unknown> extends MachineContext<E> {
   /** The command's index within its slot. `(slot, offset)` orders all commands. */
   readonly offset: number;
   /** The session that sent the command. Commands of remote clients always have one. */
@@ -60,14 +67,14 @@ export type SchemaResult<Output> =
     };
 
 /** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
-export type CommandHandlers<S, V> = {
+export type CommandHandlers<S, V, E = unknown> = {
   /** If a command has no schema, annotate the type of `args` in its handler. */
-  readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
+  readonly [name: string]: (state: S, args: never, context: CommandContext<E>) => unknown;
 } & {
   readonly [K in keyof V]: (
     state: S,
     args: V[K] extends Schema<unknown, infer Output> ? Output : never,
-    context: CommandContext,
+    context: CommandContext<E>,
   ) => unknown;
 };
 
@@ -111,9 +118,9 @@ export interface MachineWarning {
  * on its arguments. Every function except `open` must also be synchronous.
  *
  * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
- * `schemas`.
+ * `schemas`, and `E` holds the payload types of `effects`.
  */
-export interface MachineDefinition<S, C, Q, V> {
+export interface MachineDefinition<S, C, Q, V, E = unknown> {
   /**
    * Creates the initial state, at version 1. Every call must return a new object with the same
    * data. Once a group has run, a node refuses to start if the data has changed, except for new
@@ -137,6 +144,20 @@ export interface MachineDefinition<S, C, Q, V> {
   readonly commands: C & Synchronous<C>;
   /** The functions that read the state: `(state, args) => result`. They must not change it. */
   readonly queries?: Q & Synchronous<Q>;
+  /**
+   * Makes watches cheaper, as in `{ balance: (account) => account }`. By default, any slot has all
+   * watched queries evaluated again. A query that is listed here is evaluated when a command or hook
+   * passes one of its keys to `markChanged`, and otherwise only in a slow background check.
+   */
+  readonly watchKeys?: {
+    readonly [K in keyof NoInfer<Q>]?: (
+      args: ArgumentOf<NoInfer<Q>[K]>,
+    ) => WatchKey | readonly WatchKey[];
+  };
+  /** The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`. */
+  readonly effects?: Effects<E>;
+  /** Where a machine with both `open` and `effects` keeps its pending effects. */
+  readonly effectStore?: (state: S) => EffectStore;
   /**
    * What happens if a command throws something other than an ApplicationError.
    * - `reject`, the default: the caller gets RSL_COMMAND_EXCEPTION, the exception is logged, and
@@ -167,14 +188,16 @@ export interface MachineDefinition<S, C, Q, V> {
    * slot on every replica, when the group moves to version n. A new group runs every migration.
    * A node also runs migrations at startup, on states that it then discards, to check them.
    */
-  readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
+  readonly migrate?: Readonly<
+    Record<number, (state: S, context: MachineContext<NoInfer<E>>) => NotPromise>
+  >;
   /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
-  readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
+  readonly beginSlot?: (state: S, context: MachineContext<NoInfer<E>>) => NotPromise;
   /**
    * Runs last in each slot, after `sessionEnded`. An exception stops the replica. A machine with
    * `open` stores the context's `slot`, `version` and `history` here.
    */
-  readonly endSlot?: (state: S, context: MachineContext & StoredPosition) => NotPromise;
+  readonly endSlot?: (state: S, context: MachineContext<NoInfer<E>> & StoredPosition) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
    * slot at that time, so that `beginSlot` runs even if nobody sends a command. While the time
@@ -189,9 +212,17 @@ export interface MachineDefinition<S, C, Q, V> {
    */
   readonly backlog?: (state: S) => number;
   /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
-  readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => NotPromise;
+  readonly sessionEnded?: (
+    state: S,
+    session: SessionId,
+    context: MachineContext<NoInfer<E>>,
+  ) => NotPromise;
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
-  readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
+  readonly timeReset?: (
+    state: S,
+    previousTimeMs: number,
+    context: MachineContext<NoInfer<E>>,
+  ) => NotPromise;
   /**
    * Opens a state that is kept on disk. Requires `save` and `load`. Returns the position that
    * `endSlot` or `load` stored last. If its history matches the log, execution resumes after its
@@ -213,7 +244,8 @@ export type AnyDefinition = MachineDefinition<
   unknown,
   Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
   Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
-  Readonly<Record<string, Schema>>
+  Readonly<Record<string, Schema>>,
+  Record<string, unknown>
 >;
 
 /** A call of a command or query: its name and its argument. */
@@ -254,6 +286,32 @@ export type CommandCalls<C, V> = {
     ResultOf<C[K]>,
     ProposeOptions
   >;
+};
+
+/**
+ * The results of a watched query: first the current one, and then each one that differs from the
+ * last. It skips results while its consumer is busy, and never yields an older state after a newer
+ * one. It starts with the first call of `next`, and ends on `return`, as when a `for await` loop is
+ * left, or when its node or client is closed. It fails with:
+ *
+ * - the errors of the query, including an ApplicationError.
+ * - RSL_ABORTED if `signal` aborts.
+ * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus one second, no quorum has confirmed
+ *   that the last result is current. A client tries other nodes during that time.
+ * - RSL_OVERLOADED if there are too many watches, and RSL_CLOSED if its node fails.
+ */
+export interface Watch<Result> extends AsyncIterableIterator<Result> {
+  next(): Promise<IteratorResult<Result, undefined>>;
+  return(): Promise<IteratorResult<Result, undefined>>;
+}
+
+/** A function `(args, options?)` that watches, for each of the query functions `Q`. */
+export type WatchCalls<Q> = {
+  readonly [K in keyof Q]: Q[K] extends (...args: infer A extends unknown[]) => Promise<infer R>
+    ? undefined extends A[0]
+      ? (args?: A[0], options?: CallOptions) => Watch<R>
+      : (args: A[0], options?: CallOptions) => Watch<R>
+    : never;
 };
 
 /** The functions that call the query handlers `Q`. */

@@ -3,14 +3,17 @@
  *
  * @module @rsl/machine
  */
+export type { ChangeFeed } from './change-feed.ts';
 export {
   type Commands,
   type CreateMachineOptions,
   defineMachine,
+  type EffectsOf,
   type Machine,
   type MachineInstance,
   type Queries,
   type State,
+  type Watches,
 } from './define-machine.ts';
 export type {
   Call,
@@ -24,7 +27,21 @@ export type {
   QueryCalls,
   QueryHandlers,
   Schema,
+  Watch,
+  WatchCalls,
+  WatchKey,
 } from './definition.ts';
+export type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
+export {
+  type Effect,
+  effect,
+  type EffectContext,
+  type EffectHandlers,
+  type EffectOptions,
+  type EffectRecorders,
+  type Effects,
+  type EffectStore,
+} from './effects/effect.ts';
 export type { Invocation } from './machine-codec.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';

@@ -1,9 +1,10 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
-export { createCallProxy } from './calls.ts';
+export { callsByName, createCallProxy } from './calls.ts';
 export { NondeterminismError } from './checks/determinism.ts';
 export { StateChangedError } from './checks/machine-checks.ts';
 export { pushException, pushDecodeError } from './command-errors.ts';
-export { MachineCodec, resultKinds } from './machine-codec.ts';
+export { checkEffectHandlers } from './effects/effect-runner.ts';
+export { callNameOf, MachineCodec, resultKinds } from './machine-codec.ts';
 export { ClassTable } from './values/class-table.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';

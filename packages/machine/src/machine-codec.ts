@@ -4,6 +4,7 @@
  * - A call is its name, followed by the tokens of its argument.
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
+ * - A completion is the library's own command, which removes side effects; see effects/.
  */
 import {
   ApplicationError,
@@ -27,6 +28,8 @@ import {
 import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
+import { Completion } from './effects/effect-codec.ts';
+import { backlogFullError } from './effects/outbox.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
 import { applySchemaWithinLimits, validateArgument } from './schemas.ts';
@@ -40,6 +43,7 @@ export const resultKinds = {
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
   notActive: 5, // The value names the command or class that the group does not have.
+  backlogFull: 6, // The value names the effect whose backlog has refused the command.
 } as const;
 
 /** The first token of a multicall, in place of a call's name. */
@@ -150,18 +154,20 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
-    const decoded = this.decodeCallOrMulticall(bytes, 0, bytes.length);
+    const decoded = this.decodeAny(bytes, 0, bytes.length);
+    if (decoded instanceof Completion) return [];
     if (!Array.isArray(decoded)) return [decoded];
     return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
   }
 
-  decodeCallOrMulticall(
+  decodeAny(
     bytes: Uint8Array,
     start: number,
     end: number,
     classes = this.#classes,
-  ): Invocation | CoalescedCalls {
+  ): Invocation | CoalescedCalls | Completion {
     const tokens = unpackCall(bytes, start, end);
+    if (tokens[0] === false) return new Completion(tokens);
     if (tokens[0] !== multicallHeader) return this.#readCall(tokens, classes);
     const calls = readValueList(tokens, classes, /* isArgument */ true);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
@@ -251,6 +257,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
+    if (kind === resultKinds.backlogFull) throw backlogFullError(String(value));
     const { command, slot } = (value ?? {}) as Record<string, unknown>;
     if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
       throw new CommandExceptionError(command, slot);

@@ -6,6 +6,7 @@ import {
   ApplicationError,
   type Batch,
   type BatchResults,
+  type EffectBacklog,
   type Heap,
   InvalidOptionError,
   QueryFailedError,
@@ -27,18 +28,33 @@ import { estimateBacklog } from './backlog-estimate.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
+import { MachineChangeFeed } from './change-feed.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import { type MachineChecks, StateChangedError } from './checks/machine-checks.ts';
 import type { SampledChecks } from './checks/sampled-checks.ts';
 import {
   pushApplicationError,
+  pushBacklogFull,
   pushDecodeError,
   pushException,
   pushNotActive,
   stopOnException,
 } from './command-errors.ts';
-import { createCommandContext, createHookContext, type HookName } from './context.ts';
+import {
+  type ContextServices,
+  createCommandContext,
+  createHookContext,
+  type HookName,
+} from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
+import { Completion, isCompletion } from './effects/effect-codec.ts';
+import {
+  type EffectReplica,
+  type EffectRunner,
+  LeaderEffectRunner,
+  type RunEffectsOptions,
+} from './effects/effect-runner.ts';
+import { Outbox } from './effects/outbox.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { checkChangedInPlace, createPlainState, createState, editState } from './initial-state.ts';
 import {
@@ -60,6 +76,7 @@ import { missingCodeError } from './release/manifest.ts';
 import { StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
 
+type HookContext = MachineContext<Record<string, unknown>>;
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 /** Decoding a larger slot can take longer than a heartbeat interval. */
@@ -79,6 +96,8 @@ export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   readonly release: MachineRelease;
+  readonly changes: MachineChangeFeed;
+  readonly outbox: Outbox;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
   /**
@@ -96,6 +115,7 @@ export class RunningMachine implements StateMachine {
   /** The few checks that run while the development checks are off. */
   readonly #sampledChecks: SampledChecks | undefined;
   readonly #coalescer: CallCoalescer;
+  readonly #services: ContextServices;
   readonly #storage: StateStorage;
   #state: object;
   /** The application version to which the state has been migrated. */
@@ -136,6 +156,11 @@ export class RunningMachine implements StateMachine {
     this.release = new MachineRelease(this, definition, classes, this.#commands);
     this.codec = new MachineCodec(classes, this.#commands, this.release.active);
     this.#coalescer = new CallCoalescer(this.codec, this.#commands);
+    this.changes = new MachineChangeFeed(definition, this.codec);
+    this.outbox = new Outbox(definition, classes, () => {
+      if (!this.#isMutatingState) throw lateEffectError('after its command or hook has returned');
+    });
+    this.#services = { effects: this.outbox.recorders, markChanged: this.changes.markChanged };
     // If the state is on disk, run `state()` without the determinism check. Opening a database may
     // read the clock without affecting the replicated data.
     const create =
@@ -183,6 +208,8 @@ export class RunningMachine implements StateMachine {
     this.#stateVersion = version;
     this.#slot = slot;
     this.#lastBatchSlot = 0;
+    const storedEffects = this.#definition.effectStore?.(this.#state).values() ?? [];
+    this.outbox.load(storedEffects, { isStored: true });
     return { slot, version, history };
   }
 
@@ -212,12 +239,13 @@ export class RunningMachine implements StateMachine {
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
     // Only unknown names are refused here. The group's manifest says which commands are active.
-    if (isMulticall(bytes, start, end)) return 1;
+    if (isMulticall(bytes, start, end) || isCompletion(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end) && 1;
   }
 
   freesMemory(command: Uint8Array): boolean {
     if (isMulticall(command, 0, command.length)) return false;
+    if (isCompletion(command, 0, command.length)) return true;
     return this.#commands.findEncoded(command, 0, command.length)?.freesMemory === true;
   }
 
@@ -247,6 +275,7 @@ export class RunningMachine implements StateMachine {
       const version = this.#stateVersion + 1;
       this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
       this.#stateVersion = version;
+      this.changes.markChanged();
     }
     if (this.#isInitialState) this.#isInitialState = !this.release.tryConformInitialState();
   }
@@ -256,12 +285,12 @@ export class RunningMachine implements StateMachine {
     name: HookName,
     slot: SlotContext,
     index: number,
-    hook: ((state: unknown, context: MachineContext) => unknown) | undefined,
+    hook: ((state: unknown, context: HookContext & StoredPosition) => unknown) | undefined,
   ): void {
     const { inactiveHooks, lastSlots } = this.release;
     if (hook === undefined || inactiveHooks.includes(name)) return;
     lastSlots.set(name === 'migrate' ? `migration ${index}` : hookEntries[name], slot.slot);
-    const context = createHookContext(slot, name, index);
+    const context = createHookContext(slot, this.#services, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
     this.#isMutatingState = true;
     const isChecked = this.#checks !== undefined || (this.#isRehearsalCopy && name === 'migrate');
@@ -269,19 +298,21 @@ export class RunningMachine implements StateMachine {
       checkSynchronous(name, isChecked ? runDeterministically(name, run) : run()),
     );
     if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
+    if (this.outbox.hasStaged) {
+      if (name === 'endSlot' && this.#definition.open !== undefined)
+        throw lateEffectError(
+          'in the endSlot hook of a machine with `open`, which commits the slot',
+        );
+      this.outbox.commitStaged(null, slot);
+    }
     this.#isMutatingState = false;
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let decoded: Invocation | CoalescedCalls;
+    let decoded: Invocation | CoalescedCalls | Completion;
     try {
       const { classes } = this.release.active;
-      decoded = this.codec.decodeCallOrMulticall(
-        batch.bytes,
-        batch.start(i),
-        batch.end(i),
-        classes,
-      );
+      decoded = this.codec.decodeAny(batch.bytes, batch.start(i), batch.end(i), classes);
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw missingCodeError(`slot ${batch.slot}`, `class ${exception.className}`);
@@ -291,6 +322,11 @@ export class RunningMachine implements StateMachine {
       return pushDecodeError(exception, this.codec, results);
     }
     if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
+    if (decoded instanceof Completion) {
+      this.#callCount += 1;
+      this.outbox.complete(decoded.keys);
+      return results.push(emptyBytes);
+    }
     const handler = this.#activeHandlerOf(decoded.name, batch);
     if (handler === undefined) return this.#refuseCall(decoded.name, results);
     const result = this.#executeCall(handler, decoded.args, batch, i, results);
@@ -350,12 +386,21 @@ export class RunningMachine implements StateMachine {
    * encoding error, and the comparison would fail.
    */
   #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+    const { outbox } = this;
+    const fullBacklog = outbox.isFull ? outbox.findFullBacklog(handler) : undefined;
+    if (fullBacklog !== undefined) {
+      this.#callCount += 1;
+      pushBacklogFull(fullBacklog, this.codec, results);
+      return callFailed;
+    }
     const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
     try {
       const result = checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
       this.release.resultsChecksum = mixResult(this.release.resultsChecksum, result);
+      if (outbox.hasStaged) outbox.commitStaged(handler.name, batch);
       return result;
     } catch (exception) {
+      outbox.discardStaged();
       if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
       if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
       if (this.#definition.onException === 'stop')
@@ -372,7 +417,7 @@ export class RunningMachine implements StateMachine {
     // Do not create an unused context, which often takes longer than running the handler.
     if (handler.ignoresContext && checks === undefined)
       return (handler.run as ContextFreeHandler)(this.#state, args);
-    const context = createCommandContext(batch, offset, batch.session(i));
+    const context = createCommandContext(batch, this.#services, offset, batch.session(i));
     return checks === undefined
       ? handler.run(this.#state, args, context)
       : checks.runCommand(handler, this.#state, args, context);
@@ -382,6 +427,7 @@ export class RunningMachine implements StateMachine {
     const definition = this.#definition;
     if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
       return undefined;
+    if (this.outbox.isOverrun) return undefined;
     const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
     return stopOnException('wakeAtMs', this.#slot, () =>
       this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read),
@@ -408,18 +454,44 @@ export class RunningMachine implements StateMachine {
   }
 
   endSlot(slot: SlotContext): void {
+    const { outbox, release } = this;
+    if (outbox.hasUnstored) this.#storeEffects(slot.slot);
     this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
+    const effectsChecksum = outbox.takeChecksum();
+    if (effectsChecksum !== 0)
+      release.resultsChecksum = mixResult(release.resultsChecksum, effectsChecksum);
     this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
     this.#migrate(slot);
-    const hook = (state: unknown, context: MachineContext): unknown =>
+    const hook = (state: unknown, context: HookContext): unknown =>
       this.#definition.timeReset?.(state, previousTimeMs, context);
     this.#runHook('timeReset', slot, /* index */ 0, this.#definition.timeReset && hook);
     // Record the slot here too. A slot that an operator has skipped can still reset the time, and
     // `execute` is not called for it.
     this.#slot = slot.slot;
+  }
+
+  // ---- effects
+
+  runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner {
+    const { outbox } = this;
+    if (outbox.onAdded !== undefined)
+      throw new InvalidOptionError('replica', 'already runs the effects of this instance');
+    const machine = { outbox, classes: this.#classes, effects: this.#definition.effects ?? {} };
+    return new LeaderEffectRunner(replica, machine, options);
+  }
+
+  effectBacklogs(): readonly EffectBacklog[] {
+    return this.outbox.describeBacklogs();
+  }
+
+  #storeEffects(slot: Slot): void {
+    stopOnException('effectStore', slot, () => {
+      const store = this.#definition.effectStore?.(this.#state);
+      if (store !== undefined) this.outbox.writeTo(store);
+    });
   }
 
   // ---- queries
@@ -500,11 +572,14 @@ export class RunningMachine implements StateMachine {
   // ---- snapshots
 
   save(_version: number, heap?: Heap): ReturnType<StateMachine['save']> {
-    return this.#storage.save({ version: this.#stateVersion, slot: this.#slot }, heap);
+    const header = { version: this.#stateVersion, slot: this.#slot, effects: this.outbox.save() };
+    return this.#storage.save(header, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { slot = this.#slot, version } = await this.#storage.load(chunks);
+    const { effects = [], slot = this.#slot, version } = await this.#storage.load(chunks);
+    this.outbox.load(effects);
+    this.changes.markChanged();
     this.#slot = slot;
     this.#isMutatingState = false;
     this.#isInitialState = false;
@@ -513,6 +588,9 @@ export class RunningMachine implements StateMachine {
     this.#checks?.onLoaded();
   }
 }
+
+const lateEffectError = (when: string): Error =>
+  new RslError('RSL_INVALID_MACHINE', `an effect was recorded ${when}; record it earlier`);
 
 const reusedInstanceError = (slot: Slot): Error =>
   new RslError(

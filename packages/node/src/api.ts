@@ -20,7 +20,7 @@ import type {
   StateMachine,
 } from '@rsl/core';
 import type { ClientListener, LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
-import type { Commands, Invocation, Machine, Queries } from '@rsl/machine';
+import type { Commands, EffectsOf, Invocation, Machine, Queries, WatchCalls } from '@rsl/machine';
 import type { ClientServer, Users } from '@rsl/client';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
@@ -75,6 +75,12 @@ export interface ReportOptions {
 export interface NodeOptions<M extends NodeMachine = NodeMachine> extends SharedReplicaOptions {
   /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
   readonly machine: M;
+  /**
+   * One function for each of the machine's `effects`, as in `{ async sendEmail(email, { id }) {} }`.
+   * Required if it has any. The leader calls the function until it resolves, so an effect runs at
+   * least once, and may run again after a failure; see docs/guide/effects.md.
+   */
+  readonly effects?: NoInfer<EffectsOf<M>>;
   /** The ID of this node, 1 to 65,535. Must be unique within the group. */
   readonly id: ReplicaId;
   /**
@@ -181,6 +187,11 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   readonly commands: CommandsOf<M>;
   /** One function for each query. Queries run on this node, and are linearizable by default. */
   readonly queries: QueriesOf<M>;
+  /**
+   * One function for each query, which yields its current result and then each changed one:
+   * `for await (const seats of node.watch.seats(show, { signal }))`. See `Watch`.
+   */
+  readonly watch: WatchCalls<QueriesOf<M>>;
   /** Lists and changes the members of the group. */
   readonly members: Members;
   /** Saves, fetches, lists and reads the snapshots of this node. */
@@ -239,7 +250,8 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
   /**
    * Transfers leadership if this node leads, fails pending calls, flushes the log, and releases the
-   * port and `dataDir`. Idempotent. See `Replica.close`.
+   * port and `dataDir`. Side effects that are running first get up to 1 s to finish. Watches and
+   * streams end without an error. Idempotent. See `Replica.close`.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */

@@ -8,6 +8,7 @@ import {
   type Machine,
   machineCodec,
   type Queries,
+  type Watches,
 } from '@rsl/machine';
 import { type Client, type ClientOptions, connectClient, machineCalls } from '@rsl/client';
 import { checkNoDuplicateCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
@@ -55,11 +56,16 @@ export interface RslClient<M extends Machine = Machine> extends TlsControl {
   readonly commands: Commands<M>;
   /** One function for each query. It runs on the connected node, and is linearizable by default. */
   readonly queries: Queries<M>;
+  /**
+   * One function for each query, which yields its current result and then each changed one, across
+   * failovers: `for await (const seats of client.watch.seats(show, { signal }))`. See `Watch`.
+   */
+  readonly watch: Watches<M>;
   /** The underlying client, which has the less common operations. */
   readonly client: Client<Invocation, unknown>;
   /** Fetches the status of the connected node. */
   status(options?: CallOptions): Promise<ReplicaStatus>;
-  /** Closes the session and the connection, and fails pending calls. Idempotent. */
+  /** Closes the session and the connection, ends watches, and fails pending calls. Idempotent. */
   close(): Promise<void>;
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;

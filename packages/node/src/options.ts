@@ -9,6 +9,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
+import { checkEffectHandlers } from '@rsl/machine/internal';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';
@@ -37,6 +38,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
 
 const optionNames: OptionNames<NodeOptions> = {
   machine: true,
+  effects: true,
   id: true,
   members: true,
   dataDir: true,
@@ -62,6 +64,10 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
   const { dataDir, id, limits, listen } = options;
   checkId('id', id);
+  const definition = hasMethod(options.machine, 'create')
+    ? (options.machine as Machine)
+    : undefined;
+  checkEffectHandlers(definition?.effects ?? {}, options.effects);
   for (const name of ['allowPlaintext', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(

@@ -5,6 +5,7 @@
 import type { ConfigChange } from '@rsl/config-change';
 import type {
   CallOptions,
+  Clock,
   CloseOptions,
   ExecutedSlot,
   ExecutedStreamOptions,
@@ -17,9 +18,10 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
-import type { Invocation, MachineInstance } from '@rsl/machine';
+import type { EffectRunner, Invocation, MachineInstance } from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
 import type { ClientServer, Users } from '@rsl/client';
+import { localWatches } from '@rsl/client/internal';
 import type { Snapshots } from '@rsl/snapshot';
 import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';
@@ -33,6 +35,9 @@ export type NodeReplica = Replica<Invocation, unknown>;
 
 export interface NodeParts {
   readonly logger: Logger;
+  readonly clock: Clock | undefined;
+  /** The `effects` option. */
+  readonly effects: object | undefined;
   readonly replica: NodeReplica;
   /** Undefined unless the state machine came from `defineMachine`. */
   readonly instance: MachineInstance | undefined;
@@ -52,6 +57,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly id: ReplicaId;
   readonly commands: unknown;
   readonly queries: unknown;
+  readonly watch: unknown;
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
@@ -61,14 +67,20 @@ export class RunningNode extends NodeEventEmitter {
   /** The server for remote clients. Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
+  readonly #effectRunner: EffectRunner | undefined;
   readonly #listedMembers: readonly PeerAddress[];
 
   constructor(parts: NodeParts) {
-    const { configChange, instance, logger, replica, snapshots, tls, users } = parts;
+    const { clock, configChange, effects, instance, logger, replica, snapshots, tls, users } =
+      parts;
     super(replica, logger);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noMethods;
     this.queries = instance?.queries(replica) ?? noMethods;
+    this.watch = instance ? localWatches(replica, instance, { clock, logger }) : noMethods;
+    const { commands } = this;
+    this.#effectRunner =
+      effects && instance?.runEffects(replica, { handlers: effects, commands, clock, logger });
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;
@@ -149,6 +161,8 @@ export class RunningNode extends NodeEventEmitter {
   }
 
   async close(options?: CloseOptions): Promise<void> {
+    const draining = this.#effectRunner?.drain();
+    if (draining !== undefined && options?.transfer !== false) await draining;
     // Start closing the client server first, so that clients resend commands to another node.
     await Promise.all([this.clients?.close(), this.replica.close(options)]);
   }

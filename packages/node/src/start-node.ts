@@ -90,7 +90,8 @@ export async function assembleNode(
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
-  const node = new RunningNode({ ...parts, listedMembers: members });
+  const { clock, effects } = options;
+  const node = new RunningNode({ ...parts, clock, effects, listedMembers: members });
   logMembershipProblems(replica, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);

@@ -1,7 +1,7 @@
 /** The types that `startNode` and `connect` derive from a machine. Nothing here runs a node. */
 import type { Replica, StateMachine } from '@rsl/core';
 import { expectTypeOf, test } from 'vitest';
-import { connect, startNode } from '../src/index.ts';
+import { connect, defineMachine, effect, startNode, type Watch } from '../src/index.ts';
 import { bank } from './bank.ts';
 
 const options = { id: 1, members: { 1: '127.0.0.1:7001' }, dataDir: 'data' };
@@ -29,4 +29,48 @@ test('calls have the types of the handlers', () => {
   expectTypeOf(useRawNode).returns.resolves.toEqualTypeOf<Replica>();
   expectTypeOf(useClient).returns.resolves.toEqualTypeOf<bigint | undefined>();
   expectTypeOf(useMachineOption).returns.resolves.toEqualTypeOf<bigint | undefined>();
+});
+
+// `effects` comes last, to show that the order does not matter for inference.
+const shop = defineMachine({
+  state: () => ({ stock: new Map<string, number>() }),
+  commands: {
+    order(state, item: string, { effects, markChanged }) {
+      effects.sendEmail({ to: 'ann', item });
+      effects.ping();
+      // @ts-expect-error: the payload lacks a field.
+      effects.sendEmail({ to: 'ann' });
+      // @ts-expect-error: the effect does not exist.
+      effects.sendFax();
+      markChanged(item);
+      return state.stock.size;
+    },
+  },
+  queries: { stock: (state, item: string) => state.stock.get(item), size: (s) => s.stock.size },
+  watchKeys: { stock: (item) => item.toLowerCase() },
+  beginSlot: (_, { effects }) => effects.ping(),
+  effects: { sendEmail: effect<{ to: string; item: string }>(), ping: effect() },
+});
+
+async function useShop() {
+  // @ts-expect-error: the function for `ping` is missing.
+  await startNode({ machine: shop, ...options, effects: { sendEmail() {} } });
+  const node = await startNode({
+    machine: shop,
+    ...options,
+    effects: {
+      async sendEmail({ item }, { commands, signal }) {
+        expectTypeOf(await commands.order(item, { signal })).toEqualTypeOf<number>();
+      },
+      ping() {},
+    },
+  });
+  // @ts-expect-error: the argument is missing.
+  node.watch.stock();
+  expectTypeOf(node.watch.size()).toEqualTypeOf<Watch<number>>();
+  return connect({ addresses: [], machine: shop }).watch.stock('tea', { timeoutMs: 1 });
+}
+
+test('watches and effects have the types of the machine', () => {
+  expectTypeOf(useShop).returns.resolves.toEqualTypeOf<Watch<number | undefined>>();
 });

@@ -32,7 +32,7 @@ const bodies: RequestBody[] = [
   { what: 'queries', consistency: 'local' },
   { what: 'queries', consistency: { atLeast: 9 } },
   { what: 'status' },
-  { what: 'watch', on: true },
+  { what: 'ping' },
 ];
 const hint = { condition: 'is the leader', groupId: 'ab'.repeat(8), restoredFrom: undefined };
 const limits = { commandBytesMax: 1, pendingBytesMax: 2, pendingCommandsMax: 3 };
@@ -51,7 +51,8 @@ const messages: ClientMessage[] = [
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, error: toWireError(errors[0]) },
   { kind: 'response', number: 1, slot: 2, bytes: queries },
   ...errors.map((error) => ({ kind: 'denied', number: 1, error: toWireError(error) }) as const),
-  { kind: 'status', bytes: Buffer.from('{"self":1}') },
+  { kind: 'watch', removed: [1], added: [2, 3, 4], bytes: queries },
+  { kind: 'changes', slot: 9, isConfirmed: true, ids: [2, 3, 4], bytes: queries },
 ];
 
 const frames = frameDecoder({

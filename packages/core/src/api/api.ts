@@ -17,7 +17,7 @@ import type { Layer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
-import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import type { CommandCodec, EffectBacklog, StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict, TimeoutStatus } from './health.ts';
@@ -290,6 +290,7 @@ export interface ReplicaStatus {
   /** The number and total size of commands proposed on this replica that await a result. */
   readonly pendingCommands: number;
   readonly pendingBytes: number;
+  readonly effects: readonly EffectBacklog[]; // One for each of the machine's side effects.
   readonly log: {
     readonly mode: string; // How the log writes, such as `file, O_DSYNC, writer thread`.
     readonly bytesUsed: number;
@@ -580,9 +581,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * replayed at startup. A consumer can resume on any replica by passing `from`. A slow consumer
    * does not slow the replica, which buffers only the newest `streamBytesMax` bytes of slots.
    *
-   * The stream fails with RSL_STREAM_BEHIND if its next slot is not buffered, RSL_CLOSED if the
-   * replica stops, or RSL_OVERLOADED if more than `streamsMax` streams are waiting. It omits
-   * commands that cannot be decoded. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
+   * The stream ends when the replica is closed. It fails with RSL_STREAM_BEHIND if its next slot is
+   * not buffered, RSL_CLOSED if the replica fails, or RSL_OVERLOADED beyond `streamsMax` streams. It
+   * omits undecodable commands. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**

@@ -35,7 +35,9 @@ export class ExecutedSlots {
   #bytes = 0;
   #first: Slot = 1;
   #next: Slot = 1;
-  #closedError: RslError | undefined;
+  isClosed = false;
+  /** The error with which streams fail, if the replica has failed. */
+  failure: RslError | undefined;
 
   constructor(limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>) {
     this.#limits = limits;
@@ -96,10 +98,10 @@ export class ExecutedSlots {
 
   /**
    * Returns the retained slot, or undefined if it has not executed yet. Throws RSL_STREAM_BEHIND if
-   * it was evicted, and RSL_CLOSED if the replica has stopped.
+   * it was evicted, and RSL_CLOSED if the replica has failed.
    */
   at(slot: Slot): RetainedSlot | undefined {
-    if (this.#closedError !== undefined) throw this.#closedError;
+    if (this.failure !== undefined) throw this.failure;
     if (slot < this.#first) throw new StreamBehindError(slot, this.#first);
     return this.#slots.get(slot);
   }
@@ -123,14 +125,11 @@ export class ExecutedSlots {
   }
 
   close(cause: RslError | undefined): void {
-    const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    this.#closedError = new RslError(
-      'RSL_CLOSED',
-      `the replica ${reason}; resume on another replica`,
-      {
-        cause,
-      },
-    );
+    this.isClosed = true;
+    if (cause !== undefined) {
+      const message = `the replica stopped: ${cause.message}; resume on another replica`;
+      this.failure = new RslError('RSL_CLOSED', message, { cause });
+    }
     this.reset(this.#next - 1);
     this.#wake();
   }

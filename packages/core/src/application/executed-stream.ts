@@ -5,6 +5,7 @@ import { BatchReader } from '../codec/batch.ts';
 import { abortedError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
+import { StreamEndPacer } from '../system/stream-end-pacer.ts';
 import { retainedBytesOf, type ExecutedSlots, type RetainedSlot } from './executed-slots.ts';
 
 export interface StreamOptions<C> {
@@ -21,6 +22,20 @@ const bytesBetweenPauses = 256 * 1024;
 
 export async function* streamExecutedSlots<C>(
   slots: ExecutedSlots,
+  options: StreamOptions<C>,
+  pacer = new StreamEndPacer(options.clock),
+): AsyncGenerator<ExecutedSlot<C>, void, void> {
+  try {
+    yield* readSlots(slots, options);
+  } catch (error) {
+    await pacer.pause(slots.isClosed);
+    throw error;
+  }
+  await pacer.pause(slots.isClosed);
+}
+
+async function* readSlots<C>(
+  slots: ExecutedSlots,
   { clock, decode, decodeMany = (command) => [decode(command)], from, signal }: StreamOptions<C>,
 ): AsyncGenerator<ExecutedSlot<C>, void, void> {
   const reader = new BatchReader();
@@ -28,6 +43,7 @@ export async function* streamExecutedSlots<C>(
   let bytesSincePause = 0;
   for (;;) {
     if (signal?.aborted) throw abortedError(signal.reason);
+    if (slots.isClosed && slots.failure === undefined) return;
     const retained = slots.at(nextSlot);
     if (retained === undefined) {
       await slots.waitForChange(signal);

@@ -54,6 +54,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
+import { StreamEndPacer } from '../system/stream-end-pacer.ts';
 import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
 const defaultTtlMs = 30_000;
@@ -93,6 +94,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly #votePayload: VotePayloadSender;
+  readonly #streamEnds: StreamEndPacer;
   readonly relay: SessionRelay; // Opens sessions and proposes commands on behalf of clients.
   #closing: Promise<void> | undefined;
 
@@ -104,6 +106,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#context = context;
     const { application, codec } = context;
     this.#clock = context.clock;
+    this.#streamEnds = new StreamEndPacer(context.clock);
     this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
       target: application,
@@ -206,7 +209,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const decode = codec.decodeCommand.bind(codec);
     const decodeMany = codec.decodeCommands?.bind(codec);
     const options = { clock: this.#clock, decode, decodeMany, from: first, signal };
-    return streamExecutedSlots(application.progress.executedSlots, options);
+    return streamExecutedSlots(application.progress.executedSlots, options, this.#streamEnds);
   }
 
   async bootstrap(
@@ -334,6 +337,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,
+      effects: this.#options.stateMachine.effectBacklogs?.() ?? [],
       counters: this.#combineCounters(status.counters),
     };
   }

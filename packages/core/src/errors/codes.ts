@@ -49,6 +49,13 @@ const descriptions = {
     meaning: 'A bounded queue is full.',
     action: 'Retry with backoff. The message names the limit that was reached.',
   },
+  RSL_EFFECT_BACKLOG_FULL: {
+    outcome: 'not-executed',
+    meaning: 'Too many side effects are pending, so the commands that record them are refused.',
+    action:
+      "Retry with backoff. Look in the leader's log for why the effects fail, or raise the " +
+      "effect's `concurrencyMax` or `backlogMax`.",
+  },
   RSL_HEAP_FULL: {
     outcome: 'not-executed',
     meaning:
@@ -94,7 +101,9 @@ const descriptions = {
   },
   RSL_QUERY_ABANDONED: {
     outcome: 'none',
-    meaning: 'A client repeatedly lost its connection while this query was in flight.',
+    meaning:
+      'A client repeatedly lost its connection while this query was in flight, or the group of a ' +
+      'watch was restored from a backup.',
     action:
       "Look in the replicas' logs for the cause. Retry only if it was not the query, which could " +
       'otherwise stop further replicas.',

@@ -93,6 +93,18 @@ export interface BatchResults {
   summarize?(summary: number): void;
 }
 
+/** The side effects of one kind that have been recorded, and have not been completed. */
+export interface EffectBacklog {
+  readonly name: string;
+  readonly pending: number;
+  /** The number of pending effects at which commands are refused. */
+  readonly backlogMax: number;
+  /** The replicated time at which the oldest pending effect was recorded, in Unix milliseconds. */
+  readonly oldestTimeMs: number | undefined;
+  /** The attempts that have failed on this replica since it started. */
+  readonly failures: number;
+}
+
 /**
  * The application being replicated. It must be deterministic: the same batches in the same order
  * must produce the same results and snapshots on every replica, so it must not read clocks, random
@@ -198,6 +210,8 @@ export interface StateMachine {
    * must not modify the state.
    */
   backlog?(): readonly number[] | undefined;
+  /** Describes the machine's pending side effects, for `ReplicaStatus.effects`. */
+  effectBacklogs?(): readonly EffectBacklog[];
   /**
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.

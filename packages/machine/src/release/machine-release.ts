@@ -14,6 +14,7 @@ import {
 } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
+import type { Outbox } from '../effects/outbox.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import { ClassTable } from '../values/class-table.ts';
 import { saveState } from '../values/state-codec.ts';
@@ -32,6 +33,7 @@ type RehearsalCopy = StateMachine & { readonly release: MachineRelease };
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
   readonly state: unknown;
+  readonly outbox: Outbox;
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
   /** Returns a new instance with an initial state, for which every feature is active. */
@@ -84,6 +86,7 @@ export class MachineRelease implements Release {
     const { active } = this;
     if (manifest !== undefined) this.#own.check(manifest, applicationVersion);
     active.setManifest(manifest);
+    this.#machine.outbox.onManifest(manifest);
     for (const name of this.#commands.names)
       this.#commands.get(name).isActive = active.has(`command ${name}`);
     this.inactiveHooks = stateHooks.filter(
@@ -146,6 +149,7 @@ export class MachineRelease implements Release {
   }
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
+    this.#checkPendingEffects();
     this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
     // A state that needs `save` may be on disk, where a second `state()` could overwrite it. A
     // replica without slots has no data to try.
@@ -162,6 +166,14 @@ export class MachineRelease implements Release {
       return logger.warn({ err }, message);
     }
     await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
+  }
+
+  #checkPendingEffects(): void {
+    for (const { name, pending } of this.#machine.outbox.describeBacklogs()) {
+      if (pending === 0 || Object.hasOwn(this.#definition.effects ?? {}, name)) continue;
+      const problem = `this code lacks the effect ${name}, of which ${pending} are pending`;
+      throw incompatible(problem, 'keep it until none is pending; its function may do nothing');
+    }
   }
 
   #checkNoInstancesOfMissingClasses(): void {

@@ -2,7 +2,7 @@
  * Lists what a definition defines, and checks it against what a group has adopted. The entries of a
  * manifest are stored in logs and snapshots, so their text must never change.
  *
- * - Features: `command add`, `query total`, `class Account`.
+ * - Features: `command add`, `query total`, `class Account`, `effect sendEmail 10000`.
  * - Requirements: `hook endSlot`, `migration 2`, and `field state.total: number #1x2y3z` for each
  *   field of the initial state, as the migrations up to the manifest's version leave it.
  */
@@ -10,6 +10,7 @@ import { InvalidOptionError, type Manifest, RslError, type SlotContext } from '@
 import { runDeterministically } from '../checks/determinism.ts';
 import { createHookContext } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
+import { effectFeaturesOf } from '../effects/outbox.ts';
 import { checkChangedInPlace } from '../initial-state.ts';
 import { checkSynchronous } from '../synchronous.ts';
 import type { ClassTable } from '../values/class-table.ts';
@@ -55,6 +56,7 @@ export class DefinitionManifest {
       ...Object.keys(definition.commands).map((name) => `command ${name}`),
       ...Object.keys(definition.queries ?? {}).map((name) => `query ${name}`),
       ...classes.names.map((name) => `class ${name}`),
+      ...effectFeaturesOf(definition),
     ];
   }
 
@@ -161,10 +163,14 @@ export class DefinitionManifest {
   }
 
   #migrate(state: unknown, from: number, to: number): void {
+    const ignore = (): void => {};
+    const names = Object.keys(this.#definition.effects ?? {});
+    const effects = Object.fromEntries(names.map((name) => [name, ignore]));
+    const services = { effects, markChanged: ignore };
     for (const [key, migration] of Object.entries(this.#definition.migrate ?? {})) {
       const version = Number(key);
       if (version <= from || version > to) continue;
-      const context = createHookContext(offlineContext(0, 0, to), 'migrate', version);
+      const context = createHookContext(offlineContext(0, 0, to), services, 'migrate', version);
       let result: unknown;
       try {
         result = runDeterministically('migrate', () =>

@@ -5,6 +5,8 @@
  * state follows. The library's fields are never stored in the state, where a key that a client
  * chooses could be taken for one of them.
  *
+ * If side effects are pending, parts that hold them come first: the format, then encoded effects.
+ *
  * A repeated property or class name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
  */
@@ -16,7 +18,7 @@ import { packTokens, unpackTokens } from './tokens.ts';
 import { ValueReader } from './value-reader.ts';
 import { ValueWriter } from './value-writer.ts';
 
-const formats = { plainState: 1, customSave: 2 } as const;
+const formats = { plainState: 1, customSave: 2, effects: 7 } as const;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
@@ -35,6 +37,8 @@ export interface VersionedState {
   readonly version: number;
   /** The last executed slot. Present only if `state` comes from the machine's own `save`. */
   readonly slot?: number;
+  /** The encoded pending effects. */
+  readonly effects?: readonly Uint8Array[];
 }
 
 /**
@@ -46,13 +50,14 @@ export interface VersionedState {
  * state is encoded at once instead, into parts that are held outside the heap.
  */
 export function* saveState(
-  { state, version, slot }: VersionedState,
+  { effects = [], state, version, slot }: VersionedState,
   classes: ClassTable,
   stepWeight = partWeight,
   heap?: Heap,
 ): Generator<Uint8Array, void, void> {
   const source = new PointInTimeSource(classes, heap);
   const parts: Uint8Array[] = [];
+  const effectParts = encodeEffectParts(effects); // Yields nothing after its first use.
   const header =
     slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
   const writer = new ValueWriter(header, source, 'state');
@@ -68,21 +73,38 @@ export function* saveState(
         if (!source.isOutOfHeap) yield noBytes;
         continue;
       }
-      const packed = packTokens(writer.tokens);
-      const part = new Uint8Array(lengthBytes + packed.length);
-      put32(part, 0, packed.length);
-      part.set(packed, lengthBytes);
+      const part = encodePart(writer.tokens);
       writer.tokens = [];
       writer.weight = 0;
       writer.names.clear();
       if (source.isOutOfHeap) parts.push(part);
-      else yield part;
+      else {
+        yield* effectParts;
+        yield part;
+      }
     }
   } finally {
     writer.close();
     source.close();
   }
+  yield* effectParts;
   yield* parts;
+}
+
+function encodePart(tokens: readonly unknown[]): Uint8Array {
+  const packed = packTokens(tokens);
+  const part = new Uint8Array(lengthBytes + packed.length);
+  put32(part, 0, packed.length);
+  part.set(packed, lengthBytes);
+  return part;
+}
+
+function* encodeEffectParts(effects: readonly Uint8Array[]): Generator<Uint8Array, void, void> {
+  for (let start = 0, end = 0; start < effects.length; start = end) {
+    for (let bytes = 0; end < effects.length && bytes < partWeight; end += 1)
+      bytes += (effects[end] as Uint8Array).length;
+    yield encodePart([formats.effects, ...effects.slice(start, end)]);
+  }
 }
 
 /** Rebuilds a state from the output of `saveState`, which may be split at any positions. */
@@ -93,6 +115,7 @@ export class StateLoader {
   /** Nothing can be decoded until this many bytes are buffered. */
   #neededBytes = lengthBytes;
   #header: Omit<VersionedState, 'state'> | undefined;
+  readonly #effects: Uint8Array[] = [];
 
   constructor(classes: ClassTable) {
     this.#reader = new ValueReader(classes);
@@ -123,12 +146,21 @@ export class StateLoader {
     } catch (cause) {
       throw foreignSnapshotError({ cause });
     }
+    if (tokens[0] === formats.effects) return this.#readEffects(tokens.slice(1));
     const [format, version, slot] = tokens as [unknown, number, number];
     const hasSlot = format === formats.customSave && Number.isSafeInteger(slot);
     if ((!hasSlot && format !== formats.plainState) || !Number.isSafeInteger(version))
       throw foreignSnapshotError();
     this.#header = hasSlot ? { version, slot } : { version };
+    if (this.#effects.length > 0) this.#header = { ...this.#header, effects: this.#effects };
     this.#reader.read(tokens, hasSlot ? 3 : 2);
+  }
+
+  #readEffects(tokens: readonly unknown[]): void {
+    for (const token of tokens) {
+      if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
+      this.#effects.push(token);
+    }
   }
 
   end(): VersionedState {

@@ -255,15 +255,6 @@ describe('finds a state that does not survive a snapshot', () => {
 });
 
 describe('finds nondeterminism', () => {
-  test('that depends on `live`', async () => {
-    const machine = defineMachine({
-      state: () => ({ sent: 0 }),
-      commands: { add: (state, _: undefined, { live }) => void (state.sent += live ? 1 : 0) },
-    });
-    const run = simulateMachine(machine, { command: add });
-    expect(await failureOf(run)).toMatchObject({ kind: 'nondeterminism' });
-  });
-
   test('that begins late, when replicas have been restored', async () => {
     let calls = 0;
     const machine = defineMachine({

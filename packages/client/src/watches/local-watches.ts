@@ -1,0 +1,81 @@
+/** Watches on the process that runs a replica, and the one hub that all of its watches share. */
+import { type Clock, type Logger, RslError } from '@rsl/core';
+import { systemClock } from '@rsl/core/internal';
+import type { MachineInstance } from '@rsl/machine';
+import { callsByName } from '@rsl/machine/internal';
+import { decodeQueryResult, encodeQuery, type QueryCodec } from '../query-api.ts';
+import { type QueryMachine, withExceptionLog } from '../query-machine.ts';
+import { WatchHub, type WatchHubOptions } from './watch-hub.ts';
+import { Watchers } from './watchers.ts';
+
+type HubReplica = WatchHubOptions['replica'];
+
+export interface WatchContext {
+  readonly clock?: Clock | undefined;
+  readonly logger: Logger;
+}
+
+const hubs = new WeakMap<HubReplica, WatchHub>();
+
+/** Returns the hub of a replica, or undefined if its state machine has no queries. */
+export function watchHubOf(
+  replica: HubReplica,
+  machine: QueryMachine | undefined,
+  { clock = systemClock, logger }: WatchContext,
+): WatchHub | undefined {
+  if (machine?.query === undefined) return undefined;
+  const query = withExceptionLog(machine.query.bind(machine), logger, clock);
+  const hub =
+    hubs.get(replica) ?? new WatchHub({ replica, query, changes: machine.changes, clock, logger });
+  hubs.set(replica, hub);
+  return hub;
+}
+
+/** Returns the watchers of a replica. They end when the replica stops. */
+export function createLocalWatchers(
+  replica: HubReplica,
+  machine: QueryMachine & { readonly codec?: QueryCodec },
+  context: WatchContext,
+): Watchers {
+  const hub = watchHubOf(replica, machine, context) as WatchHub;
+  const { codec = {} } = machine;
+  const watchers = new Watchers({
+    subscribe: (query, subscriber) => hub.subscribe(query, subscriber),
+    encodeQuery: (query) => encodeQuery(codec, query),
+    decodeResult: (result) => decodeQueryResult(codec, result),
+    timeoutError: () => unconfirmedError(hub.lastError),
+    clock: context.clock ?? systemClock,
+  });
+  hub.confirmationListeners.add(() => watchers.onConfirmed());
+  const onEnded = (): void => watchers.close(stoppedError(replica.ended.reason as RslError));
+  if (replica.ended.aborted) onEnded();
+  else replica.ended.addEventListener('abort', onEnded);
+  return watchers;
+}
+
+/** Returns one function for each query of `instance`, which watches that query on `replica`. */
+export function localWatches(
+  replica: HubReplica,
+  instance: MachineInstance,
+  context: WatchContext,
+): object {
+  const watchers = createLocalWatchers(replica, instance, context);
+  const names = Object.keys(instance.queries(replica) as object);
+  return callsByName(names, (call, options) => watchers.open(call, options), 'watch');
+}
+
+function unconfirmedError(cause: RslError | undefined): RslError {
+  if (cause?.code === 'RSL_DIVERGED') return cause;
+  const message =
+    'no leader with a quorum has confirmed within timeoutMs that the watched result is current; ' +
+    'watch on another node, or try again';
+  return new RslError('RSL_NOT_LEADER', message, cause && { cause });
+}
+
+/** Returns undefined after a normal close. */
+const stoppedError = (cause: RslError): RslError | undefined =>
+  cause.code === 'RSL_CLOSED'
+    ? undefined
+    : new RslError('RSL_CLOSED', `the replica stopped: ${cause.message}; watch on another one`, {
+        cause,
+      });

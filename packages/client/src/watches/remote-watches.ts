@@ -1,0 +1,162 @@
+/**
+ * A client's subscriptions to watched queries. They belong to a connection, so all of them are sent
+ * again after a reconnect. The new replica starts each with a linearizable result, which cannot be
+ * older than any result from another replica.
+ *
+ * A query can crash or hang the replica that runs it. A watch therefore fails, instead of reaching
+ * all replicas, if a second replica goes away before it has answered; compare pending-queries.ts.
+ */
+import { RslError, type Slot } from '@rsl/core';
+import { copyBytes } from '@rsl/bytes';
+import type { WatchChanges, WatchRequest } from '../client-messages.ts';
+import type { ClientLimits } from '../client-options.ts';
+import { abandonedError, lossesMax } from '../pending-queries.ts';
+import { tooLargeError } from '../pending-requests.ts';
+import { encodeQueries, readResponse } from '../query-batch.ts';
+import { tooManyWatchesError } from './connection-watches.ts';
+import type { Subscriber } from './watchers.ts';
+
+interface Subscription {
+  readonly id: number;
+  readonly query: Uint8Array;
+  readonly subscriber: Subscriber;
+  /** The group that the results so far came from. */
+  groupId: string | undefined;
+  /** The run of the first replica that went away since the last result, and the losses since. */
+  suspicion: { readonly run: number; losses: number } | undefined;
+}
+
+const emptyBytes = new Uint8Array(0);
+
+export class RemoteWatches {
+  readonly #limits: ClientLimits;
+  readonly #subscriptions = new Map<number, Subscription>();
+  readonly #unsent = new Set<Subscription>();
+  /** The IDs of canceled watches that the replica still has. */
+  #removed: number[] = [];
+  #lastId = 0;
+  /** True if the replica may send no more changes until it gets a message. */
+  #mustAcknowledge = false;
+  /** The highest slot reported with any result. */
+  seenThrough: Slot = 0;
+
+  constructor(limits: ClientLimits) {
+    this.#limits = limits;
+  }
+
+  get count(): number {
+    return this.#subscriptions.size;
+  }
+
+  /** Returns a function that cancels. Throws RSL_OVERLOADED. */
+  add(query: Uint8Array, subscriber: Subscriber): () => void {
+    if (this.count >= this.#limits.watchesMax) throw tooManyWatchesError(this.#limits.watchesMax);
+    do this.#lastId = (this.#lastId + 1) % 2 ** 32;
+    while (this.#subscriptions.has(this.#lastId));
+    const id = this.#lastId;
+    const subscription = { id, query, subscriber, groupId: undefined, suspicion: undefined };
+    this.#subscriptions.set(id, subscription);
+    this.#unsent.add(subscription);
+    return () => this.#remove(subscription);
+  }
+
+  #remove(subscription: Subscription): void {
+    if (!this.#subscriptions.delete(subscription.id)) return;
+    if (!this.#unsent.delete(subscription)) this.#removed.push(subscription.id);
+  }
+
+  #fail(subscription: Subscription, error: RslError): void {
+    this.#remove(subscription);
+    subscription.subscriber.onError(error);
+  }
+
+  failAll(error: RslError): void {
+    for (const subscription of this.#subscriptions.values()) this.#fail(subscription, error);
+  }
+
+  /** `lostRun` identifies the run of a replica that may have crashed or may hang. */
+  onDisconnected(reason: string, lostRun: number | undefined): void {
+    let error: RslError | undefined;
+    for (const subscription of this.#subscriptions.values()) {
+      const wasSent = !this.#unsent.has(subscription);
+      this.#unsent.add(subscription);
+      if (!wasSent || lostRun === undefined) continue;
+      const suspicion = (subscription.suspicion ??= { run: lostRun, losses: 0 });
+      suspicion.losses += 1;
+      if (suspicion.run !== lostRun || suspicion.losses >= lossesMax)
+        this.#fail(subscription, (error ??= abandonedError(reason)));
+    }
+    this.#removed = [];
+    this.#mustAcknowledge = false;
+  }
+
+  /**
+   * Sends what the replica has yet to learn, until `send` returns false. Without a leader, a query
+   * could not run but would be blamed for a crash, so new watches wait.
+   */
+  sendQueued(send: (request: WatchRequest) => boolean, hasLeader: boolean): void {
+    let countMax = this.#limits.frameCommandsMax;
+    while (
+      this.#mustAcknowledge ||
+      this.#removed.length > 0 ||
+      (hasLeader && this.#unsent.size > 0)
+    ) {
+      // Removals go first, because they make room under the replica's limit.
+      const removed = this.#removed.slice(0, countMax);
+      const added = hasLeader && removed.length === 0 ? this.#firstUnsent(countMax) : [];
+      const bytes = added.length === 0 ? emptyBytes : encodeQueries(added.map((s) => s.query));
+      try {
+        if (!send({ kind: 'watch', removed, added: added.map(({ id }) => id), bytes })) return;
+      } catch (error) {
+        if (!(error instanceof RangeError)) throw error;
+        const count = added.length + removed.length;
+        if (count > 1) countMax = count >> 1;
+        else if (added[0] !== undefined) this.#fail(added[0], tooLargeError('query', error));
+        else return; // The limit is too low for any message, so the watches time out.
+        continue;
+      }
+      this.#mustAcknowledge = false;
+      this.#removed.splice(0, removed.length);
+      for (const subscription of added) this.#unsent.delete(subscription);
+    }
+  }
+
+  #firstUnsent(countMax: number): Subscription[] {
+    const first: Subscription[] = [];
+    let bytes = 0;
+    for (const subscription of this.#unsent) {
+      bytes += subscription.query.length;
+      const isFull = first.length > 0 && bytes > this.#limits.frameCommandBytesMax;
+      if (isFull || first.length === countMax) break;
+      first.push(subscription);
+    }
+    return first;
+  }
+
+  /** `groupId` is that of the replica. Throws RSL_FRAME_INVALID if the message is malformed. */
+  onChanges({ bytes, ids, slot }: WatchChanges, groupId: string | undefined): void {
+    this.#mustAcknowledge = true;
+    if (ids.length === 0) return;
+    const { count, failures, offsets } = readResponse(bytes, ids.length);
+    this.seenThrough = Math.max(this.seenThrough, slot);
+    for (let i = 0; i < count; i += 1) {
+      const subscription = this.#subscriptions.get(ids[i] as number);
+      if (subscription === undefined) continue;
+      subscription.suspicion = undefined;
+      subscription.groupId ??= groupId;
+      const failure = subscription.groupId === groupId ? failures.get(i) : restoredError();
+      if (failure !== undefined) this.#fail(subscription, failure);
+      else {
+        const result = copyBytes(bytes, offsets[i] as number, offsets[i + 1] as number);
+        subscription.subscriber.onResult(result);
+      }
+    }
+  }
+}
+
+const restoredError = (): RslError =>
+  new RslError(
+    'RSL_QUERY_ABANDONED',
+    'the group was restored from a backup, so its results may be older than those that this ' +
+      'watch has yielded; start a new watch',
+  );

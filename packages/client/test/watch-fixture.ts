@@ -1,0 +1,107 @@
+/** A group whose queries are watched, on its replicas and through clients. */
+import { ApplicationError, type Logger, type Replica, silentLogger } from '@rsl/core';
+import { defineMachine, machineCodec, type MachineInstance, type Watches } from '@rsl/machine';
+import { MemoryClientNetwork } from '@rsl/testing';
+import { onTestFinished } from 'vitest';
+import { clock, Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
+import type { ClientOptions } from '../src/client-options.ts';
+import { machineCalls } from '../src/machine-client.ts';
+import { localWatches } from '../src/watches/local-watches.ts';
+
+/** Each evaluation of a query, as `<query> <argument>`. */
+export const evaluations: string[] = [];
+
+function read(state: Map<string, number>, query: string, key: string): number {
+  evaluations.push(`${query} ${key}`);
+  return state.get(key) ?? 0;
+}
+
+export const counters = defineMachine({
+  state: () => new Map<string, number>(),
+  commands: {
+    set(state, [key, value]: [string, number], { markChanged }) {
+      state.set(key, value);
+      markChanged(key);
+    },
+    setUnmarked: (state, [key, value]: [string, number]) => void state.set(key, value),
+  },
+  queries: {
+    get: (state, key: string) => read(state, 'get', key),
+    keyed: (state, key: string) => read(state, 'keyed', key),
+    badKey: (state, key: string) => read(state, 'badKey', key),
+    padding: (state, key: string) => 'x'.repeat(state.get(key) ?? 0),
+    positive(state, key: string) {
+      if ((state.get(key) ?? 0) < 0) throw new ApplicationError('negative', 'below zero');
+      if (state.get(key) === 13) throw new TypeError('unlucky');
+      return state.get(key) ?? 0;
+    },
+  },
+  watchKeys: { keyed: (key) => key, badKey: () => ({}) as string },
+});
+
+type Instance = ReturnType<typeof counters.create>;
+
+export class WatchedGroup {
+  readonly network = new MemoryClientNetwork();
+  readonly cluster: Cluster;
+  readonly #clients: { close(): Promise<void> }[] = [];
+
+  constructor(options: ClusterOptions = {}) {
+    evaluations.length = 0;
+    const machine = (): MachineInstance => counters.create({ checks: false });
+    this.cluster = new Cluster({ machine, clientNetwork: this.network, ...options });
+    onTestFinished(async () => {
+      await Promise.all(this.#clients.map((client) => client.close()));
+      await this.cluster.close();
+    });
+  }
+
+  async start(): Promise<this> {
+    await this.cluster.bootstrap();
+    return this;
+  }
+
+  commandsOn({ id }: Replica) {
+    return (this.cluster.machines.get(id) as Instance).commands(this.cluster.replica(id) as never);
+  }
+
+  watchOn(replica: Replica, logger: Logger = silentLogger): Watches<typeof counters> {
+    const instance = this.cluster.machines.get(replica.id) as Instance;
+    return localWatches(replica, instance, { clock, logger }) as Watches<typeof counters>;
+  }
+
+  connect(options: Partial<ClientOptions> = {}) {
+    const client = this.cluster.client({ codec: machineCodec(), ...options } as never);
+    this.#clients.push(client);
+    return { client, ...machineCalls<typeof counters>(client as never) };
+  }
+
+  isolate({ id }: Replica): void {
+    this.cluster.shouldDeliver = (from, to) => from !== id && to !== id;
+  }
+}
+
+/** Consumes a watch in the background. `end` is `done`, or the code of the error. */
+export class Consumer<T> {
+  readonly values: T[] = [];
+  end: string | undefined;
+
+  constructor(watch: AsyncIterable<T>) {
+    const consume = async (): Promise<void> => {
+      for await (const value of watch) this.values.push(value);
+    };
+    consume().then(
+      () => (this.end = 'done'),
+      (error: { code: string }) => (this.end = error.code),
+    );
+  }
+
+  reach(value: T): Promise<void> {
+    return until(`the value ${String(value)}`, () => this.values.at(-1) === value);
+  }
+
+  async ended(): Promise<string | undefined> {
+    await until('the end of the watch', () => this.end !== undefined);
+    return this.end;
+  }
+}
