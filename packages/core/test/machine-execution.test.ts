@@ -199,9 +199,12 @@ test('a persistent machine reports its slot in open, so nothing executes twice',
     state: () => ({ transaction: [] as string[] }),
     open: async () => ({ slot: disk.slot, version: 1 }),
     save: () => disk.commands,
-    load: (_, commands: string[], { slot }) => void Object.assign(disk, { commands, slot }),
+    async load({ transaction }, items: AsyncIterable<string>) {
+      disk.commands = [];
+      for await (const text of items) transaction.push(text);
+    },
     commands: { append: ({ transaction }, text: string) => transaction.push(text) },
-    endSlot({ transaction }, { slot }) {
+    commit({ transaction }, { slot }) {
       disk.commands.push(...transaction.splice(0));
       disk.slot = slot;
     },

@@ -1,5 +1,5 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
-import type { SessionId, Slot, SlotContext, StoredPosition } from '@rsl/core';
+import type { SessionId, Slot, SlotContext } from '@rsl/core';
 import type { CommandContext, MachineContext } from './definition.ts';
 
 /** Creates a command's context. It must be a plain object, because handlers may spread it. */
@@ -38,12 +38,12 @@ export type HookName = keyof typeof hookStreams;
 
 /** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
-  { history, live, requestSnapshot, slot, timeMs, version }: SlotContext,
+  { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   hook: HookName,
   index: number,
-): MachineContext & StoredPosition {
+): MachineContext {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
-  return { now: new Date(timeMs), timeMs, random, slot, version, history, live, requestSnapshot };
+  return { now: new Date(timeMs), timeMs, random, slot, version, live, requestSnapshot };
 }
 
 /**

@@ -140,8 +140,10 @@ const optionNames: OptionNames<AnyDefinition> = {
   sessionEnded: true,
   timeReset: true,
   open: false,
-  save: true,
-  load: true,
+  commit: true,
+  save: false,
+  load: false,
+  close: false,
 };
 
 function checkDefinition(definition: AnyDefinition): void {
@@ -251,11 +253,26 @@ function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
     checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
 }
 
-function checkStorage({ load, open, save }: AnyDefinition): void {
-  if (open !== undefined && typeof open !== 'function')
-    throw new InvalidOptionError('open', `expected a function, got ${typeof open}`);
-  const hasCustomStorage = (open ?? save ?? load) !== undefined;
-  if (!hasCustomStorage || (save !== undefined && load !== undefined)) return;
-  const reason = 'is required, because a machine with open, save or load needs both save and load';
-  throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+function checkStorage({ close, commit, load, open, save }: AnyDefinition): void {
+  for (const [name, value] of Object.entries({ open, save, load, close })) {
+    if (value !== undefined && typeof value !== 'function')
+      throw new InvalidOptionError(name, `expected a function, got ${typeof value}`);
+  }
+  if (types.isAsyncFunction(save)) {
+    const reason =
+      'cannot be async, because commands execute during an await. Open a point-in-time view in ' +
+      'an ordinary function, and return an async iterable that reads the view';
+    throw new InvalidOptionError('save', reason);
+  }
+  if (types.isGeneratorFunction(load))
+    throw new InvalidOptionError('load', 'cannot be a generator; make it an async function');
+  if (
+    (open ?? commit ?? save ?? load) !== undefined &&
+    (save === undefined || load === undefined)
+  ) {
+    const reason = 'is required, because open, commit, save and load need both save and load';
+    throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+  }
+  if (open !== undefined && commit === undefined)
+    throw new InvalidOptionError('commit', 'is required, to store the position that open returns');
 }

@@ -108,7 +108,7 @@ export interface MachineWarning {
 
 /**
  * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
- * on its arguments. Every function except `open` must also be synchronous.
+ * on its arguments. Every function except `open`, `load` and `close` must also be synchronous.
  *
  * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
  * `schemas`.
@@ -170,11 +170,8 @@ export interface MachineDefinition<S, C, Q, V> {
   readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
   /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
   readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
-  /**
-   * Runs last in each slot, after `sessionEnded`. An exception stops the replica. A machine with
-   * `open` stores the context's `slot`, `version` and `history` here.
-   */
-  readonly endSlot?: (state: S, context: MachineContext & StoredPosition) => NotPromise;
+  /** Runs last in each slot, after `sessionEnded`. An exception stops the replica. */
+  readonly endSlot?: (state: S, context: MachineContext) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
    * slot at that time, so that `beginSlot` runs even if nobody sends a command. While the time
@@ -193,19 +190,46 @@ export interface MachineDefinition<S, C, Q, V> {
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
   readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
-   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the position that
-   * `endSlot` or `load` stored last. If its history matches the log, execution resumes after its
-   * slot. Otherwise the replica replaces the state with a snapshot, or fails with RSL_WRONG_STATE
-   * if it can get none.
+   * Opens a state that is kept on disk. Requires `commit`, `save` and `load`. Returns the position
+   * that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history matches the log,
+   * execution resumes after its slot. Otherwise the replica replaces the state with a snapshot, or
+   * fails with RSL_WRONG_STATE if it can get none.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
   /**
-   * Returns the whole state as plain data, for a snapshot. Define it if the library cannot encode
-   * the state itself, for example because the state is in a database.
+   * Atomically stores `position` together with all changes since the previous call. Runs after each
+   * slot, and before, during and after a `load`. Until a load has finished, the position is one
+   * that matches no log. An exception stops the replica.
    */
-  readonly save?: (state: S) => unknown;
-  /** Replaces the contents of `state` with a value that `save` returned at `position`. */
-  readonly load?: (state: S, saved: never, position: StoredPosition) => NotPromise;
+  readonly commit?: (state: S, position: StoredPosition) => NotPromise;
+  /**
+   * Returns the whole state as *items* of plain data, for a snapshot. Define it if the library
+   * cannot encode the state itself, for example because the state is in a database. Every replica
+   * must return the same items in the same order.
+   *
+   * Return an array if the state is small. Otherwise write a generator, or return any iterable or
+   * async iterable. Commands execute while it is read, so it must open a point-in-time view of its
+   * own before its first `yield` or `await`, and release the view in `finally`. The library checks
+   * this by calling `save` twice, and discards the snapshot with RSL_INVALID_MACHINE if the two
+   * calls differ. Without the development checks, it compares the first 16 MiB.
+   */
+  readonly save?: (state: S) => Iterable<unknown> | AsyncIterable<unknown>;
+  /**
+   * Replaces the contents of `state` with the items that `save` returned at application version
+   * `context.version`. It must read all items. Queries wait until it has finished, and an exception
+   * stops the replica with RSL_LOAD_FAILED.
+   */
+  readonly load?: (
+    state: S,
+    items: AsyncIterable<never>,
+    context: Pick<MachineContext, 'version'>,
+  ) => Promise<unknown>;
+  /**
+   * Releases what `state` and `open` have acquired. Runs once, when the replica has closed, failed
+   * or failed to start, or when an offline tool has finished. No save or load is running by then.
+   * It must discard uncommitted changes, because a failure may have interrupted a slot.
+   */
+  readonly close?: (state: S) => unknown;
 }
 
 /** A definition whose types have been erased, as the library uses it. */

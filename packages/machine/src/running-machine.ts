@@ -81,6 +81,8 @@ export class RunningMachine implements StateMachine {
   readonly release: MachineRelease;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
+  /** Defined only if the definition has `close`. */
+  declare readonly close?: () => Promise<void>;
   /**
    * These two methods return the role that a client needs for a call. They exist only if the
    * definition has `roles`, because they decode each call's name an extra time.
@@ -149,6 +151,7 @@ export class RunningMachine implements StateMachine {
       set: (state) => (this.#state = state),
     });
     if (definition.open !== undefined) this.open = () => this.#open();
+    if (definition.close !== undefined) this.close = () => this.#storage.close();
     const roles = new Map(Object.entries(definition.roles ?? {}));
     if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
   }
@@ -173,6 +176,8 @@ export class RunningMachine implements StateMachine {
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
     await editState(this.#state, edit);
+    this.#slot ||= 1; // Slot 0 would claim that the stored state is empty.
+    this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
   }
 
   async #open(): Promise<StoredPosition> {
@@ -380,6 +385,7 @@ export class RunningMachine implements StateMachine {
 
   wakeAtMs(): number | undefined {
     const definition = this.#definition;
+    if (!this.#storage.isReadable) return undefined;
     if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
       return undefined;
     const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
@@ -409,6 +415,8 @@ export class RunningMachine implements StateMachine {
 
   endSlot(slot: SlotContext): void {
     this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
+    if (this.#definition.commit !== undefined)
+      stopOnException('commit', slot.slot, () => this.#storage.commit(slot));
     this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
@@ -420,6 +428,7 @@ export class RunningMachine implements StateMachine {
     // Record the slot here too. A slot that an operator has skipped can still reset the time, and
     // `execute` is not called for it.
     this.#slot = slot.slot;
+    this.#storage.uncommittedPosition = this.#definition.commit && slot;
   }
 
   // ---- queries

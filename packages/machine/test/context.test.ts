@@ -148,7 +148,7 @@ test('a timer fires in one slot on all replicas, without any command', async () 
   expect(first?.lateMs).toBeLessThan(100);
 });
 
-/** What a replica has on disk: the state as of the last `endSlot`. */
+/** What a replica has on disk: the state as of the last `commit`. */
 interface Disk extends StoredPosition {
   readonly events: string[];
 }
@@ -162,7 +162,7 @@ function machineOnDisk(disk: { committed: Disk }) {
     },
     migrate: { 2: ({ database }) => database.events.push('migrated') },
     sessionEnded: ({ database }, session) => database.events.push(`ended ${session}`),
-    endSlot({ database }, { slot, version }) {
+    commit({ database }, { slot, version }) {
       disk.committed = { slot, version, events: [...database.events] };
     },
     async open({ database }) {
@@ -170,16 +170,16 @@ function machineOnDisk(disk: { committed: Disk }) {
       return disk.committed;
     },
     save: ({ database }) => [...database.events],
-    load({ database }, events: string[], position) {
-      database.events = events;
-      disk.committed = { ...position, events: [...events] };
+    async load({ database }, events: AsyncIterable<string>) {
+      database.events = [];
+      for await (const event of events) database.events.push(event);
     },
   });
 }
 
 const newDisk = (): { committed: Disk } => ({ committed: { slot: 0, version: 1, events: [] } });
 
-test('what endSlot commits includes the ended sessions, and nothing runs twice', async () => {
+test('what commit stores includes the ended sessions, and nothing runs twice', async () => {
   const group = new MachineGroup(machineOnDisk(newDisk()));
   for (const id of group.cluster.ids) group.releases.set(id, machineOnDisk(newDisk()));
   await group.bootstrap();
@@ -199,7 +199,7 @@ test('what endSlot commits includes the ended sessions, and nothing runs twice',
     ]);
 });
 
-test('load receives what save returned, with its slot and version', async () => {
+test('load receives what save returned, and commit its slot and version', async () => {
   const live = new Solo(machineOnDisk(newDisk()).create());
   live.version = 2;
   await live.commands.log('a');
@@ -215,7 +215,12 @@ test.each([
   ['open().version', { slot: 5 }],
   ['open().version', { slot: 5, version: 2 }],
 ])('refuses a wrong %s', async (text, position) => {
-  const storage = { open: () => position as StoredPosition, save() {}, load() {} };
+  const storage = {
+    open: () => position as StoredPosition,
+    commit() {},
+    save: () => [],
+    async load() {},
+  };
   const machine = defineMachine({ state: () => ({}), commands: {}, ...storage });
   await expect(machine.create().open?.()).rejects.toEqual(errorWith('RSL_INVALID_OPTION', text));
 });

@@ -38,6 +38,13 @@ test.each<[string, object]>([
   ['onException: expected reject or stop', { onException: 'ignore' }],
   ['load: is required', { save() {} }],
   ['save: is required', { open() {} }],
+  ['save: is required', { commit() {} }],
+  ['commit: is required', { open() {}, save() {}, load() {} }],
+  ['commit: must be synchronous', { async commit() {}, save() {}, load() {} }],
+  ['save: cannot be async', { async save() {}, load() {} }],
+  ['save: cannot be async', { async *save() {}, load() {} }],
+  ['load: cannot be a generator', { save() {}, *load() {} }],
+  ['close: expected a function', { close: true }],
 ])('refuses a definition with "%s"', (text, overrides) => {
   expect(() => define(overrides)).toThrow(invalid(text));
 });

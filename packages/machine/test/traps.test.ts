@@ -236,7 +236,7 @@ test.each<[string, unknown]>([
 test('a snapshot is refused by a release that has added or removed save and load', async () => {
   const definition = { state: () => ({ count: 0 }), commands: {} };
   const plain = new Solo(defineMachine(definition).create());
-  const storage = { save: (state: object) => state, load: () => expect.unreachable() };
+  const storage = { save: (state: object) => [state], load: () => expect.unreachable() };
   const custom = new Solo(defineMachine({ ...definition, ...storage }).create());
   await expect(plain.restoreFrom(custom)).rejects.toThrow('saved by a machine with `save`');
   await expect(custom.restoreFrom(plain)).rejects.toThrow('saved by a machine without `save`');

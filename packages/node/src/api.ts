@@ -32,6 +32,7 @@ import type {
   TlsOptions,
 } from '@rsl/transport-tcp';
 import type { MemberAddresses } from './addresses.ts';
+import type { Backup } from './backup.ts';
 import type { Members } from './members.ts';
 
 /** What a node runs: the result of `defineMachine`, or a byte-level state machine. */
@@ -209,6 +210,21 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * - RSL_INVALID_OPTION if `members` does not list this node.
    */
   createGroup(options?: CallOptions): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  /**
+   * Writes a backup for `restoreBackup` to `directory`, which is created if needed. It works on any
+   * node, and includes every command that any node had acknowledged before the call. Resolves once
+   * the backup is durable and matches its digest. Earlier backups and other files are left alone,
+   * and a failed call leaves no backup. A node runs its calls one at a time.
+   *
+   * `timeoutMs` limits only the wait for the group, and `signal` stops the whole call. Rejects with
+   * the errors of a linearizable query, with those of `snapshots.saveNow`, and with:
+   *
+   * - RSL_INVALID_OPTION if `directory` is within `dataDir`.
+   * - RSL_WRONG_STORE if it holds another group's backups.
+   * - RSL_STORAGE_LOCKED if another node is using it, and RSL_STORAGE_UNUSABLE if it is unusable.
+   * - RSL_OVERLOADED if 16 calls are pending.
+   */
+  backup(directory: string, options?: CallOptions): Promise<Backup>;
   /**
    * Replaces this node's users with the contents of a users file, and disconnects the clients of
    * removed or changed users. Throws RSL_INVALID_OPTION and changes nothing if the file is invalid

@@ -94,6 +94,7 @@ export {
 } from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
+export type { Backup } from './backup.ts';
 export { checkUpgrade, type CheckUpgradeOptions } from './check-upgrade.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
 export {

@@ -22,6 +22,7 @@ import { InvalidOptionError } from '@rsl/core';
 import type { ClientServer, Users } from '@rsl/client';
 import type { Snapshots } from '@rsl/snapshot';
 import type { TlsControl } from '@rsl/transport-tcp';
+import { type Backup, BackupQueue } from './backup.ts';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -38,6 +39,7 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   /** The `members` option. */
   readonly listedMembers: readonly PeerAddress[];
+  readonly dataDir: string | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
   readonly users: Users | undefined;
@@ -62,6 +64,7 @@ export class RunningNode extends NodeEventEmitter {
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
   readonly #listedMembers: readonly PeerAddress[];
+  readonly #backups: BackupQueue;
 
   constructor(parts: NodeParts) {
     const { configChange, instance, logger, replica, snapshots, tls, users } = parts;
@@ -76,6 +79,7 @@ export class RunningNode extends NodeEventEmitter {
     this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
     this.#listedMembers = parts.listedMembers;
+    this.#backups = new BackupQueue(replica, snapshots, parts.dataDir);
     this.users = users;
   }
 
@@ -91,6 +95,10 @@ export class RunningNode extends NodeEventEmitter {
     }
     const timeoutMs = options?.timeoutMs ?? createGroupTimeoutMs;
     return this.replica.bootstrap(this.#listedMembers, { ...options, timeoutMs });
+  }
+
+  backup(directory: string, options?: CallOptions): Promise<Backup> {
+    return this.#backups.add(directory, options);
   }
 
   reloadUsers(contents: string | Uint8Array): void {
@@ -150,7 +158,7 @@ export class RunningNode extends NodeEventEmitter {
 
   async close(options?: CloseOptions): Promise<void> {
     // Start closing the client server first, so that clients resend commands to another node.
-    await Promise.all([this.clients?.close(), this.replica.close(options)]);
+    await Promise.all([this.clients?.close(), this.replica.close(options), this.#backups.close()]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -52,7 +52,6 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const users = resolveUsers(options.users);
   const { log, snapshots } = resolveStorage(options);
   const network = resolveNetwork(options, ownMember);
-  const { instance, stateMachine } = resolveMachine(options, logger);
   const reporter = new FailureReporter(options, group, logger);
   let onRetired = (): void => {};
   const retired = new Promise<void>((resolve) => {
@@ -64,6 +63,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   });
   if (dataDir !== undefined)
     await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
+  // Create the machine last. It may open a database, which only `startReplica` would close.
+  const { instance, stateMachine } = resolveMachine(options, logger);
   const replica = await startReplica<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,
@@ -83,7 +84,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
-  const node = new RunningNode({ ...parts, listedMembers: members });
+  const node = new RunningNode({ ...parts, dataDir, listedMembers: members });
   logMembershipProblems(replica, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);

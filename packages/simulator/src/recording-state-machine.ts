@@ -64,6 +64,7 @@ export class RecordingStateMachine implements StateMachine {
   readonly release: StateMachine['release'];
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
   declare readonly open?: NonNullable<StateMachine['open']>;
+  declare readonly close?: NonNullable<StateMachine['close']>;
   #timeResetSlot = 0;
 
   /**
@@ -81,6 +82,7 @@ export class RecordingStateMachine implements StateMachine {
     this.#onState = onState;
     this.version = machine.version ?? 1;
     this.release = machine.release;
+    if (machine.close !== undefined) this.close = () => machine.close?.();
     const open = machine.open?.bind(machine);
     if (open !== undefined) {
       const { digest = 0, slot = 0 } = previous ?? {};

@@ -64,11 +64,15 @@ function definedKind(storesHistory: boolean): StoredMachineKind {
       state: () => ({}),
       commands: { append: (_state, text: string) => void file.commands.push(text) },
       open: () => file.position,
-      endSlot(_state, { history, slot, version }) {
+      commit(_state, { history, slot, version }) {
         file.position = storesHistory ? { slot, version, history } : { slot, version };
       },
       save: () => [...file.commands],
-      load: (_state, commands: string[], position) => file.load(commands, position),
+      async load(_state, items: AsyncIterable<string>) {
+        const commands = [];
+        for await (const text of items) commands.push(text);
+        file.load(commands, file.position);
+      },
     }).create();
   const { codec } = create(new StateFile());
   return {

@@ -56,8 +56,8 @@ async function copyNewest(server: AdminClient, directory: string): Promise<void>
     const onBytes = (done: number): void =>
       showProgress({ label: 'copying the snapshot', done, total: meta.bytes });
     try {
-      const location = await copySnapshot({ directory, group, meta, read, onBytes });
-      return printJson({ ...summarize(meta), location });
+      const copy = await copySnapshot({ directory, group, meta, read, onBytes });
+      return printJson({ ...summarize(copy.meta), location: copy.location });
     } catch (error) {
       if (!isSnapshotGone(error) || attempt === copyAttemptsMax) throw error;
     }

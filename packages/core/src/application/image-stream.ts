@@ -17,8 +17,16 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;
   #isDone = false;
+  readonly #onReleased: () => void;
+  #returning: Promise<void> | undefined;
 
-  constructor(header: Uint8Array, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
+  /** `onReleased` is called, perhaps repeatedly, once the state machine's iterator has ended. */
+  constructor(
+    header: Uint8Array,
+    chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    onReleased = (): void => {},
+  ) {
+    this.#onReleased = onReleased;
     this.#remainingBytes = header;
     this.#chunks =
       Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
@@ -38,6 +46,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
       const { done, value } = await (this.#takeFirstChunk() ?? this.#requestChunk());
       if (done === true) this.#isDone = true;
       else this.#remainingBytes = value;
+      if (done === true) this.#onReleased();
     }
     if (this.#isDone) return doneResult;
     // Do not skip empty chunks: each one gives the consumer a chance to pause.
@@ -47,14 +56,20 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
   }
 
   async return(): Promise<IteratorResult<Uint8Array, undefined>> {
+    // Only the first caller gets an error, but every caller waits for the release.
+    await (this.#returning?.catch(() => {}) ??
+      (this.#returning = this.#release().finally(this.#onReleased)));
+    return doneResult;
+  }
+
+  async #release(): Promise<void> {
     const wasDone = this.#isDone;
     this.#isDone = true;
     this.#remainingBytes = noBytes;
-    if (wasDone) return doneResult;
+    if (wasDone) return;
     const first = this.#takeFirstChunk();
     const hasMore = first === undefined || (await first).done !== true;
     if (hasMore) await this.#chunks.return?.();
-    return doneResult;
   }
 
   /** Like `#requestChunk`, but turns an exception from a synchronous iterator into a rejection. */

@@ -22,6 +22,8 @@ import { ImageStream } from './image-stream.ts';
 export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
   readonly #machine: Pick<StateMachine, 'load' | 'open' | 'save'>;
+  /** The images whose state machine iterators have yet to end. */
+  readonly #openImages = new Set<ImageStream>();
   #isLoading = false;
   /** The heap that the replica watches, if any. */
   heap: Heap | undefined;
@@ -104,7 +106,15 @@ export class LocalReplicatedState implements ReplicatedState {
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
     const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
     const encoded = encodeImageHeader(header);
-    return new ImageStream(encoded, this.#machine.save(settings.applicationVersion, this.heap));
+    const chunks = this.#machine.save(settings.applicationVersion, this.heap);
+    const image = new ImageStream(encoded, chunks, () => void this.#openImages.delete(image));
+    this.#openImages.add(image);
+    return image;
+  }
+
+  /** Waits until the state machine has released every image. Call after closing the layers. */
+  async releaseImages(): Promise<void> {
+    await Promise.allSettled([...this.#openImages].map((image) => image.return()));
   }
 
   async load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void> {

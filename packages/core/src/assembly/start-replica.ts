@@ -8,14 +8,13 @@ import type { Clock } from '../ports/clock.ts';
 import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { InvalidOptionError, type RslError } from '../errors/errors.ts';
+import type { RslError } from '../errors/errors.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
 import { processHeap } from '../system/process-heap.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
@@ -29,6 +28,7 @@ import {
   openInlineHost,
   openWorkerHost,
 } from './engine-host.ts';
+import { closeMachine, closeUnusedMachine, withUnusedMachine } from './machine-use.ts';
 import { rawCodec } from '../proposals/raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
@@ -39,16 +39,21 @@ import { checkOptionNames } from '../options/suggest.ts';
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
  * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
  * With the `runtime` option, the replica shares a transport with replicas of other groups. Rejects
- * with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open.
+ * with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open:
+ * a state machine with `close` is closed too.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
-  checkOptionNames(options, replicaOptionNames);
-  checkNoDuplicateCore({ ...options });
-  if (options.runtime !== undefined)
-    return options.runtime.addReplica(options, startThreadOrInline);
-  return startThreadOrInline(options);
+  try {
+    checkOptionNames(options, replicaOptionNames);
+    checkNoDuplicateCore({ ...options });
+    if (options.runtime === undefined) return await startThreadOrInline(options);
+    return await options.runtime.addReplica(options, startThreadOrInline);
+  } catch (error) {
+    await closeUnusedMachine(options?.stateMachine);
+    throw error;
+  }
 }
 
 const startThreadOrInline = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
@@ -94,7 +99,7 @@ async function startReplicaOn<C, R>(
   const source = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
   const settings = { ...resolved, group, self, peers, lease };
-  const sides = await withUnusedMachine(stateMachine, () =>
+  const sides = await withUnusedMachine(stateMachine, logger, () =>
     assemble(openHost(settings, context), options, resolved, context, events),
   );
   const codec = stateMachine.codec ?? rawCodec<C, R>();
@@ -109,36 +114,6 @@ async function startReplicaOn<C, R>(
   });
 }
 
-const usedMachines = new WeakSet<StateMachine>();
-/** A start fails with these errors before it replays the log, and a later attempt may succeed. */
-const codesBeforeReplay: ReadonlySet<string> = new Set([
-  'RSL_DEVICE_UNAVAILABLE',
-  'RSL_INVALID_OPTION',
-  'RSL_LISTEN_FAILED',
-  'RSL_STORAGE_LOCKED',
-  'RSL_STORAGE_UNUSABLE',
-  'RSL_WRONG_STORE',
-]);
-
-/**
- * Runs `start`, unless another replica has used `machine`: the log would then be applied on top of
- * that replica's state. A machine with `open` is exempt, because it reports where to resume.
- */
-async function withUnusedMachine<T>(machine: StateMachine, start: () => Promise<T>): Promise<T> {
-  if (usedMachines.has(machine) && machine.open === undefined) {
-    const advice = 'create a new one, with a new state, for each start of each replica';
-    throw new InvalidOptionError('stateMachine', `another replica uses or has used it; ${advice}`);
-  }
-  usedMachines.add(machine);
-  try {
-    return await start();
-  } catch (thrown) {
-    const error = asRslError(thrown);
-    if (codesBeforeReplay.has(error.code)) usedMachines.delete(machine);
-    throw error;
-  }
-}
-
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
@@ -151,7 +126,17 @@ async function assemble<C, R>(
   const host = await opening;
   const { membership, outcomes, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
-  const steps = [async () => applicationLayers?.close(), () => host.close()];
+  let state: LocalApplication['state'] | undefined;
+  const closeApplication = async (): Promise<void> => {
+    try {
+      await applicationLayers?.close();
+    } finally {
+      await state?.releaseImages();
+      await closeMachine(stateMachine, logger);
+    }
+  };
+  // Close the machine while the log is still locked, so that the next replica finds it closed.
+  const steps = [closeApplication, () => host.close()];
   const close = (failure: RslError | undefined): Promise<void> =>
     closeResources(steps, { clock, logger, failure, watchLog: host.watchLog });
   try {
@@ -168,6 +153,7 @@ async function assemble<C, R>(
       metrics: instrumentation.metrics,
       emit: events.emit,
     });
+    state = application.state;
     const engine = host.connect(application, instrumentation);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       ...application.layerServices,

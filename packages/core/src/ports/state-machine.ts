@@ -169,7 +169,10 @@ export interface StateMachine {
    * heap that the replica watches, if any, for a machine that needs much memory to save.
    */
   save(version: number, heap?: Heap): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-  /** Replaces the entire state with one that `save(version)` produced. */
+  /**
+   * Replaces the entire state with one that `save(version)` produced. A machine with `open` must
+   * not report its old position after a crash that has interrupted this call.
+   */
   load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void>;
   /**
    * Only for a state machine that persists its own state. Resolves to the last slot that the stored
@@ -181,6 +184,13 @@ export interface StateMachine {
    * snapshot. See docs/guide/large-state.md.
    */
   open?(): Promise<Slot | (Partial<StoredPosition> & { readonly slot: Slot })>;
+  /**
+   * Releases the machine's resources. Called once, when the replica has closed, failed or failed to
+   * start, even if `open` has not run, and when an offline tool such as `replay` has finished. All
+   * saves and loads have ended by then, and the machine is not used again. An exception is logged,
+   * and rejects `Replica.close`.
+   */
+  close?(): void | Promise<void>;
   /**
    * Returns the replicated time of the next scheduled event (such as an expiry), if any. At that
    * time the leader proposes an empty batch, so that replicated time advances without commands.

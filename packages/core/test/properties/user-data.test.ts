@@ -76,8 +76,12 @@ const definition = {
 const plain = defineMachine(definition);
 const withSave = defineMachine({
   ...definition,
-  save: (state) => state,
-  load: (state, saved: Dictionary) => void Object.assign(state, saved),
+  *save(state) {
+    yield state;
+  },
+  async load(state, items: AsyncIterable<Dictionary>) {
+    for await (const saved of items) Object.assign(state, saved);
+  },
 });
 
 const expectSame = (actual: unknown, expected: unknown): void =>

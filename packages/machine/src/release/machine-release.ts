@@ -155,13 +155,26 @@ export class MachineRelease implements Release {
     if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
     const copy = this.#machine.createRehearsalCopy();
     try {
+      if (!(await this.#tryLoadCopy(copy, { heap, logger }))) return;
+      await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
+    } finally {
+      await copy.close?.();
+    }
+  }
+
+  async #tryLoadCopy(
+    copy: RehearsalCopy,
+    { heap, logger }: Pick<RehearsalContext, 'heap' | 'logger'>,
+  ): Promise<boolean> {
+    const version = this.#definition.version ?? 1;
+    try {
       if (!(await hasRoomForCopy(heap))) throw new Error('the heap is too small for two states');
       await copy.load(toAsync(this.#machine.save(version)), version);
+      return true;
     } catch (err) {
-      const message = 'cannot copy the state to try the upgrade on; try it with checkUpgrade';
-      return logger.warn({ err }, message);
+      logger.warn({ err }, 'cannot copy the state to try the upgrade on; try it with checkUpgrade');
+      return false;
     }
-    await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
   }
 
   #checkNoInstancesOfMissingClasses(): void {

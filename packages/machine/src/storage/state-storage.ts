@@ -1,22 +1,45 @@
-/** Saves a running machine's state to snapshots, and replaces the state with a snapshot's. */
-import { type Heap, QueryFailedError, type Slot } from '@rsl/core';
+/**
+ * Saves a running machine's state to snapshots, replaces the state with a snapshot's, and calls the
+ * functions through which a machine commits and closes a state on disk.
+ */
+import { types } from 'node:util';
+import {
+  type Heap,
+  QueryFailedError,
+  RslError,
+  type Slot,
+  type StateMachine,
+  type StoredPosition,
+} from '@rsl/core';
 import { saveVerified } from '../checks/verified-save.ts';
 import type { AnyDefinition } from '../definition.ts';
+import { isBinary, isMap, isObject } from '../object-contents.ts';
 import { missingCodeError } from '../release/manifest.ts';
-import { checkSynchronous } from '../synchronous.ts';
+import { checkSynchronous, discardIfPromise } from '../synchronous.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import {
+  foreignSnapshotError,
   saveState,
   StateLoader,
   type VersionedState,
   workBetweenPauses,
 } from '../values/state-codec.ts';
+import { isAsync, type Items, ItemStream } from './item-stream.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;
+/** A load commits after this many bytes, because one huge commit would block the event loop. */
+const bytesPerLoadCommit = 4 * 1024 * 1024;
+/** The history of a partly loaded state. It matches no log, so the next start loads again. */
+const incompleteHistory = 'incomplete load';
 
 /** The library's own fields, with which every snapshot begins. */
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
+
+/** What a machine with its own `save` has in place of a state. Without `saved`, items follow. */
+interface CustomState {
+  readonly saved?: readonly unknown[];
+}
 
 /** The variable that holds the state. A load may replace the state with another object. */
 export interface StateVariable {
@@ -29,8 +52,13 @@ export class StateStorage {
   readonly #classes: ClassTable;
   readonly #isChecked: boolean;
   readonly #state: StateVariable;
-  /** True from when `load` drops the old state until it has loaded a new one. */
-  #isStateReleased = false;
+  readonly #openStreams = new Set<ItemStream>();
+  /** True from when a load begins to replace the state until a load has succeeded. */
+  #isIncomplete = false;
+  #lastLoad: Promise<unknown> | undefined;
+  #closing: Promise<void> | undefined;
+  /** Set while the state has changes from a slot for which `commit` has not been called. */
+  uncommittedPosition: StoredPosition | undefined;
 
   constructor(
     definition: AnyDefinition,
@@ -44,62 +72,175 @@ export class StateStorage {
     this.#state = state;
   }
 
-  /** Throws RSL_QUERY_FAILED unless the state is complete. */
-  checkReadable(): void {
-    if (this.#isStateReleased)
-      throw new QueryFailedError('the replica has yet to load a snapshot; use another');
+  get isReadable(): boolean {
+    return !this.#isIncomplete && this.#closing === undefined;
   }
 
-  save({ slot, ...header }: SnapshotHeader & { slot: Slot }, heap?: Heap): Iterable<Uint8Array> {
-    const { save } = this.#definition;
-    const state = this.#state.get();
-    const versioned =
-      save === undefined
-        ? { ...header, state }
-        : { ...header, state: { saved: save(state) }, slot };
+  /** Throws RSL_QUERY_FAILED unless the state is complete and open. */
+  checkReadable(): void {
+    if (this.isReadable) return;
+    const problem = this.#closing === undefined ? 'has yet to load a snapshot' : 'has closed';
+    throw new QueryFailedError(`the replica ${problem}; use another`);
+  }
+
+  commit({ history, slot, version }: StoredPosition): void {
+    this.uncommittedPosition = undefined;
+    const result = this.#definition.commit?.(this.#state.get(), { slot, version, history });
+    checkSynchronous('commit', result);
+  }
+
+  save(
+    { slot, ...header }: SnapshotHeader & { readonly slot: Slot },
+    heap?: Heap,
+  ): ReturnType<StateMachine['save']> {
+    if (this.#closing !== undefined) throw closedError();
+    if (this.#definition.save === undefined)
+      return this.#encode({ ...header, state: this.#state.get() }, heap);
+    // `save` may read through another connection, which sees only committed changes.
+    if (this.uncommittedPosition !== undefined) this.commit(this.uncommittedPosition);
+    const items = this.#callSave();
+    // A collection may hold live objects, so encode it like a plain state, which copies them.
+    if (Array.isArray(items) || isMap(items) || types.isSet(items)) {
+      const state: CustomState = { saved: [...(items as Iterable<unknown>)] };
+      return this.#encode({ ...header, slot, state }, heap);
+    }
+    return new ItemStream({
+      header: this.#encode({ ...header, slot, state: {} }, heap),
+      items,
+      saveAgain: () => this.#callSave(),
+      classes: this.#classes,
+      isChecked: this.#isChecked,
+      openStreams: this.#openStreams,
+    }).chunks;
+  }
+
+  #callSave(): Items {
+    const items: unknown = this.#definition.save?.(this.#state.get());
+    const isIterable = isObject(items) && (Symbol.iterator in items || isAsync(items as Items));
+    if (isIterable && !isBinary(items)) return items as Items;
+    const actual = discardIfPromise(items) ? 'a promise' : 'a single value';
+    const advice = 'return an array of items, as in [value], or an iterator';
+    throw new RslError('RSL_INVALID_MACHINE', `\`save\` returned ${actual}; ${advice}`);
+  }
+
+  #encode(versioned: VersionedState, heap: Heap | undefined): Iterable<Uint8Array> {
     return this.#isChecked
       ? saveVerified(versioned, this.#classes, heap)
       : saveState(versioned, this.#classes, workBetweenPauses, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
-    const { load } = this.#definition;
-    const { state, ...header } = await this.#decodeSnapshot(chunks).catch((error: unknown) => {
+    if (this.#closing !== undefined) throw closedError();
+    const iterator = chunks[Symbol.asyncIterator]();
+    const loading = this.#load(iterator).finally(() => iterator.return?.());
+    this.#lastLoad = loading.catch(() => {});
+    try {
+      return await loading;
+    } catch (error) {
       if (!(error instanceof UnknownClassError)) throw error;
       throw missingCodeError('the snapshot', `class ${error.className}`);
-    });
-    const { slot, version } = header;
-    const usedCustomSave = slot !== undefined;
-    if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
-    if (load === undefined || slot === undefined) this.#state.set(state as object);
-    else {
-      const { saved } = state as { saved: never };
-      this.#isStateReleased = true;
-      checkSynchronous('load', load(this.#state.get(), saved, { slot, version }));
     }
-    this.#isStateReleased = false;
+  }
+
+  async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
+    const loader = new StateLoader(this.#classes);
+    const isPlain = this.#definition.load === undefined;
+    for (let bytes = 0; loader.loaded === undefined; ) {
+      const { done, value } = await chunks.next();
+      if (done === true) throw foreignSnapshotError();
+      bytes += value.length;
+      if (isPlain && bytes > smallSnapshotBytesMax) this.#releaseState();
+      loader.add(value);
+    }
+    const { state, ...header } = loader.loaded;
+    const { slot, version } = header;
+    if ((slot === undefined) !== isPlain) throw saveMismatchError(slot !== undefined);
+    if (slot === undefined) {
+      await checkEnd(loader, chunks);
+      this.#state.set(state as object);
+    } else {
+      this.#isIncomplete = true;
+      await this.#interruptSaves();
+      const incomplete = { slot, version, history: incompleteHistory };
+      this.commit(incomplete);
+      const onProgress = (): void => this.commit(incomplete);
+      await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);
+      this.commit({ slot, version });
+    }
+    this.#isIncomplete = false;
     return header;
   }
 
-  async #decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<VersionedState> {
-    const loader = new StateLoader(this.#classes);
-    const mayRelease = this.#definition.load === undefined;
-    let loadedBytes = 0;
-    for await (const chunk of chunks) {
-      loadedBytes += chunk.length;
-      if (mayRelease && loadedBytes > smallSnapshotBytesMax) this.#releaseState();
-      loader.add(chunk);
-    }
-    return loader.end();
+  /** Passes `items` to the machine's `load`, and throws unless `load` has received all of them. */
+  async #callLoad(items: AsyncIterator<unknown>, version: number): Promise<void> {
+    let failure: { readonly error: unknown } | undefined;
+    const onError = (error: unknown): never => {
+      failure ??= { error };
+      throw error;
+    };
+    // The iterator has no `return`, so that leaving a loop does not hide the remaining items.
+    const iterator = { next: () => items.next().catch(onError) };
+    const iterable = { [Symbol.asyncIterator]: () => iterator } as AsyncIterable<never>;
+    await this.#definition.load?.(this.#state.get(), iterable, { version });
+    if (failure !== undefined) throw failure.error;
+    if ((await items.next()).done === true) return;
+    const advice = 'make it async, and read them with `for await (const item of items)`';
+    throw new RslError('RSL_INVALID_MACHINE', `\`load\` did not read all items; ${advice}`);
   }
 
   /** Drops the state that a snapshot is about to replace, since the heap may not hold both. */
   #releaseState(): void {
-    if (this.#isStateReleased) return;
-    this.#isStateReleased = true;
+    if (this.#isIncomplete) return;
+    this.#isIncomplete = true;
     this.#state.set(this.#definition.state() as object);
   }
+
+  /** Calls the machine's `close` once, after every save and load has let go of the state. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    await this.#lastLoad;
+    await this.#interruptSaves();
+    await this.#definition.close?.(this.#state.get());
+  }
+
+  async #interruptSaves(): Promise<void> {
+    await Promise.allSettled([...this.#openStreams].map((stream) => stream.interrupt()));
+  }
 }
+
+/** Yields the saved items. Reads a chunk only when the items before it have been taken. */
+async function* readItems(
+  { saved }: CustomState,
+  loader: StateLoader,
+  chunks: AsyncIterator<Uint8Array>,
+  onProgress: () => void,
+): AsyncGenerator<unknown, void, void> {
+  yield* saved ?? loader.takeItems();
+  for (let bytes = 0; saved === undefined && !loader.hasAllItems; ) {
+    const { done, value } = await chunks.next();
+    if (done === true) throw foreignSnapshotError();
+    loader.add(value);
+    for (const item of loader.takeItems()) yield item;
+    bytes += value.length;
+    if (bytes < bytesPerLoadCommit) continue;
+    bytes = 0;
+    onProgress();
+  }
+  await checkEnd(loader, chunks);
+}
+
+/** Throws if the snapshot has more bytes. */
+async function checkEnd(loader: StateLoader, chunks: AsyncIterator<Uint8Array>): Promise<void> {
+  loader.end();
+  for (let next = await chunks.next(); next.done !== true; next = await chunks.next())
+    if (next.value.length > 0) throw foreignSnapshotError();
+}
+
+const closedError = (): RslError =>
+  new RslError('RSL_CLOSED', 'this instance of the machine is closed; call create() for a new one');
 
 const saveMismatchError = (usedCustomSave: boolean): Error =>
   new Error(

@@ -5,6 +5,9 @@
  * state follows. The library's fields are never stored in the state, where a key that a client
  * chooses could be taken for one of them.
  *
+ * If the machine's own `save` streams its items, each item follows the state as a part of its own,
+ * and a part of length 0 ends the items.
+ *
  * A repeated property or class name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
  */
@@ -13,6 +16,7 @@ import type { Heap } from '@rsl/core';
 import type { ClassTable } from './class-table.ts';
 import { PointInTimeSource } from './point-in-time-source.ts';
 import { packTokens, unpackTokens } from './tokens.ts';
+import { readValue, tokensOf } from './value-codec.ts';
 import { ValueReader } from './value-reader.ts';
 import { ValueWriter } from './value-writer.ts';
 
@@ -68,10 +72,7 @@ export function* saveState(
         if (!source.isOutOfHeap) yield noBytes;
         continue;
       }
-      const packed = packTokens(writer.tokens);
-      const part = new Uint8Array(lengthBytes + packed.length);
-      put32(part, 0, packed.length);
-      part.set(packed, lengthBytes);
+      const part = toPart(writer.tokens, (bytes) => new Uint8Array(bytes));
       writer.tokens = [];
       writer.weight = 0;
       writer.names.clear();
@@ -85,41 +86,88 @@ export function* saveState(
   yield* parts;
 }
 
-/** Rebuilds a state from the output of `saveState`, which may be split at any positions. */
+function toPart(tokens: readonly unknown[], allocate: (bytes: number) => Uint8Array): Uint8Array {
+  const packed = packTokens(tokens);
+  const part = allocate(lengthBytes + packed.length);
+  put32(part, 0, packed.length);
+  part.set(packed, lengthBytes);
+  return part;
+}
+
+/** Encodes a streamed item. The part is in Node's shared pool, so copy it before passing it on. */
+export const encodeItem = (item: unknown, classes: ClassTable): Uint8Array =>
+  toPart(tokensOf(/* header */ 0, item, 'item', classes), (bytes) => Buffer.allocUnsafe(bytes));
+
+export const endOfItems = new Uint8Array(lengthBytes);
+
+/** Rebuilds a state and its streamed items from bytes that may be split at any positions. */
 export class StateLoader {
+  readonly #classes: ClassTable;
   readonly #reader: ValueReader;
-  #chunks: Uint8Array[] = [];
+  /** The next part begins at `#start` in `#bytes`, and may continue in `#chunks`. */
+  #bytes: Uint8Array = noBytes;
+  #start = 0;
+  readonly #chunks: Uint8Array[] = [];
   #bufferedBytes = 0;
-  /** Nothing can be decoded until this many bytes are buffered. */
-  #neededBytes = lengthBytes;
   #header: Omit<VersionedState, 'state'> | undefined;
+  /** True once `takeItems` has reached the end of the streamed items. */
+  hasAllItems = false;
 
   constructor(classes: ClassTable) {
+    this.#classes = classes;
     this.#reader = new ValueReader(classes);
+  }
+
+  /** The state, once it is complete. Streamed items may follow it. */
+  get loaded(): VersionedState | undefined {
+    if (this.#header === undefined || !this.#reader.isComplete) return undefined;
+    return { ...this.#header, state: this.#reader.end() };
   }
 
   add(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
     this.#bufferedBytes += chunk.length;
-    if (this.#bufferedBytes < this.#neededBytes) return;
-    const bytes = Buffer.concat(this.#chunks);
-    let start = 0;
-    for (;;) {
-      const available = bytes.length - start;
-      this.#neededBytes = lengthBytes + (available < lengthBytes ? 0 : u32At(bytes, start));
-      if (available < this.#neededBytes) break;
-      this.#readPart(bytes, start + lengthBytes, start + this.#neededBytes);
-      start += this.#neededBytes;
+    while (!this.#reader.isComplete) {
+      const part = this.#takePart();
+      if (part === undefined) return;
+      this.#readPart(part);
     }
-    this.#chunks = [bytes.subarray(start)];
-    this.#bufferedBytes = bytes.length - start;
   }
 
-  #readPart(bytes: Uint8Array, start: number, end: number): void {
-    if (this.#header !== undefined) return this.#reader.read(unpackTokens(bytes, start, end), 0);
+  /** Decodes the streamed items that have arrived. Call it only once the state is complete. */
+  *takeItems(): Generator<unknown, void, void> {
+    while (!this.hasAllItems) {
+      const part = this.#takePart();
+      if (part === undefined) return;
+      if (part.length === 0) this.hasAllItems = true;
+      else yield readValue(unpackTokens(part, 0, part.length), /* position */ 1, this.#classes);
+    }
+  }
+
+  #takePart(): Uint8Array | undefined {
+    if (!this.#gather(lengthBytes)) return undefined;
+    const partBytes = lengthBytes + u32At(this.#bytes, this.#start);
+    if (!this.#gather(partBytes)) return undefined;
+    const part = this.#bytes.subarray(this.#start + lengthBytes, this.#start + partBytes);
+    this.#start += partBytes;
+    this.#bufferedBytes -= partBytes;
+    return part;
+  }
+
+  /** Moves the next `count` bytes into `#bytes`. Returns false if they have yet to arrive. */
+  #gather(count: number): boolean {
+    if (this.#bufferedBytes < count) return false;
+    if (this.#bytes.length - this.#start >= count) return true;
+    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#start), ...this.#chunks.splice(0)]);
+    this.#start = 0;
+    return true;
+  }
+
+  #readPart(part: Uint8Array): void {
+    if (this.#header !== undefined) return this.#reader.read(unpackTokens(part, 0, part.length), 0);
     let tokens: unknown[];
     try {
-      tokens = unpackTokens(bytes, start, end);
+      tokens = unpackTokens(part, 0, part.length);
     } catch (cause) {
       throw foreignSnapshotError({ cause });
     }
@@ -131,13 +179,14 @@ export class StateLoader {
     this.#reader.read(tokens, hasSlot ? 3 : 2);
   }
 
+  /** Returns the state. Throws if it is incomplete, or if any bytes are left. */
   end(): VersionedState {
     if (this.#header === undefined || this.#bufferedBytes > 0) throw foreignSnapshotError();
     return { ...this.#header, state: this.#reader.end() };
   }
 }
 
-const foreignSnapshotError = (options?: ErrorOptions): Error =>
+export const foreignSnapshotError = (options?: ErrorOptions): Error =>
   new Error(
     'the snapshot is incomplete, or was not saved by a machine from defineMachine',
     options,

@@ -60,7 +60,7 @@ class TreeSource implements ObjectSource {
 }
 
 /** What error messages call a value. The limits of argument-limits.ts apply to `args`. */
-export type ValueName = 'args' | 'result' | 'error' | 'error.data';
+export type ValueName = 'args' | 'result' | 'error' | 'error.data' | 'item';
 
 /**
  * An argument of this `ValueWriter.weight` has over 16 MiB, the highest limit. Without a bound, an

@@ -99,9 +99,13 @@ export class ValueReader {
     }
   }
 
+  get isComplete(): boolean {
+    return this.#hasValue && this.#stack.length === 0;
+  }
+
   /** Returns the value. Throws if it is incomplete. */
   end(): unknown {
-    if (!this.#hasValue || this.#stack.length > 0) throw malformed('too few items');
+    if (!this.isComplete) throw malformed('too few items');
     return this.#value;
   }
 

@@ -152,7 +152,7 @@ test('a call with a wrong signal is refused before it starts', async () => {
 test("the application's own exception becomes the cause of a coded error", async () => {
   const group = await TestGroup.create(1);
   let dataDir = '';
-  const base = { state: () => ({}), commands: {}, save: () => 0, load() {} };
+  const base = { state: () => ({}), commands: {}, commit() {}, save: () => [], load() {} };
   const define = (part: object) => rsl.defineMachine({ ...base, ...part } as never);
   const startWith = (part: object) =>
     rsl.startNode({ ...group.options(1, [1]), machine: define(part) } as never);

@@ -34,11 +34,10 @@ function counter(factor: number, file?: string) {
       state.total = stored.total;
       return stored;
     },
-    endSlot: write,
-    save: (state) => state.total,
-    load(state, total: number, position) {
-      state.total = total;
-      write(state, position);
+    commit: write,
+    save: (state) => [state.total],
+    async load(state, items: AsyncIterable<number>) {
+      for await (const total of items) state.total = total;
     },
   });
 }

@@ -34,12 +34,11 @@ function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}
       state.total = stored.total;
       return stored;
     },
-    endSlot: write,
-    save: (state) => state.total,
-    load(state, total: number, position) {
+    commit: write,
+    save: (state) => [state.total],
+    async load(state, items: AsyncIterable<number>) {
       onLoad();
-      state.total = total;
-      write(state, position);
+      for await (const total of items) state.total = total;
     },
   });
 }

@@ -1,17 +1,15 @@
-/** Backs up a running node to a directory on its host, as the backup guide describes. */
-import type { Slot, StateMachine } from '@rsl/core';
-import type { RslNode } from '@rsl/node';
-import { copySnapshot } from '@rsl/snapshot';
+/** Backs up a running node to a directory on its host. */
+import type { Slot } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
-import { groupName, type SimProcess } from '../nodes/process.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { mountPoint } from '../system/disk.ts';
 import type { OperatorContext } from './operator-context.ts';
 
 export const backupDirectory = `${mountPoint}/backups`;
 const timeoutMs = 5_000;
 
-/** A backup that `copySnapshot` has confirmed. */
+/** A backup that `RslNode.backup` has confirmed. */
 export interface Backup {
   /** The node on whose host the backup is. */
   readonly process: SimProcess;
@@ -50,26 +48,14 @@ export class Backups {
       const crash = (): unknown => faults.isFaultPhase && faults.crash(process, 100);
       faults.world.schedule(this.#random.nextInt(30), crash);
     }
-    const chunkBytes = this.#random.pick([100, 2 ** 20]);
-    const { value } = await context.call(process, timeoutMs, (node) => backUp(node, chunkBytes));
+    const { value } = await context.call(process, timeoutMs, (node) =>
+      node.backup(backupDirectory, { timeoutMs }),
+    );
     if (value === undefined) return;
     check(value.slot >= highestAcknowledgedSlot, () => {
       return `a backup ends at slot ${value.slot}, but ${highestAcknowledgedSlot} was acknowledged`;
     });
     context.count('backups');
-    this.completed.push({ ...value, process });
-  }
-}
-
-async function backUp(node: RslNode<StateMachine>, chunkBytes: number) {
-  await node.replica.barrier('linearizable', { timeoutMs });
-  const { meta } = await node.snapshots.saveNow();
-  const reader = await node.snapshots.open(meta);
-  try {
-    const read = (offset: number): Promise<Uint8Array> => reader.read(offset, chunkBytes);
-    const file = await copySnapshot({ directory: backupDirectory, group: groupName, meta, read });
-    return { file, slot: meta.slot };
-  } finally {
-    await reader.close();
+    this.completed.push({ process, slot: value.slot, file: value.location });
   }
 }

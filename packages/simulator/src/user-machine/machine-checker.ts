@@ -75,6 +75,8 @@ export class MachineChecker {
   #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
   /** The messages that the machine has passed to `onWarning`. They do not fail the run. */
   readonly warnings = new Set<string>();
+  /** The instances that have a `close` method. A simulated crash does not call it. */
+  readonly #openInstances: MachineInstance[] = [];
   queryCount = 0;
   /** False once a slot has ended without a comparison of the states. */
   hasComparedAllStates = true;
@@ -89,11 +91,27 @@ export class MachineChecker {
     const machine = (isPrevious ? this.options.previous?.machine : undefined) ?? this.machine;
     const onWarning = ({ message }: MachineWarning): void => void this.warnings.add(message);
     try {
-      return machine.create({ checks: true, onWarning });
+      const instance = machine.create({ checks: true, onWarning });
+      if (instance.close !== undefined) this.#openInstances.push(instance);
+      return instance;
     } catch (cause) {
       if (isRslError(cause, 'RSL_UNSUPPORTED_VALUE')) throw snapshotFailureFinding(cause);
       throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
     }
+  }
+
+  /** Runs `use`, and then closes all instances. A failure to close does not hide another error. */
+  async closeInstancesAfter<T>(use: () => T | Promise<T>): Promise<T> {
+    let closings: Promise<void>[] = [];
+    let result: T;
+    try {
+      result = await use();
+    } finally {
+      closings = this.#openInstances.splice(0).map(async (instance) => instance.close?.());
+      await Promise.allSettled(closings);
+    }
+    await Promise.all(closings);
+    return result;
   }
 
   /**

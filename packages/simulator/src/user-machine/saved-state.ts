@@ -1,5 +1,6 @@
 /** The serialized form of a machine's state, which the simulator uses to compare states. */
 import { crc32 } from 'node:zlib';
+import { InvalidOptionError } from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
 import { ClassTable, propertyPath, StateLoader } from '@rsl/machine/internal';
 import { Finding, show, showError } from './failure.ts';
@@ -48,9 +49,16 @@ export class SavedState {
 export const snapshotFailureFinding = (cause: unknown): Finding =>
   new Finding('snapshot', `The state does not survive a snapshot: ${showError(cause)}`, { cause });
 
-/** Saves the state. The cast is safe because a machine from `defineMachine` saves synchronously. */
-export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>
-  instance.save(instance.version ?? 1) as Iterable<Uint8Array>;
+/** Saves the state. The checks compare states between two steps, so they cannot await a save. */
+export function chunksOf(instance: MachineInstance): Iterable<Uint8Array> {
+  const chunks = instance.save(instance.version ?? 1);
+  if (Symbol.iterator in chunks) return chunks;
+  chunks[Symbol.asyncIterator]()
+    .return?.()
+    .catch(() => {});
+  const advice = 'simulate a definition whose `save` returns an array or is a generator';
+  throw new InvalidOptionError('machine', `has a \`save\` that is asynchronous; ${advice}`);
+}
 
 /** Decodes an instance of any class as a plain object that shows the class's name. */
 export class PlainObjectClassTable extends ClassTable {
@@ -62,7 +70,9 @@ export class PlainObjectClassTable extends ClassTable {
 function decode(chunks: readonly Uint8Array[]): unknown {
   const loader = new StateLoader(new PlainObjectClassTable());
   for (const chunk of chunks) loader.add(chunk);
-  return loader.end().state;
+  const saved = [...loader.takeItems()];
+  const { state } = loader.end();
+  return loader.hasAllItems ? { saved } : state;
 }
 
 type Comparison = readonly [path: string, value: unknown, otherValue: unknown];

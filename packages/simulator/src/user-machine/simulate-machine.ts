@@ -39,9 +39,14 @@ export async function simulateMachine(
 ): Promise<MachineReport<AnyMachine>> {
   checkOptions(machine, options);
   const seeds = seedsOf(options);
-  const instance = createFirstInstance(machine, options, seeds[0] as number);
+  const instance = await createFirstInstance(machine, options, seeds[0] as number);
   if (options.previous !== undefined)
-    createFirstInstance(options.previous.machine, options, seeds[0] as number, 'previous.machine');
+    await createFirstInstance(
+      options.previous.machine,
+      options,
+      seeds[0] as number,
+      'previous.machine',
+    );
   const counts = new Map(
     operationNamesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
   );
@@ -52,7 +57,9 @@ export async function simulateMachine(
   for (const seed of seeds) {
     const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
     const source = new CommandSource(checker);
-    const report = await runSeed(seed, checker, source, instance);
+    const report = await checker.closeInstancesAfter(() =>
+      runSeed(seed, checker, source, instance),
+    );
     for (const [name, errorCode] of checker.outcomes(instance)) {
       const count = counts.get(name);
       if (errorCode === 'RSL_VERSION_NOT_ACTIVE') upgradeTotals.refused += 1;
@@ -80,21 +87,23 @@ export async function simulateMachine(
 }
 
 /**
- * Creates an instance. Throws SimulationFailedError if the machine's initial state is invalid, and
- * RSL_INVALID_OPTION for `option` if the machine cannot be simulated.
+ * Creates and closes an instance, whose codec stays usable. Throws SimulationFailedError if the
+ * initial state is invalid, and RSL_INVALID_OPTION for `option` if the machine cannot be simulated.
  */
-function createFirstInstance(
+async function createFirstInstance(
   machine: AnyMachine,
   options: AnyOptions,
   seed: number,
   option = 'machine',
-): MachineInstance {
+): Promise<MachineInstance> {
+  const checker = new MachineChecker(machine, options, new SeededRandom(seed));
   let instance: MachineInstance;
   try {
-    instance = new MachineChecker(machine, options, new SeededRandom(seed)).createInstance();
+    instance = checker.createInstance();
   } catch (finding) {
     throw new SimulationFailedError(finding as Finding, seed, []);
   }
+  await instance.close?.();
   if (instance.open === undefined) return instance;
   const reason =
     'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +

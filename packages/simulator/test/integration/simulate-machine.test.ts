@@ -201,8 +201,10 @@ describe('finds a state that does not survive a snapshot', () => {
     defineMachine({
       state: (): Totals => ({ count: 0, total: 0 }),
       commands: { add: (state) => (state.count += 1) + (state.total += 2) },
-      save,
-      load,
+      save: (state) => [save(state)],
+      async load(state, items) {
+        for await (const saved of items) load(state, saved);
+      },
     });
   const loadCount = (state: Totals, { count }: Totals): void => void (state.count = count);
   const forgetful = withStorage(({ count }) => ({ count }), loadCount);
@@ -290,8 +292,45 @@ test('rejects a machine whose state is on disk', async () => {
     state: () => ({}),
     commands: { add() {} },
     open: () => ({ slot: 0, version: 1 }),
-    save: () => 0,
-    load() {},
+    commit() {},
+    save: () => [],
+    async load() {},
   });
   await expect(simulateMachine(machine, { command: add })).rejects.toThrow(/without `open`/);
+});
+
+describe('a machine that streams its state', () => {
+  function streaming(save: (rows: readonly number[]) => Iterable<number> | AsyncIterable<number>) {
+    const closeCounts: { closes: number }[] = [];
+    const machine = defineMachine({
+      state: () => ({
+        rows: [] as number[],
+        counts: closeCounts[closeCounts.push({ closes: 0 }) - 1],
+      }),
+      commands: { add: ({ rows }) => rows.push(rows.length) },
+      save: ({ rows }) => save(rows),
+      async load(state, items: AsyncIterable<number>) {
+        state.rows = [];
+        for await (const row of items) state.rows.push(row);
+      },
+      close: ({ counts }) => counts && (counts.closes += 1),
+    });
+    return { machine, closes: () => new Set(closeCounts.map(({ closes }) => closes)) };
+  }
+
+  test('passes, and each instance is closed once, even if its replica has crashed', async () => {
+    const { closes, machine } = streaming((rows) => [...rows].values());
+    const { restores } = await simulateMachine(machine, { command: add, seeds: 1 });
+    expect(restores).toBeGreaterThan(0);
+    expect(closes()).toEqual(new Set([1]));
+  });
+
+  test('is refused if it saves asynchronously, and is closed all the same', async () => {
+    const { closes, machine } = streaming(async function* (rows) {
+      yield* rows;
+    });
+    const run = simulateMachine(machine, { command: add, seeds: 1 });
+    await expect(run).rejects.toThrow('has a `save` that is asynchronous');
+    expect(closes()).toEqual(new Set([1]));
+  });
 });

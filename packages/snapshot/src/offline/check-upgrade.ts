@@ -19,6 +19,7 @@ import {
   type SnapshotFile,
 } from './replay-steps.ts';
 import { findBackupFile, verifyBackup } from './restore-backup.ts';
+import { withMachine } from './with-machine.ts';
 
 /** Options for `checkUpgrade`. */
 export interface CheckUpgradeOptions {
@@ -147,13 +148,22 @@ async function findBackup(options: CheckUpgradeOptions): Promise<SnapshotFile> {
 }
 
 /** Replays the log on a new instance of the machine, from the first of `files` that is intact. */
-async function tryReplay(
+function tryReplay(
   options: CheckUpgradeOptions,
   files: readonly SnapshotFile[],
   purpose: 'start' | 'history',
 ) {
-  const { log, logger = silentLogger, machine } = options;
-  const instance = machine.create({ checks: false });
+  const instance = options.machine.create({ checks: false });
+  return withMachine(instance, () => replayOn(instance, options, files, purpose));
+}
+
+async function replayOn(
+  instance: ReturnType<CheckUpgradeOptions['machine']['create']>,
+  options: CheckUpgradeOptions,
+  files: readonly SnapshotFile[],
+  purpose: 'start' | 'history',
+) {
+  const { log, logger = silentLogger } = options;
   const { release, version: to = 1 } = instance;
   const offline = await (log === undefined
     ? OfflineState.open(instance, 'backup')

@@ -10,6 +10,7 @@ import {
 } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
+import { withMachine } from './with-machine.ts';
 import {
   type RestoredBackup,
   type RestoreTarget,
@@ -88,6 +89,16 @@ export async function createSnapshot<S>(
   checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
   const editOptions = editOptionsOf<S>(options, 'data');
   const instance = editOptions?.machine.create({ checks: false });
+  return withMachine(instance, () => writeNewContent(options, editOptions, instance));
+}
+
+type EditedInstance<S> = ReturnType<EditedState<S>['machine']['create']>;
+
+async function writeNewContent<S>(
+  options: CreateSnapshotOptions<S>,
+  editOptions: EditedState<S> | undefined,
+  instance: EditedInstance<S> | undefined,
+): Promise<RestoredBackup> {
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
@@ -139,6 +150,14 @@ export async function rewriteSnapshot<S>(
     });
   }
   const instance = editOptions.machine.create({ checks: false });
+  return withMachine(instance, () => writeEditedBackup(options, editOptions, instance));
+}
+
+async function writeEditedBackup<S>(
+  options: RewriteSnapshotOptions<S>,
+  editOptions: EditedState<S>,
+  instance: EditedInstance<S>,
+): Promise<RestoredBackup> {
   await OfflineState.open(instance, options.group);
   return restoreAndRewrite(options, {
     async *body(chunks, settings) {

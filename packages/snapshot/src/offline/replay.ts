@@ -3,6 +3,7 @@ import {
   InvalidOptionError,
   type Logger,
   type Membership,
+  RslError,
   type Slot,
   type StateMachine,
 } from '@rsl/core';
@@ -27,12 +28,18 @@ import {
   openOfflineState,
   type SnapshotFile,
 } from './replay-steps.ts';
+import { withMachine } from './with-machine.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
 /** Options for `replay`. */
 export interface ReplayOptions {
-  /** A new state machine that has executed nothing. It holds the replayed state afterwards. */
+  /**
+   * A new state machine that has executed nothing. It holds the replayed state afterwards. If it
+   * has a `close` method, `replay` calls that method before it settles.
+   */
   readonly stateMachine: StateMachine;
+  /** Runs after a successful replay, while the state machine is still open. It may be async. */
+  readonly beforeClose?: (result: ReplayResult) => unknown;
   /** The result of `openDecidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
   /** The replica's snapshot directory. Without it, the log must still contain slot 1. */
@@ -68,13 +75,15 @@ export interface ReplayResult {
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
    * Writes the replayed state as the initial snapshot of a new group, like `restoreBackup`. The
-   * state machine must not have been modified since the replay.
+   * state machine must not have been modified since the replay. If it has a `close` method, call
+   * this function in `beforeClose`; a later call rejects with RSL_CLOSED.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
 
 const optionNames: OptionNames<ReplayOptions> = {
   stateMachine: true,
+  beforeClose: true,
   log: true,
   snapshots: true,
   through: true,
@@ -100,7 +109,22 @@ const optionNames: OptionNames<ReplayOptions> = {
  * Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
+  let isClosed = false;
+  return withMachine(options?.stateMachine, async () => {
+    const result = await replayOnOpenMachine(options, () => isClosed);
+    await options.beforeClose?.(result);
+    isClosed = options.stateMachine.close !== undefined;
+    return result;
+  });
+}
+
+async function replayOnOpenMachine(
+  options: ReplayOptions,
+  isClosed: () => boolean,
+): Promise<ReplayResult> {
   checkOptionNames(options, optionNames);
+  if (options.beforeClose !== undefined && typeof options.beforeClose !== 'function')
+    throw new InvalidOptionError('beforeClose', 'expected a function');
   const { log, skip = [], stateMachine, to } = options;
   if (typeof log?.read !== 'function')
     throw new InvalidOptionError('log', 'expected the result of openDecidedLog(directory)');
@@ -130,7 +154,9 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
     saved,
     async writeInitialState(target) {
       checkOptionNames(target, { to: true, group: true, slot: true });
-      return writeInitialState(target, state);
+      if (!isClosed()) return writeInitialState(target, state);
+      const advice = 'call writeInitialState in the `beforeClose` option';
+      throw new RslError('RSL_CLOSED', `replay has closed the state machine; ${advice}`);
     },
   };
 }

@@ -343,8 +343,8 @@ export class SnapshotSaver {
     // Retries can be frequent while the log is full, so log them only once per `saveRetryMs`.
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
       this.#failureLoggedAtMs = clock.nowMs();
-      // Retrying cannot help while the state holds an unserializable value, so use the error level.
-      if (isRslError(error, 'RSL_UNSUPPORTED_VALUE'))
+      // Retrying cannot fix an unserializable value or a wrong `save`, so use the error level.
+      if (isRslError(error, 'RSL_UNSUPPORTED_VALUE') || isRslError(error, 'RSL_INVALID_MACHINE'))
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');
     }

@@ -44,7 +44,10 @@ import type { SnapshotHeader } from './file-format.ts';
 import { FileSnapshotReader } from './snapshot-reader.ts';
 import { type SnapshotWriterOptions, FileSnapshotWriter } from './snapshot-writer.ts';
 
-export type StoreContext = Pick<OpenContext, 'group' | 'logger'>;
+export interface StoreContext extends Pick<OpenContext, 'group' | 'logger'> {
+  /** True for a directory of backups, in which opening the store deletes and renames nothing. */
+  readonly isBackup?: boolean;
+}
 
 /**
  * Stores snapshots as files in `directory`, which is created if needed and locked while the store
@@ -211,7 +214,7 @@ export class FileSnapshotStore implements SnapshotStore {
     return name === undefined ? undefined : parseCopyFileName(name);
   }
 
-  async open(meta: SnapshotMeta): Promise<SnapshotReader> {
+  async open(meta: SnapshotMeta): Promise<FileSnapshotReader> {
     this.#assertOpen();
     const { digest, slot } = meta;
     if (this.#committed.get(slot)?.digest !== digest) throw snapshotGoneError({ slot });
@@ -235,7 +238,7 @@ export class FileSnapshotStore implements SnapshotStore {
     file: OpenFile,
     info: SnapshotFileInfo | undefined,
     { digest }: SnapshotMeta,
-  ): SnapshotReader {
+  ): FileSnapshotReader {
     if (info?.meta.digest !== digest) {
       throw new SnapshotCorruptError(
         filePath,
@@ -326,7 +329,8 @@ export class FileSnapshotStore implements SnapshotStore {
     // relies on that snapshot to truncate the log.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
-    for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));
+    const drafts = this.#context.isBackup === true ? [] : names.filter(isDraftFileName);
+    for (const name of drafts) await files.remove(this.#pathOf(name));
     for (const name of names.filter(isCommittedFileName)) await this.#register(this.#pathOf(name));
   }
 
@@ -343,7 +347,7 @@ export class FileSnapshotStore implements SnapshotStore {
       await handle.close();
     }
     if (info !== undefined) this.#committed.set(info.meta.slot, info.meta);
-    else await this.#moveToQuarantine(file);
+    else if (this.#context.isBackup !== true) await this.#moveToQuarantine(file);
   }
 
   /** Reads a file's metadata. Returns undefined if it is corrupt or contradicts the file name. */

@@ -30,7 +30,7 @@ test('resumes an interrupted copy, and verifies the result', async () => {
   expect(offsets).toEqual([0, 1, 2, 3, 4].map((n) => n * readBytes));
   const resumedOffsets: number[] = [];
   const progress: number[] = [];
-  const location = await copySnapshot({
+  const { location } = await copySnapshot({
     directory,
     group: 'kit',
     meta,
@@ -48,9 +48,9 @@ test('resumes an interrupted copy, and verifies the result', async () => {
 
 test('reads nothing if the directory already has the snapshot', async () => {
   const directory = createTempDirectory();
-  const location = await copyTo(directory, createSource([]));
+  const copy = await copyTo(directory, createSource([]));
   const offsets: number[] = [];
-  expect(await copyTo(directory, createSource(offsets))).toBe(location);
+  expect(await copyTo(directory, createSource(offsets))).toEqual(copy);
   expect(offsets).toEqual([]);
 });
 

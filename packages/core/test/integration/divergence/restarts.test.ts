@@ -149,13 +149,15 @@ async function startPersistent(isFaulty: (id: number) => boolean, options: Group
     return defineMachine({
       state: () => ({ disk: stored }),
       open: ({ disk }) => ({ slot: disk.slot, version: 1 }),
-      save: ({ disk }) => disk.total,
-      load: ({ disk }, total: number, { slot }) => void Object.assign(disk, { slot, total }),
+      save: ({ disk }) => [disk.total],
+      async load({ disk }, items: AsyncIterable<number>) {
+        for await (const total of items) disk.total = total;
+      },
       commands: {
         fine: ({ disk }) => (disk.total += 1),
         fault: ({ disk }) => (disk.total += isFaulty(id) ? 2 : 1),
       },
-      endSlot: ({ disk }, { slot }) => void (disk.slot = slot),
+      commit: ({ disk }, { slot }) => void (disk.slot = slot),
     });
   }, options);
   return { cluster, states };
