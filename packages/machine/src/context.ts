@@ -1,5 +1,5 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
-import type { SessionId, Slot, SlotContext, StoredPosition } from '@rsl/core';
+import type { SessionId, Slot, SlotContext } from '@rsl/core';
 import type { CommandContext, MachineContext } from './definition.ts';
 
 /** The parts of a context that belong to the machine instead of the slot. */
@@ -46,14 +46,14 @@ export type HookName = keyof typeof hookStreams;
 
 /** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
-  { history, requestSnapshot, slot, timeMs, version }: SlotContext,
+  { requestSnapshot, slot, timeMs, version }: SlotContext,
   services: ContextServices,
   hook: HookName,
   index: number,
-): MachineContext<Record<string, unknown>> & StoredPosition {
+): MachineContext<Record<string, unknown>> {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
   const now = new Date(timeMs);
-  return { now, timeMs, random, slot, version, history, requestSnapshot, ...services };
+  return { now, timeMs, random, slot, version, requestSnapshot, ...services };
 }
 
 /**

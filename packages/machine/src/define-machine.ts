@@ -166,8 +166,10 @@ const optionNames: OptionNames<AnyDefinition> = {
   sessionEnded: true,
   timeReset: true,
   open: false,
-  save: true,
-  load: true,
+  commit: true,
+  save: false,
+  load: false,
+  close: false,
 };
 
 function checkDefinition(definition: AnyDefinition): void {
@@ -273,7 +275,7 @@ function checkWatchKeys({ queries = {}, watchKeys = {} }: AnyDefinition): void {
   }
 }
 
-function checkEffects({ effects = {}, effectStore, endSlot, open }: AnyDefinition): void {
+function checkEffects({ effects = {}, effectStore, open }: AnyDefinition): void {
   checkTable('effects', effects, 'effect()');
   for (const [name, declared] of Object.entries(effects)) {
     checkName(`effects.${name}`, name);
@@ -286,8 +288,8 @@ function checkEffects({ effects = {}, effectStore, endSlot, open }: AnyDefinitio
     }
     effect(declared);
   }
-  if (effectStore !== undefined && (open === undefined || endSlot === undefined))
-    throw new InvalidOptionError('effectStore', 'is only for a machine with `open` and `endSlot`');
+  if (effectStore !== undefined && open === undefined)
+    throw new InvalidOptionError('effectStore', 'is only for a machine with `open`');
   if (effectStore !== undefined || open === undefined || Object.keys(effects).length === 0) return;
   const reason =
     'is required with `open` and `effects`, because a restart does not execute the stored slots ' +
@@ -313,11 +315,26 @@ function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
     checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
 }
 
-function checkStorage({ load, open, save }: AnyDefinition): void {
-  if (open !== undefined && typeof open !== 'function')
-    throw new InvalidOptionError('open', `expected a function, got ${typeof open}`);
-  const hasCustomStorage = (open ?? save ?? load) !== undefined;
-  if (!hasCustomStorage || (save !== undefined && load !== undefined)) return;
-  const reason = 'is required, because a machine with open, save or load needs both save and load';
-  throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+function checkStorage({ close, commit, load, open, save }: AnyDefinition): void {
+  for (const [name, value] of Object.entries({ open, save, load, close })) {
+    if (value !== undefined && typeof value !== 'function')
+      throw new InvalidOptionError(name, `expected a function, got ${typeof value}`);
+  }
+  if (types.isAsyncFunction(save)) {
+    const reason =
+      'cannot be async, because commands execute during an await. Open a point-in-time view in ' +
+      'an ordinary function, and return an async iterable that reads the view';
+    throw new InvalidOptionError('save', reason);
+  }
+  if (types.isGeneratorFunction(load))
+    throw new InvalidOptionError('load', 'cannot be a generator; make it an async function');
+  if (
+    (open ?? commit ?? save ?? load) !== undefined &&
+    (save === undefined || load === undefined)
+  ) {
+    const reason = 'is required, because open, commit, save and load need both save and load';
+    throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+  }
+  if (open !== undefined && commit === undefined)
+    throw new InvalidOptionError('commit', 'is required, to store the position that open returns');
 }

@@ -100,6 +100,8 @@ export class RunningMachine implements StateMachine {
   readonly outbox: Outbox;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
+  /** Defined only if the definition has `close`. */
+  declare readonly close?: () => Promise<void>;
   /**
    * These two methods return the role that a client needs for a call. They exist only if the
    * definition has `roles`, because they decode each call's name an extra time.
@@ -158,7 +160,7 @@ export class RunningMachine implements StateMachine {
     this.#coalescer = new CallCoalescer(this.codec, this.#commands);
     this.changes = new MachineChangeFeed(definition, this.codec);
     this.outbox = new Outbox(definition, classes, () => {
-      if (!this.#isMutatingState) throw lateEffectError('after its command or hook has returned');
+      if (!this.#isMutatingState) throw lateEffectError();
     });
     this.#services = { effects: this.outbox.recorders, markChanged: this.changes.markChanged };
     // If the state is on disk, run `state()` without the determinism check. Opening a database may
@@ -170,10 +172,12 @@ export class RunningMachine implements StateMachine {
     const usesDefaultSave = definition.save === undefined;
     this.#state = usesDefaultSave ? createPlainState(create, classes) : createState(create);
     this.#storage = new StateStorage(definition, classes, checks !== undefined, {
+      outbox: this.outbox,
       get: () => this.#state,
       set: (state) => (this.#state = state),
     });
     if (definition.open !== undefined) this.open = () => this.#open();
+    if (definition.close !== undefined) this.close = () => this.#storage.close();
     const roles = new Map(Object.entries(definition.roles ?? {}));
     if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
   }
@@ -198,6 +202,8 @@ export class RunningMachine implements StateMachine {
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
     await editState(this.#state, edit);
+    this.#slot ||= 1; // Slot 0 would claim that the stored state is empty.
+    this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
   }
 
   async #open(): Promise<StoredPosition> {
@@ -298,13 +304,7 @@ export class RunningMachine implements StateMachine {
       checkSynchronous(name, isChecked ? runDeterministically(name, run) : run()),
     );
     if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
-    if (this.outbox.hasStaged) {
-      if (name === 'endSlot' && this.#definition.open !== undefined)
-        throw lateEffectError(
-          'in the endSlot hook of a machine with `open`, which commits the slot',
-        );
-      this.outbox.commitStaged(null, slot);
-    }
+    if (this.outbox.hasStaged) this.outbox.commitStaged(null, slot);
     this.#isMutatingState = false;
   }
 
@@ -425,6 +425,7 @@ export class RunningMachine implements StateMachine {
 
   wakeAtMs(): number | undefined {
     const definition = this.#definition;
+    if (!this.#storage.isReadable) return undefined;
     if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
       return undefined;
     if (this.outbox.isOverrun) return undefined;
@@ -455,11 +456,12 @@ export class RunningMachine implements StateMachine {
 
   endSlot(slot: SlotContext): void {
     const { outbox, release } = this;
-    if (outbox.hasUnstored) this.#storeEffects(slot.slot);
     this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
     const effectsChecksum = outbox.takeChecksum();
     if (effectsChecksum !== 0)
       release.resultsChecksum = mixResult(release.resultsChecksum, effectsChecksum);
+    if (this.#definition.commit !== undefined)
+      stopOnException('commit', slot.slot, () => this.#storage.commit(slot));
     this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
@@ -471,6 +473,7 @@ export class RunningMachine implements StateMachine {
     // Record the slot here too. A slot that an operator has skipped can still reset the time, and
     // `execute` is not called for it.
     this.#slot = slot.slot;
+    this.#storage.uncommittedPosition = this.#definition.commit && slot;
   }
 
   // ---- effects
@@ -485,13 +488,6 @@ export class RunningMachine implements StateMachine {
 
   effectBacklogs(): readonly EffectBacklog[] {
     return this.outbox.describeBacklogs();
-  }
-
-  #storeEffects(slot: Slot): void {
-    stopOnException('effectStore', slot, () => {
-      const store = this.#definition.effectStore?.(this.#state);
-      if (store !== undefined) this.outbox.writeTo(store);
-    });
   }
 
   // ---- queries
@@ -577,8 +573,7 @@ export class RunningMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { effects = [], slot = this.#slot, version } = await this.#storage.load(chunks);
-    this.outbox.load(effects);
+    const { slot = this.#slot, version } = await this.#storage.load(chunks);
     this.changes.markChanged();
     this.#slot = slot;
     this.#isMutatingState = false;
@@ -589,8 +584,11 @@ export class RunningMachine implements StateMachine {
   }
 }
 
-const lateEffectError = (when: string): Error =>
-  new RslError('RSL_INVALID_MACHINE', `an effect was recorded ${when}; record it earlier`);
+const lateEffectError = (): Error =>
+  new RslError(
+    'RSL_INVALID_MACHINE',
+    'an effect was recorded after its command or hook had returned; record it earlier',
+  );
 
 const reusedInstanceError = (slot: Slot): Error =>
   new RslError(

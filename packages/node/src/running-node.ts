@@ -24,6 +24,7 @@ import type { ClientServer, Users } from '@rsl/client';
 import { localWatches } from '@rsl/client/internal';
 import type { Snapshots } from '@rsl/snapshot';
 import type { TlsControl } from '@rsl/transport-tcp';
+import { type Backup, BackupQueue } from './backup.ts';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -43,6 +44,7 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   /** The `members` option. */
   readonly listedMembers: readonly PeerAddress[];
+  readonly dataDir: string | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
   readonly users: Users | undefined;
@@ -69,6 +71,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly #instance: MachineInstance | undefined;
   readonly #effectRunner: EffectRunner | undefined;
   readonly #listedMembers: readonly PeerAddress[];
+  readonly #backups: BackupQueue;
 
   constructor(parts: NodeParts) {
     const { clock, configChange, effects, instance, logger, replica, snapshots, tls, users } =
@@ -88,6 +91,7 @@ export class RunningNode extends NodeEventEmitter {
     this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
     this.#listedMembers = parts.listedMembers;
+    this.#backups = new BackupQueue(replica, snapshots, parts.dataDir);
     this.users = users;
   }
 
@@ -103,6 +107,10 @@ export class RunningNode extends NodeEventEmitter {
     }
     const timeoutMs = options?.timeoutMs ?? createGroupTimeoutMs;
     return this.replica.bootstrap(this.#listedMembers, { ...options, timeoutMs });
+  }
+
+  backup(directory: string, options?: CallOptions): Promise<Backup> {
+    return this.#backups.add(directory, options);
   }
 
   reloadUsers(contents: string | Uint8Array): void {
@@ -164,7 +172,7 @@ export class RunningNode extends NodeEventEmitter {
     const draining = this.#effectRunner?.drain();
     if (draining !== undefined && options?.transfer !== false) await draining;
     // Start closing the client server first, so that clients resend commands to another node.
-    await Promise.all([this.clients?.close(), this.replica.close(options)]);
+    await Promise.all([this.clients?.close(), this.replica.close(options), this.#backups.close()]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -66,11 +66,12 @@ export async function assembleNode(
   const users = resolveUsers(options.users);
   const { log, snapshots } = resolveStorage(options);
   const network = shared?.network ?? resolveNetwork(options, ownMember);
-  const { instance, stateMachine } = resolveMachine(options, logger);
   const reporter = new FailureReporter(options, group, logger);
   const { membershipLayer, retired } = createMembershipLayer(options);
   const ownsLog = dataDir !== undefined && shared === undefined;
   if (ownsLog) await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
+  // Create the machine last. It may open a database, which only `startReplica` would close.
+  const { instance, stateMachine } = resolveMachine(options, logger);
   const replica = await startReplica<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,
@@ -91,7 +92,7 @@ export async function assembleNode(
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
   const { clock, effects } = options;
-  const node = new RunningNode({ ...parts, clock, effects, listedMembers: members });
+  const node = new RunningNode({ ...parts, clock, effects, dataDir, listedMembers: members });
   logMembershipProblems(replica, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);

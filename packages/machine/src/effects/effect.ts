@@ -52,7 +52,7 @@ export type EffectHandlers<E, C = unknown> = {
 
 /**
  * Where a machine with `open` keeps its pending effects, such as a table of its database. The
- * library writes to it just before `endSlot`, so the writes commit together with the slot.
+ * library writes to it just before `commit`, so the writes commit together with the slot.
  */
 export interface EffectStore {
   values(): Iterable<Uint8Array>;
