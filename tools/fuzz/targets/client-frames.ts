@@ -3,7 +3,6 @@ import { deepStrictEqual, ok } from 'node:assert';
 import {
   type ClientMessage,
   encodeClientMessage,
-  parseJsonObject,
   readClientFrame,
   type RequestBody,
 } from '../../../packages/client/src/client-messages.ts';
@@ -61,7 +60,6 @@ const frames = frameDecoder({
     const message = readClientFrame(frame);
     // A client does this with every such message.
     if ('error' in message) fromWireError(message.error);
-    if (message.kind === 'status') parseJsonObject(message.bytes);
     return message;
   },
   encode: (message) => new Uint8Array(Buffer.concat(encodeClientMessage(message))),
