@@ -4,8 +4,9 @@ import { createCallProxy } from '@rsl/machine/internal';
 import type { Client } from './client.ts';
 
 /**
- * Returns typed functions that call the commands and queries of machine `M`, and watch its queries. The client must use
- * `machineCodec()`. To create both the client and these functions, use `connect` from @rsl/node.
+ * Returns typed functions that call the commands and queries of machine `M`, and watch its queries.
+ * The client must use `machineCodec()`. To create both the client and these functions, use
+ * `connect` from @rsl/node.
  */
 export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,

@@ -21,7 +21,7 @@ import { resolveUsers, type Users } from './access/users.ts';
 import { BufferBudget } from './buffer-budget.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
-import { type QueryMachine, withExceptionLog } from './query-machine.ts';
+import { type QueryMachine, withExceptionLog } from './watches/query-machine.ts';
 import { watchHubOf } from './watches/local-watches.ts';
 import { WorkShare } from './work-share.ts';
 

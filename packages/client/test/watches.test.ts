@@ -205,7 +205,7 @@ test('a client is refused an unknown query, and watches beyond its limit', async
   await new Consumer(watch.get('a')).reach(0);
 });
 
-test('a marked key goes first, and a missing mark delays a change but does not hide it', async () => {
+test('a marked key goes first, and a missing mark does not hide a change', async () => {
   const group = await new WatchedGroup({ clientNetwork: undefined as never }).start();
   const leader = await group.cluster.leader();
   const warnings: object[] = [];

@@ -40,8 +40,8 @@ import type { Invocation } from './machine-codec.ts';
 import { RunningMachine } from './running-machine.ts';
 
 /**
- * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and `E`
- * holds the payload types of its effects.
+ * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and
+ * `E` holds the payload types of its effects.
  */
 export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
   /**
@@ -87,8 +87,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier'>): Q;
   /**
-   * Runs the pending effects whenever `replica` leads, until it stops. `startNode` calls this method
-   * for you. Throws RSL_INVALID_OPTION if a function is missing, or on a second call.
+   * Runs the pending effects whenever `replica` leads, until it stops. `startNode` calls this
+   * method for you. Throws RSL_INVALID_OPTION if a function is missing, or on a second call.
    */
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
 }

@@ -146,15 +146,17 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
   readonly queries?: Q & Synchronous<Q>;
   /**
    * Makes watches cheaper, as in `{ balance: (account) => account }`. By default, any slot has all
-   * watched queries evaluated again. A query that is listed here is evaluated when a command or hook
-   * passes one of its keys to `markChanged`, and otherwise only in a slow background check.
+   * watched queries evaluated again. A query that is listed here is evaluated when a command or
+   * hook passes one of its keys to `markChanged`, and otherwise only in a slow background check.
    */
   readonly watchKeys?: {
     readonly [K in keyof NoInfer<Q>]?: (
       args: ArgumentOf<NoInfer<Q>[K]>,
     ) => WatchKey | readonly WatchKey[];
   };
-  /** The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`. */
+  /**
+   * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
+   */
   readonly effects?: Effects<E>;
   /** Where a machine with both `open` and `effects` keeps its pending effects. */
   readonly effectStore?: (state: S) => EffectStore;

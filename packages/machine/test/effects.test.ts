@@ -55,7 +55,7 @@ describe('recording', () => {
     expect(record).toThrow(errorWith('RSL_INVALID_MACHINE', 'after its command'));
   });
 
-  test('a full backlog refuses the commands that fill it, before they change anything', async () => {
+  test('a full backlog refuses the commands that fill it, before they start', async () => {
     const { commands, machine } = new Solo(mailerWith({ backlogMax: 2 }).create());
     await commands.send('a');
     await commands.send('b');
@@ -181,7 +181,7 @@ describe('running', () => {
     expect([aborted, attempts.length]).toEqual([['a', 'b', 'c'], 6]);
   });
 
-  test('a leader that is cut off aborts and starts nothing, and the next one takes over', async () => {
+  test('a leader that is cut off aborts and starts nothing, and another takes over', async () => {
     let failing = 0;
     const { attempts, commands, group, leader } = await startGroup({}, ({ replica, text }) => {
       if (replica !== failing) return undefined;

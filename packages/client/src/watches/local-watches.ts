@@ -4,7 +4,7 @@ import { systemClock } from '@rsl/core/internal';
 import type { MachineInstance } from '@rsl/machine';
 import { callsByName } from '@rsl/machine/internal';
 import { decodeQueryResult, encodeQuery, type QueryCodec } from '../query-api.ts';
-import { type QueryMachine, withExceptionLog } from '../query-machine.ts';
+import { type QueryMachine, withExceptionLog } from './query-machine.ts';
 import { WatchHub, type WatchHubOptions } from './watch-hub.ts';
 import { Watchers } from './watchers.ts';
 

@@ -236,7 +236,9 @@ export class WatchHub {
     this.#cancelRest = cancel;
   }
 
-  /** Brings an entry up to `slot`, notifies its subscribers, and moves it to the end of its queue. */
+  /**
+   * Brings an entry up to `slot`, notifies its subscribers, and moves it to the end of its queue.
+   */
   #refresh(entry: Entry, slot: Slot): void {
     const wasMarked = this.#marked.entries.delete(entry);
     let hasChanged: boolean;
@@ -275,7 +277,9 @@ export class WatchHub {
     return keys;
   }
 
-  /** Spares the subscriptions that are not confirmed yet, since the state may be too old for them. */
+  /**
+   * Spares the subscriptions that are not confirmed yet, since the state may be too old for them.
+   */
   #fail(entry: Entry, error: RslError): void {
     for (const queue of [this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
     entry.slot = -1;

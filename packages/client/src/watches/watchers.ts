@@ -33,7 +33,9 @@ export const confirmIntervalMs = 500;
 const confirmationLifeMs = 2 * confirmIntervalMs;
 const defaultTimeoutMs = 10_000;
 const tickMs = 100;
-/** A longer gap between ticks means that this process was blocked, and does not count as waiting. */
+/**
+ * A longer gap between ticks means that this process was blocked, and does not count as waiting.
+ */
 const tickGapMsMax = 1_000;
 const done = { done: true, value: undefined } as const;
 

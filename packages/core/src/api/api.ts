@@ -581,8 +581,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * replayed at startup. A consumer can resume on any replica by passing `from`. A slow consumer
    * does not slow the replica, which buffers only the newest `streamBytesMax` bytes of slots.
    *
-   * The stream ends when the replica is closed. It fails with RSL_STREAM_BEHIND if its next slot is
-   * not buffered, RSL_CLOSED if the replica fails, or RSL_OVERLOADED beyond `streamsMax` streams. It
+   * The stream ends on `close`. It fails with RSL_STREAM_BEHIND if its next slot is not buffered,
+   * RSL_CLOSED if the replica fails, or RSL_OVERLOADED if `streamsMax` streams are waiting. It
    * omits undecodable commands. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;

@@ -7,7 +7,9 @@ import timers from 'node:timers';
 import type { Clock } from '../ports/clock.ts';
 
 const reopenDelayMs = 20;
-/** After this many delays, about 2 s, a loop that still reopens no longer keeps the process alive. */
+/**
+ * After this many delays, about 2 s, a loop that still reopens no longer keeps the process alive.
+ */
 const keptAliveDelaysMax = 100;
 
 export class StreamEndPacer {
@@ -20,7 +22,9 @@ export class StreamEndPacer {
     this.#clock = clock;
   }
 
-  /** Resolves when a stream may end or fail. `isClosed` is true if no stream can ever work again. */
+  /**
+   * Resolves when a stream may end or fail. `isClosed` is true if no stream can ever work again.
+   */
   pause(isClosed: boolean): Promise<void> {
     this.#pause ??= new Promise((resolve) => {
       const resume = (): void => {

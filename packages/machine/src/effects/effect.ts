@@ -25,7 +25,9 @@ export interface Effect<Payload = unknown> extends Required<EffectOptions> {
 /** The effects of a machine whose payload types are `E`, by name. */
 export type Effects<E> = { readonly [K in keyof E]: Effect<E[K]> };
 
-/** The functions in `context.effects`. Each copies its payload, as a command's argument is copied. */
+/**
+ * The functions in `context.effects`. Each copies its payload, as a command's argument is copied.
+ */
 export type EffectRecorders<E> = { readonly [K in keyof E]: (payload: E[K]) => void };
 
 /** The second argument of the function that runs an effect. `C` are the machine's commands. */

@@ -145,7 +145,9 @@ export class Outbox {
     return backlog;
   }
 
-  /** While a deploy changes `backlogMax`, the voters share no entry, and the highest one applies. */
+  /**
+   * While a deploy changes `backlogMax`, the voters share no entry, and the highest one applies.
+   */
   #countMaxOf(name: string): number {
     const limits = this.#features
       .filter((feature) => feature.slice(0, feature.lastIndexOf(' ')) === `effect ${name}`)
