@@ -276,6 +276,40 @@ tests:
               summary: Member 1 of rsl nears its connection limit.
       - { alertname: RslConnectionsHigh, eval_time: 7m }
 
+  - name: RslEffectsLate fires above 10 minutes, and ignores a member that is behind
+    interval: 1m
+    input_series:
+      - series: rsl_effects_oldest_age_seconds{job="rsl",replica="1",group="a",effect="send"}
+        values: 590 650 0
+      - series: rsl_effects_oldest_age_seconds{job="rsl",replica="2",group="a",effect="send"}
+        values: 590 650 710
+    alert_rule_test:
+      - { alertname: RslEffectsLate, eval_time: 0m }
+      - alertname: RslEffectsLate
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rsl, group: a, effect: send }
+            exp_annotations:
+              summary: An effect send of rsl is over 10 minutes old.
+      - { alertname: RslEffectsLate, eval_time: 2m }
+
+  - name: RslEffectBacklogHigh fires above 80% of the limit
+    interval: 1m
+    input_series:
+      - series: rsl_effects_pending{job="rsl",replica="1",group="a",effect="send"}
+        values: 80 81 81 80
+      - series: rsl_effects_pending_max{job="rsl",replica="1",group="a",effect="send"}
+        values: 100x3
+    alert_rule_test:
+      - { alertname: RslEffectBacklogHigh, eval_time: 1m }
+      - alertname: RslEffectBacklogHigh
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rsl, group: a, effect: send }
+            exp_annotations:
+              summary: The backlog of send in rsl is over 80% full.
+      - { alertname: RslEffectBacklogHigh, eval_time: 3m }
+
   - name: RslCertificateExpiring fires from 21 days before the expiry until the renewal
     interval: 1m
     input_series:

@@ -1,4 +1,5 @@
-# Alerts for rsl-server. They expect one scrape job per group, named rsl or rsl-SOMETHING.
+# Alerts for rsl-server, and for applications that use @rsl/admin.
+# They expect one scrape job per group, named rsl or rsl-SOMETHING.
 # docs/guide/deployment.md says what to do about each alert.
 groups:
   - name: rsl-availability
@@ -114,6 +115,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Member {{ $labels.replica }} of {{ $labels.job }} nears its connection limit.
+
+      # Take the lowest value, because a member that is behind has yet to see some completions.
+      - alert: RslEffectsLate
+        expr: min by (job, group, effect) (rsl_effects_oldest_age_seconds) > 600
+        labels: { severity: warning }
+        annotations:
+          summary: An effect {{ $labels.effect }} of {{ $labels.job }} is over 10 minutes old.
+
+      - alert: RslEffectBacklogHigh
+        expr: min by (job, group, effect) (rsl_effects_pending / rsl_effects_pending_max) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The backlog of {{ $labels.effect }} in {{ $labels.job }} is over 80% full.
 
       - alert: RslCertificateExpiring
         expr: rsl_certificate_expiry_timestamp_seconds - time() < 21 * 86400

@@ -2,7 +2,7 @@
 import { useMemo } from 'preact/hooks';
 import type { GroupOverview, MemberOverview, TimelineEvent } from '../src/overview.ts';
 import { Card, Icon, Status } from './elements.tsx';
-import { formatBytes, formatCount, formatDate, formatInteger, formatTime } from './format.ts';
+import { formatAge, formatBytes, formatCount, formatDate, formatInteger, formatTime } from './format.ts';
 import { currentReport } from './membership.ts';
 
 export function Alarms({ overview }: { overview: GroupOverview }) {
@@ -32,7 +32,7 @@ interface Task {
 }
 
 export function Progress({ overview }: { overview: GroupOverview }) {
-  const items = overview.members.flatMap(listTasks).map(({ title, detail, fraction }) => (
+  const items = [...overview.members.flatMap(listTasks), ...listEffects(overview)].map(({ title, detail, fraction }) => (
     <li key={title}>
       <span>{title}</span>
       <small>
@@ -47,6 +47,18 @@ export function Progress({ overview }: { overview: GroupOverview }) {
       <ul>{items}</ul>
     </Card>
   );
+}
+
+function listEffects({ atMs, effects }: GroupOverview): Task[] {
+  return effects
+    .filter(({ pending }) => pending > 0)
+    .map(({ backlogMax, name, oldestAtMs = atMs, pending }) => ({
+      title: `The effect ${name} is pending`,
+      detail:
+        `${formatInteger(pending)} of at most ${formatInteger(backlogMax)}, ` +
+        `the oldest for ${formatAge(atMs - oldestAtMs)}`,
+      fraction: undefined,
+    }));
 }
 
 function listTasks(member: MemberOverview): Task[] {

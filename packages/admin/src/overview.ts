@@ -36,6 +36,18 @@ export interface GroupOverview {
   readonly configuration: number;
   /** The members, by ascending ID. Before bootstrap, the replicas that `self` is waiting for. */
   readonly members: readonly MemberOverview[];
+  /** The machine's side effects, as far as `self` has executed the log. */
+  readonly effects: readonly EffectOverview[];
+}
+
+/** The pending side effects of one kind. */
+export interface EffectOverview {
+  readonly name: string;
+  readonly pending: number;
+  /** The number of pending effects at which commands are refused. */
+  readonly backlogMax: number;
+  /** When the oldest pending effect was recorded. */
+  readonly oldestAtMs?: number | undefined;
 }
 
 /** One replica of the group. */

@@ -54,6 +54,7 @@ class ScriptedReplica extends EventEmitter {
     alarms: this.alarms,
     health: this.health,
     timeouts: { voteMs: 300 },
+    effects: [],
     firstSlot: 1,
     executedThrough: this.executedThrough,
     dispatchedThrough: this.executedThrough,

@@ -1,6 +1,7 @@
 /** Tests the Prometheus metrics. `npm run e2e -- prometheus` checks them with Prometheus itself. */
 import { readFileSync } from 'node:fs';
 import { adminHandler } from '@rsl/admin';
+import { defineMachine, effect } from '@rsl/machine';
 import { Gauge, Registry } from 'prom-client';
 import { expect, test, vi } from 'vitest';
 import { serve, startSingleNode } from './fixture.ts';
@@ -32,6 +33,39 @@ test('exports the verdict, except while a quiescent group gathers no evidence', 
   expect(lines).toContain(`rsl_log_write_seconds{${labels}} 7`);
   spy.mockReturnValue({ ...status, health, isQuiescent: true });
   expect(await registry.metrics()).not.toMatch(/^rsl_(health|member_voting|failures)/m);
+});
+
+test('the metrics and the status show the backlog of each effect', async () => {
+  const machine = defineMachine({
+    state: () => ({}),
+    effects: { send: effect({ backlogMax: 7 }), idle: effect() },
+    commands: { increment: (_, __: undefined, { effects }) => effects.send() },
+  });
+  let attempts = 0;
+  const send = () => new Promise((_, reject) => attempts++ === 0 && reject(new Error('down')));
+  const node = await startSingleNode({ machine, effects: { send, idle() {} } } as never);
+  await expect.poll(() => node.status().effects[0]?.failures).toBe(1);
+  const oldestAtMs = node.status().effects[0]?.oldestTimeMs ?? Number.NaN;
+  const handler = adminHandler(node);
+  const now = vi.spyOn(Date, 'now').mockReturnValue(oldestAtMs + 90_000);
+  const text = handler.registry.metrics(); // Reads the metrics synchronously.
+  now.mockRestore();
+  const lines = (await text).split('\n').filter((line) => line.startsWith('rsl_effects_'));
+  expect(lines.map((line) => line.replace(`${labels},`, ''))).toEqual([
+    'rsl_effects_pending{effect="send"} 1',
+    'rsl_effects_pending{effect="idle"} 0',
+    'rsl_effects_pending_max{effect="send"} 7',
+    'rsl_effects_pending_max{effect="idle"} 10000',
+    'rsl_effects_oldest_age_seconds{effect="send"} 90',
+    'rsl_effects_oldest_age_seconds{effect="idle"} 0',
+    'rsl_effects_failures_total{effect="send"} 1',
+    'rsl_effects_failures_total{effect="idle"} 0',
+  ]);
+  const { body } = await (await serve(handler)).get('/status');
+  expect(JSON.parse(body).effects).toEqual([
+    { name: 'send', pending: 1, backlogMax: 7, oldestAtMs },
+    { name: 'idle', pending: 0, backlogMax: 10_000 },
+  ]);
 });
 
 test('histograms are cumulative and in seconds', async () => {

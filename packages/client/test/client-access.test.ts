@@ -291,6 +291,17 @@ describe('roles', () => {
     expect(events()).toContain('permission-denied');
   });
 
+  test('a watch needs the role of its query, even while an admin has the same watch', async () => {
+    const { connect, events } = await startGroup();
+    const [root, viewer] = [connect('root'), connect('viewer')];
+    const [dump, total] = [root.watch.dump(), viewer.watch.total()];
+    expect([(await dump.next()).value, (await total.next()).value]).toEqual([{ total: 0 }, 0]);
+    await expect(viewer.watch.dump().next()).rejects.toMatchObject(denied);
+    expect(events()).toContain('permission-denied');
+    await root.commands.add(1);
+    expect([(await dump.next()).value, (await total.next()).value]).toEqual([{ total: 1 }, 1]);
+  });
+
   test('a refused command does not affect the others of its session', async () => {
     const { connect, lines } = await startGroup();
     const ann = connect('ann');

@@ -12,6 +12,7 @@ export { coreModuleUrl } from './errors/duplicate-core.ts';
 export { ExceptionLogLimit } from './errors/exception-log-limit.ts';
 export {
   abortedError,
+  commandTooLargeError,
   commandUnreadableError,
   frameError,
   listenError,

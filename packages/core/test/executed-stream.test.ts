@@ -167,13 +167,13 @@ test('a stream yields to the event loop while it reads a backlog', async () => {
   expect(turns).toBeGreaterThanOrEqual(4);
 });
 
-test('a waiting stream fails when its signal aborts or the replica closes', async () => {
+test('a waiting stream fails when its signal aborts, and ends when the replica closes', async () => {
   cluster = await new Cluster().bootstrap();
   const replica = cluster.replica(1);
   const controller = new AbortController();
   const [aborted, closed] = [
     errorCodeOf(firstItemOf(replica.executed({ from: 1_000, signal: controller.signal }))),
-    errorCodeOf(firstItemOf(replica.executed({ from: 1_000 }))),
+    firstItemOf(replica.executed({ from: 1_000 })),
   ];
   controller.abort();
   expect(await aborted).toBe('RSL_ABORTED');
@@ -181,8 +181,8 @@ test('a waiting stream fails when its signal aborts or the replica closes', asyn
     await errorCodeOf(firstItemOf(replica.executed({ from: 1, signal: controller.signal }))),
   ).toBe('RSL_ABORTED');
   await cluster.stop(1);
-  expect(await closed).toBe('RSL_CLOSED');
-  expect(await errorCodeOf(firstItemOf(replica.executed({ from: 1 })))).toBe('RSL_CLOSED');
+  expect((await closed).done).toBe(true);
+  expect((await firstItemOf(replica.executed({ from: 1 }))).done).toBe(true);
 });
 
 test('throws synchronously for an invalid start slot', async () => {

@@ -43,6 +43,8 @@ export {
   type EffectStore,
 } from './effects/effect.ts';
 export type { Invocation } from './machine-codec.ts';
+export type { TestEffect, TestMachine, TestMachineOptions, TestSession } from './testing/api.ts';
+export { testMachine } from './testing/test-machine.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
 export { machineCodec } from './machine-codec.ts';

@@ -6,6 +6,7 @@ import {
   type EffectContext,
   type EffectOptions,
   type MachineInstance,
+  testMachine,
 } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { clock, until, wait } from '../../core/test/cluster.ts';
@@ -38,10 +39,10 @@ const pendingOf = (machine: MachineInstance): number =>
 
 describe('recording', () => {
   test('discards the effects of a command that throws', async () => {
-    const { commands, machine } = new Solo(mailerWith().create());
-    await expect(commands.sendAndFail('a')).rejects.toMatchObject({ code: 'failed' });
-    await commands.send('b');
-    expect(pendingOf(machine)).toBe(1);
+    const tested = await testMachine(mailerWith());
+    await expect(tested.commands.sendAndFail('a')).rejects.toMatchObject({ code: 'failed' });
+    await tested.commands.send('b');
+    expect(tested.effects).toMatchObject([{ payload: 'b' }]);
   });
 
   test('refuses an effect after its command has returned', async () => {
@@ -86,6 +87,13 @@ describe('recording', () => {
     expect(restored.machine.effectBacklogs?.()).toEqual(source.machine.effectBacklogs?.());
     expect(restored.save().equals(source.save())).toBe(true);
     await expect(restored.commands.send('x')).rejects.toThrow('too many effects of the kind send');
+  });
+
+  test('a snapshot with one small effect can be loaded', async () => {
+    const tested = await testMachine(mailerWith());
+    await tested.commands.send('a');
+    await tested.restart();
+    expect(tested.effects).toMatchObject([{ name: 'send', payload: 'a' }]);
   });
 
   test('the payload counts in the checksum by which a replay is verified', async () => {

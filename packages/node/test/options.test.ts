@@ -6,6 +6,7 @@ import { fileSnapshots } from '@rsl/snapshot';
 import { expect, test } from 'vitest';
 import { type ConnectOptions, connect } from '../src/index.ts';
 import { bank } from './bank.ts';
+import { mailer } from './mailer.ts';
 import { type BankOptions, TestGroup } from './test-group.ts';
 
 const manyMembers = Object.fromEntries(
@@ -21,6 +22,11 @@ test.each<[object, RegExp]>([
   [{ id: 4 }, /^members: has no TCP address for this node \(ID 4\).*`listen`/],
   [{ machine: { state: () => ({}), commands: {} } }, /^machine: .*defineMachine/],
   [{ machine: undefined }, /^machine: /],
+  [{ machine: mailer }, /^effects\.send: expected the function/],
+  [{ machine: mailer, effects: { send: 'smtp' } }, /^effects\.send: expected the function/],
+  [{ machine: mailer, effects: { sned() {} } }, /^effects\.sned: .*did you mean send\?/],
+  [{ machine: mailer, effects: null }, /^effects\b/],
+  [{ effects: { send() {} } }, /^effects\.send: unknown option/],
   [{ members: undefined }, /^members: expected addresses by ID/],
   [{ members: ['127.0.0.1:7001'] }, /^members: .*got an array/],
   [{ members: new Map([[1, '127.0.0.1:7001']]) }, /^members: expected addresses by ID/],

@@ -118,7 +118,10 @@ async function checkSelectors(): Promise<void> {
   for (const { query } of await prometheus.rules()) await prometheus.query(query);
   const selectors = queries.join('\n').match(/\b(up\b|(rsl|process|nodejs)_\w+)(\{.*?\})?/g);
   assert.ok(selectors !== null);
+  const reference = readDeployFile('../docs/reference/metrics.md');
   for (const selector of new Set(selectors)) {
+    // The server has no side effects. A test of @rsl/admin compares the reference with the code.
+    if (selector.startsWith('rsl_effects_') && reference.includes(`\`${selector}{`)) continue;
     const values = await prometheus.query(`last_over_time(${selector}[5m])`);
     assert.ok(values.length > 0, `no series matches ${selector}`);
   }

@@ -91,7 +91,10 @@ export class GroupMonitor {
     const { members, status } = await this.#refresh(verdict);
     const { configuration, group, leader, self, state, timeouts } = status;
     const [atMs, health] = [Date.now(), worsenHealth(status, members, readError)];
-    return { group, self, state, atMs, health, timeouts, leader, configuration, members };
+    const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending }) => {
+      return { name, pending, backlogMax, oldestAtMs: oldestTimeMs };
+    });
+    return { group, self, state, atMs, health, timeouts, leader, configuration, members, effects };
   }
 
   async #sample(): Promise<void> {

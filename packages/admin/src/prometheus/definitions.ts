@@ -1,5 +1,5 @@
 /** The `rsl_*` metrics. A test compares this list with docs/reference/metrics.md. */
-import type { Alarm, ReplicaHistograms, ReplicaStatus } from '@rsl/core';
+import type { Alarm, EffectBacklog, ReplicaHistograms, ReplicaStatus } from '@rsl/core';
 import type { AdminTarget } from '../api.ts';
 import { replicaStates } from '../monitor/announcement.ts';
 import type { GroupMonitor } from '../monitor/group-monitor.ts';
@@ -42,6 +42,12 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
 
 const secondsOf = (date: Date | undefined): Value => date && date.getTime() / 1_000;
 const votersOf = ({ members }: Reading) => members.filter(({ role }) => role === 'voter');
+
+const perEffect = (help: string, read: (backlog: EffectBacklog) => Value): ScalarDefinition => ({
+  help,
+  label: 'effect',
+  read: ({ effects }) => effects.map((backlog) => [backlog.name, read(backlog)]),
+});
 
 export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_info: {
@@ -159,6 +165,10 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
       return Object.entries(counts);
     },
   },
+  rsl_effects_pending: perEffect('Side effects that have been recorded, and have not been completed.', ({ pending }) => pending),
+  rsl_effects_pending_max: perEffect('The number of pending effects at which commands are refused.', ({ backlogMax }) => backlogMax),
+  rsl_effects_oldest_age_seconds: perEffect('The time since the oldest pending effect was recorded, or 0.', ({ oldestTimeMs = Infinity }) => Math.max(0, Date.now() - oldestTimeMs) / 1_000),
+  rsl_effects_failures_total: perEffect('Attempts at an effect that have failed or timed out on this replica.', ({ failures }) => failures),
   rsl_snapshot_slot: {
     help: 'The slot of the newest snapshot, or 0.',
     read: ({ target }) => target.snapshots && (target.snapshots.list[0]?.slot ?? 0),

@@ -1,0 +1,81 @@
+/** Tests a client's watches against fake replicas that crash, hang or have low frame limits. */
+import { expect, test } from 'vitest';
+import { checkSubBatch, iterateCommands } from '../../../core/src/codec/sub-batch.ts';
+import { bytes, createConnectedFixtureAt, text } from '../../test/request-dispatcher-fixture.ts';
+import { closingCondition } from '../client-messages.ts';
+import { encodeQueries, executeQueryBatch } from '../query-batch.ts';
+
+async function createFixture(queries: readonly string[], frameBytesMax = Infinity) {
+  const fixture = await createConnectedFixtureAt(['a', 'b', 'c']);
+  const { dispatcher, outcomes, replicas, turn, wait } = fixture;
+  replicas.last.frameBytesMax = frameBytesMax;
+  for (const query of queries) {
+    dispatcher.addWatch(bytes(query), {
+      onResult: () => outcomes.push(`${query[0]}: ok`),
+      onError: (error) => outcomes.push(`${query[0]}: ${(error as { code: string }).code}`),
+    });
+  }
+  await turn();
+  /** Waits until the client leaves its replica, and accepts its next connection. */
+  async function lose(fault: string): Promise<void> {
+    const old = replicas.last;
+    if (fault === 'close') old.send({ kind: 'leader', address: '', condition: closingCondition });
+    if (fault !== 'hang') old.on.closed(undefined);
+    while (replicas.last === old) await wait(100);
+    replicas.last.acceptConnection('', 7 + replicas.all.length);
+    await turn();
+  }
+  /** Sends a result for each new watch, until a request has the query `bad`. */
+  async function answer(): Promise<void> {
+    for (const { added: ids, bytes: batch } of replicas.last.takeReceived('watch')) {
+      if (ids.length === 0) continue;
+      if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) break;
+      const results = executeQueryBatch(batch, (query) => query);
+      replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ids, bytes: results });
+    }
+    await turn();
+  }
+  return { ...fixture, answer, lose };
+}
+
+test.each(['crash', 'hang'])('a watch that makes two replicas %s fails', async (fault) => {
+  const { lose, outcomes, replicas } = await createFixture(['bad']);
+  await lose(fault);
+  expect(outcomes).toEqual([]);
+  await lose(fault);
+  expect(outcomes).toEqual(['b: RSL_QUERY_ABANDONED']);
+  expect(replicas.last.takeReceived('watch')).toEqual([]);
+});
+
+test('a watch survives any number of crashes if it gets a result in between', async () => {
+  const { answer, lose, outcomes } = await createFixture(['x']);
+  for (let i = 0; i < 5; i += 1) {
+    await lose('crash');
+    await answer();
+  }
+  expect(outcomes).toEqual(new Array(5).fill('x: ok'));
+});
+
+test('announced closes fail no watch', async () => {
+  const { answer, lose, outcomes } = await createFixture(['x']);
+  for (let i = 0; i < 5; i += 1) await lose('close');
+  await answer();
+  expect(outcomes).toEqual(['x: ok']);
+});
+
+test('splits new watches to fit the frame limit, and fails only one that cannot fit', async () => {
+  const queries = ['a'.repeat(300), 'b'.repeat(300), 'c'.repeat(900), 'd'.repeat(300)];
+  const { answer, outcomes } = await createFixture(queries, 500);
+  await answer();
+  expect(outcomes).toEqual(['c: RSL_COMMAND_TOO_LARGE', 'a: ok', 'b: ok', 'd: ok']);
+});
+
+test('changes with fewer results than IDs, or with none, are malformed', async () => {
+  const { outcomes, replicas } = await createFixture(['x', 'y']);
+  const changes = { kind: 'changes', slot: 1, isConfirmed: true, ids: [1, 2] } as const;
+  for (const results of [bytes(''), executeQueryBatch(encodeQueries([bytes('x')]), (query) => query)])
+    expect(() => replicas.last.send({ ...changes, bytes: results })).toThrow(
+      expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
+    );
+  expect(outcomes).toEqual([]);
+});

@@ -1,0 +1,79 @@
+/** The types of `testMachine`, which runs a machine in a unit test. */
+import type { SessionId } from '@rsl/core';
+import type { Commands, CreateMachineOptions, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
+
+/** Options for `testMachine`. `S` is the machine's state. */
+export interface TestMachineOptions<S = unknown> {
+  /** The replicated time at the start, in Unix milliseconds. Default: 2030-01-01T00:00:00Z. */
+  readonly timeMs?: number;
+  /** Changes the initial state in place, after the migrations. The test starts from a copy. */
+  readonly edit?: (state: S) => unknown;
+  /** Enables the development checks, and the check for a missing `markChanged`. Default: true. */
+  readonly checks?: boolean;
+  /** Receives the warnings of the development checks, which otherwise fail the test. */
+  readonly onWarning?: CreateMachineOptions['onWarning'];
+}
+
+/** A pending effect of machine `M`. Its `name` determines the type of its `payload`. */
+export type TestEffect<M> =
+  M extends Machine<unknown, unknown, unknown, infer E>
+    ? { [K in keyof E]: { readonly name: K; readonly payload: E[K]; readonly id: string } }[keyof E]
+    : never;
+
+/** A session of a `TestMachine`. It does not expire. */
+export interface TestSession<M> {
+  readonly id: SessionId;
+  /** The handlers receive `id`. Once the session is closed, calls fail with RSL_SESSION_EXPIRED. */
+  readonly commands: Commands<M>;
+  /** Runs the `sessionEnded` hook, as a close or an expiry does. A second call has no effect. */
+  close(): Promise<void>;
+}
+
+/**
+ * Machine `M`, running alone in a unit test.
+ *
+ * If a hook throws, or a check finds a mistake, the call rejects with RSL_STATE_MACHINE_FAILED or
+ * RSL_INVALID_MACHINE. All later calls except `close` reject with the same error, so that a test
+ * which expects a command to fail cannot hide the mistake.
+ */
+export interface TestMachine<M> extends AsyncDisposable {
+  /**
+   * Each call executes at once, in a slot of its own. It still returns a promise, because these
+   * functions have the types, results and errors of `node.commands`. You can therefore pass them to
+   * application code that is written for a node.
+   */
+  readonly commands: Commands<M>;
+  /** Like `node.queries`. */
+  readonly queries: Queries<M>;
+  /** The current state. Do not modify it. `restart` replaces it with another object. */
+  readonly state: State<M>;
+  /** The replicated time in Unix milliseconds. Only `advanceTime` and `resetTime` change it. */
+  readonly timeMs: number;
+  /** Copies of the pending effects, oldest first. */
+  readonly effects: TestEffect<M>[];
+  /**
+   * Moves the time forward by `ms`. As a leader does, it runs a slot whenever `wakeAtMs` is due, so
+   * each timer sees its own time. Pass 0 to run only the timers that are already due. Rejects with
+   * RSL_INVALID_MACHINE if a timer stays due without progress, or after 100,000 slots.
+   */
+  advanceTime(ms: number): Promise<void>;
+  /** Moves the time back to `timeMs`, and runs the `timeReset` hook; see `Replica.resetTime`. */
+  resetTime(timeMs: number): Promise<void>;
+  /**
+   * Makes one attempt at each pending effect, one at a time and oldest first. `handlers` is the
+   * `effects` option of `startNode`. An effect whose function fails stays pending, and the call
+   * then rejects with the first such error. Effects that are recorded meanwhile stay pending too.
+   */
+  runEffects(handlers: EffectsOf<M>): Promise<void>;
+  /** Removes pending effects without running them, by default all. */
+  completeEffects(effects?: readonly { readonly id: string }[]): Promise<void>;
+  /** Opens a session. */
+  openSession(): Promise<TestSession<M>>;
+  /**
+   * Saves a snapshot, closes the machine, and loads the snapshot into a new instance. The time, the
+   * pending effects and the sessions remain. Other calls are refused until it has finished.
+   */
+  restart(): Promise<void>;
+  /** Runs the machine's `close` hook, if it has one. Later calls reject with RSL_CLOSED. */
+  close(): Promise<void>;
+}

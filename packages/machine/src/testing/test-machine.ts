@@ -1,0 +1,295 @@
+/** `testMachine`: runs a machine in a unit test, without a cluster. */
+import {
+  type CallOptions,
+  defaultLimits,
+  InvalidOptionError,
+  RslError,
+  type SessionId,
+} from '@rsl/core';
+import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { abortedError, commandTooLargeError } from '@rsl/core/protocol';
+import { callsByName } from '../calls.ts';
+import type { Machine, State } from '../define-machine.ts';
+import type { Invocation, QueryCallOptions } from '../definition.ts';
+import { effectIdsOf, encodeCompletion, payloadOf, type PendingEffect } from '../effects/effect-codec.ts';
+import { checkEffectHandlers } from '../effects/effect-runner.ts';
+import type { EffectHandlers } from '../effects/effect.ts';
+import { ClassTable } from '../values/class-table.ts';
+import type { TestMachine, TestMachineOptions } from './api.ts';
+import { SlotExecutor } from './slot-executor.ts';
+
+type Calls = Record<string, (args: unknown, options?: QueryCallOptions) => Promise<unknown>>;
+
+const optionNames: OptionNames<TestMachineOptions> = {
+  timeMs: true,
+  edit: true,
+  checks: true,
+  onWarning: true,
+};
+const defaultTimeMs = Date.UTC(2030, 0, 1);
+/** The latest time that a `Date` can hold. */
+const timeMsMax = 8.64e15;
+/** A command holds a limited number of values. */
+const completedKeysMax = 256;
+const idOf = effectIdsOf('test');
+
+/**
+ * Starts a machine for a unit test. It runs the code that a node runs, including the schemas, the
+ * encoding of values, the hooks and the migrations, but uses no timers, files or ports. The same
+ * calls always have the same results, including `context.random` and the IDs of effects. See
+ * docs/guide/testing.md.
+ *
+ * Rejects with RSL_INVALID_OPTION, or with the error of a machine that fails to start. Only a
+ * machine with a `close` hook needs to be closed.
+ */
+export function testMachine<M extends Machine>(
+  machine: M,
+  options?: TestMachineOptions<State<M>>,
+): Promise<TestMachine<M>>;
+export async function testMachine(
+  machine: Machine,
+  options: TestMachineOptions = {},
+): Promise<unknown> {
+  checkArguments(machine, options);
+  const tested = new TestedMachine(machine, options);
+  await tested.start();
+  return tested;
+}
+
+function checkArguments(machine: Machine, options: TestMachineOptions): void {
+  if (typeof machine?.create !== 'function')
+    throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
+  checkOptionNames(options, optionNames);
+  if (options.timeMs !== undefined) checkInteger('timeMs', options.timeMs, 0, timeMsMax);
+  const types = { edit: 'function', onWarning: 'function', checks: 'boolean' };
+  for (const [name, expected] of Object.entries(types)) {
+    const actual = typeof Reflect.get(options, name);
+    if (actual !== 'undefined' && actual !== expected)
+      throw new InvalidOptionError(name, `expected a ${expected}, got ${actual}`);
+  }
+}
+
+class TestedMachine {
+  readonly commands: object;
+  readonly queries: object;
+  readonly #definition: Machine;
+  readonly #options: TestMachineOptions;
+  readonly #classes: ClassTable;
+  readonly #openSessions = new Set<SessionId>();
+  /** The number of attempts at each pending effect, by its key. A restart resets them. */
+  readonly #attempts = new Map<string, number>();
+  readonly #closed = new AbortController();
+  #executor: SlotExecutor;
+  #restarting: Promise<void> | undefined;
+  /** Set if a restart has failed after it closed the previous instance. */
+  #restartFailure: { readonly error: unknown } | undefined;
+
+  constructor(definition: Machine, options: TestMachineOptions) {
+    this.#definition = definition;
+    this.#options = options;
+    this.#classes = new ClassTable(definition.classes);
+    this.#executor = new SlotExecutor(definition, options, options.timeMs ?? defaultTimeMs);
+    this.commands = this.#commandsIn(undefined);
+    const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
+    this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
+  }
+
+  async start(): Promise<void> {
+    const { edit } = this.#options;
+    const executor = this.#executor;
+    try {
+      executor.slot = (await executor.machine.open?.())?.slot ?? 0;
+      executor.execute({ cause: 'the first slot' }); // Runs the migrations.
+      if (edit === undefined) return;
+      await executor.machine.editOffline(edit);
+      // Continue from a snapshot, so that the state shares no objects with the test.
+      await this.restart();
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  /** Throws unless the machine can take a call. */
+  #ready(): SlotExecutor {
+    this.#closed.signal.throwIfAborted();
+    if (this.#restarting !== undefined)
+      throw new RslError('RSL_CLOSED', 'the machine is restarting; await restart() first');
+    if (this.#restartFailure !== undefined) throw this.#restartFailure.error;
+    this.#executor.throwIfFailed();
+    return this.#executor;
+  }
+
+  get state(): unknown {
+    return this.#executor.machine.state;
+  }
+
+  // ---- commands, queries and sessions
+
+  #commandsIn(session: SessionId | undefined): object {
+    const propose = async (call: Invocation, options?: CallOptions): Promise<unknown> => {
+      const executor = this.#ready();
+      checkCallOptions(options);
+      if (session !== undefined && !this.#openSessions.has(session))
+        throw new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one');
+      const { codec } = executor.machine;
+      const command = codec.encodeCommand(call);
+      const { commandBytesMax } = defaultLimits;
+      if (command.length > commandBytesMax)
+        throw commandTooLargeError(command.length, commandBytesMax);
+      const result = executor.execute({ cause: `the command ${call.name}`, command, session });
+      if (result.error !== undefined) throw result.error;
+      return codec.decodeResult(result.bytes);
+    };
+    return this.#executor.machine.commands({ propose });
+  }
+
+  async #query(call: Invocation, options?: QueryCallOptions): Promise<unknown> {
+    const executor = this.#ready();
+    const barrier = async (): Promise<number> => {
+      checkCallOptions(options);
+      return executor.slot;
+    };
+    const queries = executor.machine.queries({ barrier }) as Calls;
+    const result = await queries[call.name]?.(call.args, options);
+    executor.onQueried(call);
+    return result;
+  }
+
+  async openSession(): Promise<object> {
+    const executor = this.#ready();
+    executor.execute({ cause: 'the opening of a session' });
+    const id: SessionId = `${executor.slot}.0`;
+    this.#openSessions.add(id);
+    const close = async (): Promise<void> => {
+      if (!this.#openSessions.has(id) || this.#closed.signal.aborted) return;
+      this.#ready().execute({ cause: 'the end of a session', endedSession: id });
+      this.#openSessions.delete(id);
+    };
+    return { id, commands: this.#commandsIn(id), close };
+  }
+
+  // ---- time
+
+  get timeMs(): number {
+    return this.#executor.timeMs;
+  }
+
+  async advanceTime(ms: number): Promise<void> {
+    checkInteger('ms', ms, 0, timeMsMax - this.timeMs);
+    this.#ready().advanceTo(this.timeMs + ms);
+  }
+
+  async resetTime(timeMs: number): Promise<void> {
+    const executor = this.#ready();
+    const previousTimeMs = executor.timeMs;
+    checkInteger('timeMs', timeMs, 0, previousTimeMs - 1);
+    executor.timeMs = timeMs;
+    executor.execute({ cause: 'the reset of the time', previousTimeMs });
+  }
+
+  // ---- effects
+
+  get #pending(): ReadonlyMap<string, PendingEffect> {
+    return this.#executor.machine.outbox.pending;
+  }
+
+  get effects(): object[] {
+    return Array.from(this.#pending.values(), (effect) => ({
+      name: effect.name,
+      payload: payloadOf(effect, this.#classes),
+      id: idOf(effect),
+    }));
+  }
+
+  async runEffects(handlers: EffectHandlers<Record<string, unknown>>): Promise<void> {
+    this.#ready();
+    checkEffectHandlers(this.#definition.effects, handlers);
+    const errors: unknown[] = [];
+    for (const effect of [...this.#pending.values()]) {
+      const { key, name, timeMs: recordedAtMs } = effect;
+      if (!this.#pending.has(key)) continue;
+      const attempt = (this.#attempts.get(key) ?? 0) + 1;
+      this.#attempts.set(key, attempt);
+      const { signal } = this.#closed;
+      const context = { id: idOf(effect), attempt, recordedAtMs, signal, commands: this.commands };
+      try {
+        await handlers[name]?.(payloadOf(effect, this.#classes), context);
+      } catch (error) {
+        errors.push(error);
+        continue;
+      }
+      this.#complete([key]);
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+
+  async completeEffects(effects?: readonly { readonly id: string }[]): Promise<void> {
+    if (effects === undefined) return this.#complete([...this.#pending.keys()]);
+    if (!Array.isArray(effects))
+      throw new InvalidOptionError('effects', 'expected an array of items from `effects`');
+    const keysById = new Map([...this.#pending].map(([key, effect]) => [idOf(effect), key]));
+    const keys = effects.map((effect, i) => {
+      const key = keysById.get(effect?.id);
+      if (key !== undefined) return key;
+      throw new InvalidOptionError(`effects.${i}`, 'is not pending; pass an item from `effects`');
+    });
+    this.#complete(keys);
+  }
+
+  #complete(keys: readonly string[]): void {
+    const executor = this.#ready();
+    for (let i = 0; i < keys.length; i += completedKeysMax) {
+      const command = encodeCompletion(keys.slice(i, i + completedKeysMax));
+      executor.execute({ cause: 'the completion of an effect', command });
+    }
+    for (const key of keys) this.#attempts.delete(key);
+  }
+
+  // ---- lifecycle
+
+  async restart(): Promise<void> {
+    this.#restarting = this.#restart(this.#ready());
+    try {
+      await this.#restarting;
+    } finally {
+      this.#restarting = undefined;
+    }
+  }
+
+  async #restart({ machine: previous, slot, timeMs }: SlotExecutor): Promise<void> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of previous.save(previous.version)) chunks.push(chunk);
+    try {
+      await previous.close?.();
+      this.#executor = new SlotExecutor(this.#definition, this.#options, timeMs);
+      this.#executor.slot = slot;
+      await this.#executor.machine.open?.();
+      await this.#executor.machine.load(replay(chunks));
+    } catch (error) {
+      this.#restartFailure = { error };
+      throw error;
+    }
+    this.#attempts.clear();
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort(new RslError('RSL_CLOSED', 'the test machine is closed; start a new one'));
+    await Promise.allSettled([this.#restarting]);
+    await this.#executor.machine.close?.();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** Nothing waits, so a timeout never expires. It is checked only because a node checks it. */
+function checkCallOptions({ signal, timeoutMs }: CallOptions = {}): void {
+  if (timeoutMs !== undefined) checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
+  if (signal?.aborted === true) throw abortedError(signal.reason);
+}
+
+async function* replay(chunks: readonly Uint8Array[]): AsyncIterable<Uint8Array> {
+  yield* chunks;
+}

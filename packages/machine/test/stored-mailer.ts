@@ -1,0 +1,43 @@
+/** A machine with effects, whose state is in a fake database that only `commit` writes to. */
+import type { StoredPosition } from '@rsl/core';
+import { defineMachine, effect } from '@rsl/machine';
+
+export function createDisk() {
+  const position: StoredPosition = { slot: 0, version: 1 };
+  const data = { sent: 0, hasReceipt: false, effects: new Map<string, Uint8Array>() };
+  return { position, data, openCount: 0, executions: 0 };
+}
+
+export const storedMailerOn = (disk: ReturnType<typeof createDisk>) =>
+  defineMachine({
+    state() {
+      disk.openCount += 1;
+      return { data: structuredClone(disk.data) };
+    },
+    effects: { send: effect<string>() },
+    commands: {
+      send({ data }, text: string, { effects }) {
+        disk.executions += 1;
+        data.sent += 1;
+        effects.send(text);
+      },
+      askForReceipt: ({ data }) => void (data.hasReceipt = true),
+    },
+    endSlot({ data }, { effects }) {
+      if (data.hasReceipt) effects.send('receipt');
+      data.hasReceipt = false;
+    },
+    timeReset: (_, __, { effects }) => effects.send('reset'),
+    effectStore: ({ data }) => data.effects,
+    open: () => disk.position,
+    commit: ({ data }, position) =>
+      void Object.assign(disk, { position, data: structuredClone(data) }),
+    // Like a second connection to a database, this sees only committed changes.
+    *save() {
+      yield disk.data.sent;
+    },
+    async load({ data }, items: AsyncIterable<number>) {
+      for await (const sent of items) data.sent = sent;
+    },
+    close: () => void (disk.openCount -= 1),
+  });

@@ -1,0 +1,328 @@
+/** `testMachine`, which runs a machine in a unit test. */
+import { ApplicationError, defaultLimits } from '@rsl/core';
+import { type Commands, defineMachine, effect, testMachine } from '@rsl/machine';
+import { describe, expect, expectTypeOf, test } from 'vitest';
+import { z } from 'zod';
+import { errorWith, MachineGroup } from './fixture.ts';
+import { createDisk, storedMailerOn } from './stored-mailer.ts';
+
+const startMs = Date.UTC(2030, 0, 1);
+const mistake = (text: string): Error => errorWith('RSL_INVALID_MACHINE', text);
+
+const leases = defineMachine({
+  version: 2,
+  state: () => ({
+    held: new Map<string, { untilMs: number; session: string | undefined }>(),
+    log: [] as string[],
+  }),
+  migrate: { 2: ({ log }) => void log.push('migrated') },
+  schemas: { take: z.object({ key: z.string().trim(), ms: z.number() }) },
+  effects: { expired: effect<string>(), taken: effect<{ at: Date }>({ backlogMax: 3 }) },
+  commands: {
+    take({ held }, { key, ms }, { effects, markChanged, now, session, timeMs }) {
+      if (held.has(key)) throw new ApplicationError('held', `${key} is held`, { key });
+      held.set(key, { untilMs: timeMs + ms, session });
+      effects.taken({ at: now });
+      markChanged(key);
+      return held.get(key);
+    },
+    note: ({ log }, text: string) => void log.push(text),
+    dropUnmarked: ({ held }, key: string) => void held.delete(key),
+    roll: (_, __: undefined, { random }) => random(),
+    crash: () => JSON.parse('{') as unknown,
+    returnFunction: () => () => {},
+    readClock: () => Date.now(),
+    changeAndThrow({ log }) {
+      log.push('partial');
+      throw new ApplicationError('late', 'too late');
+    },
+    storeFunction: ({ log }) => void log.push((() => {}) as never),
+  },
+  queries: {
+    isHeld: ({ held }, key: string) => held.has(key),
+    log: ({ log }) => log,
+    crash: () => JSON.parse('{') as unknown,
+  },
+  watchKeys: { isHeld: (key) => key },
+  wakeAtMs: ({ held }) => Math.min(...Array.from(held.values(), ({ untilMs }) => untilMs)),
+  beginSlot({ held, log }, { effects, markChanged, timeMs }) {
+    for (const [key, { untilMs }] of held) {
+      if (untilMs > timeMs) continue;
+      held.delete(key);
+      log.push(`${key} at ${timeMs - startMs}`);
+      effects.expired(key);
+      markChanged(key);
+    }
+  },
+  sessionEnded({ held }, ended) {
+    for (const [key, { session }] of held) if (session === ended) held.delete(key);
+  },
+  timeReset({ held }, previousTimeMs, { timeMs }) {
+    for (const lease of held.values()) lease.untilMs += timeMs - previousTimeMs;
+  },
+});
+
+describe('calls', () => {
+  test('run on the migrated state, with schemas, and return copies', async () => {
+    const { commands, queries, state } = await testMachine(leases);
+    expectTypeOf(commands).toEqualTypeOf<Commands<typeof leases>>();
+    const lease = await commands.take({ key: ' a ', ms: 5 });
+    expect(lease).toEqual({ untilMs: startMs + 5, session: undefined });
+    expect(lease).not.toBe(state.held.get('a'));
+    (await queries.log()).push('changed');
+    expect([await queries.isHeld('a'), state.log]).toEqual([true, ['migrated']]);
+  });
+
+  test('fail as they do in a group', async () => {
+    const group = await new MachineGroup(leases, { checks: true }).bootstrap();
+    const real = { commands: group.commands(), queries: group.queries() };
+    const errorsOf = async ({ commands, queries }: typeof real) => {
+      await commands.take({ key: 'a', ms: 1e9 });
+      const signal = AbortSignal.abort();
+      const calls = await Promise.allSettled([
+        commands.take({ key: 'a', ms: 1 }),
+        commands.take({ key: 1 } as never),
+        commands.note((() => {}) as never),
+        commands.note(new Uint8Array(defaultLimits.commandBytesMax) as never),
+        commands.note('a', { signal }),
+        commands.note('a', { timeout: 1 } as never),
+        commands.note('a', { timeoutMs: -1 }),
+        commands.crash(),
+        commands.returnFunction(),
+        commands.readClock(),
+        queries.crash(),
+        queries.log(undefined, { signal }),
+        queries.log(undefined, { consistency: 'any' as never }),
+      ]);
+      return calls.map((call) => {
+        const { cause, code, data, outcome } = (call as PromiseRejectedResult).reason;
+        return { code, outcome, data, cause: cause?.name };
+      });
+    };
+    expect(await errorsOf(await testMachine(leases))).toEqual(await errorsOf(real));
+  });
+
+  test('are the same in every run', async () => {
+    const run = async () => {
+      const tested = await testMachine(leases);
+      await tested.commands.take({ key: 'a', ms: 1 });
+      return [await tested.commands.roll(), await tested.commands.roll(), tested.effects];
+    };
+    const first = await run();
+    expect(await run()).toEqual(first);
+    expect(first[0]).not.toBe(first[1]);
+  });
+
+  test('in a session pass its ID, until it ends', async () => {
+    const tested = await testMachine(leases);
+    const [ann, bob] = [await tested.openSession(), await tested.openSession()];
+    expect(await ann.commands.take({ key: 'a', ms: 9 })).toMatchObject({ session: ann.id });
+    await tested.restart();
+    await bob.commands.take({ key: 'b', ms: 9 });
+    await ann.close();
+    await ann.close();
+    expect([...tested.state.held.keys()]).toEqual(['b']);
+    await expect(ann.commands.roll()).rejects.toMatchObject({ code: 'RSL_SESSION_EXPIRED' });
+  });
+});
+
+describe('mistakes', () => {
+  test.each([
+    ['changeAndThrow', 'RSL_PARTIAL_COMMAND'],
+    ['storeFunction', 'RSL_UNSUPPORTED_VALUE'],
+  ] as const)('the warning for %s fails that call and all later ones', async (name, code) => {
+    const { commands, queries } = await testMachine(leases);
+    await expect(commands[name]()).rejects.toEqual(mistake(code));
+    await expect(queries.isHeld('a')).rejects.toEqual(mistake(code));
+  });
+
+  test('`onWarning` receives a warning instead', async () => {
+    const codes: string[] = [];
+    const { commands } = await testMachine(leases, { onWarning: ({ code }) => codes.push(code) });
+    await expect(commands.changeAndThrow()).rejects.toMatchObject({ code: 'late' });
+    expect(codes).toEqual(['RSL_PARTIAL_COMMAND']);
+  });
+
+  test('a change to a queried result must mark its key', async () => {
+    const tested = await testMachine(leases);
+    await tested.queries.isHeld('a');
+    await tested.commands.take({ key: 'a', ms: 1 });
+    await tested.advanceTime(1);
+    await tested.commands.take({ key: 'a', ms: 1 });
+    await expect(tested.commands.dropUnmarked('a')).rejects.toEqual(
+      mistake('the command dropUnmarked changed the result of the query isHeld'),
+    );
+  });
+
+  test('`checks: false` turns the checks off', async () => {
+    const { commands, queries } = await testMachine(leases, { checks: false });
+    await commands.take({ key: 'a', ms: 1 });
+    await queries.isHeld('a');
+    await commands.dropUnmarked('a');
+    expect(await commands.readClock()).toBeGreaterThan(0);
+  });
+
+  test('an exception in a hook stops the machine', async () => {
+    const machine = defineMachine({
+      state: () => ({ text: '{}' }),
+      commands: { set: (state, text: string) => void (state.text = text) },
+      endSlot: ({ text }) => void JSON.parse(text),
+    });
+    const { commands } = await testMachine(machine);
+    for (const text of ['{', '{}'])
+      await expect(commands.set(text)).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
+  });
+
+  test('bad input is refused by name', async () => {
+    const tested = await testMachine(leases);
+    const calls = await Promise.allSettled([
+      testMachine(leases.create() as never),
+      testMachine(leases, { time: 1 } as never),
+      testMachine(leases, { timeMs: new Date() as never }),
+      testMachine(leases, { edit: {} as never }),
+      testMachine(leases, { edit: (state) => ({ ...state }) }),
+      tested.advanceTime(-1),
+      tested.advanceTime(Number.NaN),
+      tested.resetTime(startMs + 1),
+      tested.runEffects({ expired() {} } as never),
+      tested.completeEffects([{ id: 'other' }]),
+      tested.completeEffects({ id: 'other' } as never),
+    ]);
+    const options = calls.map((call) => (call as PromiseRejectedResult).reason.option);
+    expect(options.join(' ')).toBe(
+      'machine time timeMs edit edit ms ms timeMs effects.taken effects.0 effects',
+    );
+  });
+});
+
+describe('time', () => {
+  test('each timer fires at its own time, in order', async () => {
+    const tested = await testMachine(leases);
+    for (const ms of [300, 100, 200]) await tested.commands.take({ key: `${ms}`, ms });
+    await tested.advanceTime(299);
+    expect(tested.state.log).toEqual(['migrated', '100 at 100', '200 at 200']);
+    expect(tested.timeMs).toBe(startMs + 299);
+    await tested.advanceTime(1);
+    expect(tested.state.log.at(-1)).toBe('300 at 300');
+  });
+
+  test('a reset runs its hook', async () => {
+    const tested = await testMachine(leases, { timeMs: 5_000 });
+    await tested.commands.take({ key: 'a', ms: 10 });
+    await tested.resetTime(1_000);
+    expect([tested.timeMs, tested.state.held.get('a')?.untilMs]).toEqual([1_000, 1_010]);
+  });
+
+  const wakingAt = (next: (timeMs: number) => number) =>
+    defineMachine({
+      state: () => ({ wakeAtMs: 0 }),
+      commands: {},
+      wakeAtMs: ({ wakeAtMs }) => wakeAtMs,
+      beginSlot: (state, { timeMs }) => void (state.wakeAtMs = next(timeMs)),
+    });
+
+  test.each<[string, (timeMs: number) => number]>([
+    ['never moves', () => 7],
+    ['follows the clock', (timeMs) => timeMs],
+    ['is in seconds', (timeMs) => timeMs / 1_000 + 60],
+    ['is NaN', () => Number.NaN],
+  ])('a timer that %s is reported as stuck', async (_, next) => {
+    const tested = await testMachine(wakingAt(next));
+    await expect(tested.advanceTime(1_000)).rejects.toEqual(mistake('a timer is stuck'));
+  });
+
+  test('one call runs a limited number of slots', async () => {
+    const everyMs = wakingAt((timeMs) => timeMs + 1);
+    const tested = await testMachine(everyMs, { checks: false });
+    await expect(tested.advanceTime(1e12)).rejects.toEqual(mistake('in smaller steps'));
+  });
+
+  test('work may be spread over many slots at one time', async () => {
+    const machine = defineMachine({
+      state: () => ({ jobs: [] as number[] }),
+      commands: {},
+      wakeAtMs: ({ jobs }) => jobs.at(-1),
+      beginSlot: ({ jobs }) => void jobs.pop(),
+    });
+    const jobs = new Array<number>(3_000).fill(5);
+    const tested = await testMachine(machine, { checks: false, edit: (state) => void (state.jobs = jobs) });
+    await tested.advanceTime(0);
+    expect([tested.state.jobs.length, jobs.length]).toEqual([0, 3_000]);
+  });
+});
+
+describe('effects', () => {
+  test('are listed with their types, and fill the backlog until they are completed', async () => {
+    const tested = await testMachine(leases);
+    const take = (key: string) => tested.commands.take({ key, ms: 1e6 });
+    for (const key of ['a', 'b', 'c']) await take(key);
+    const [first, ...others] = tested.effects;
+    expect(first).toMatchObject({ name: 'taken', payload: { at: new Date(startMs) } });
+    if (first?.name === 'taken') expectTypeOf(first.payload).toEqualTypeOf<{ at: Date }>();
+    await expect(take('d')).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
+    await tested.completeEffects(others);
+    expect(tested.effects).toEqual([first]);
+    await take('d');
+    await tested.completeEffects();
+    expect(tested.effects).toEqual([]);
+  });
+
+  test('one that fails stays pending with its ID, and holds up no other', async () => {
+    const tested = await testMachine(leases);
+    await tested.commands.take({ key: 'a', ms: 1 });
+    await tested.advanceTime(1);
+    const [{ id = '' } = {}] = tested.effects;
+    const run = () =>
+      tested.runEffects({
+        async taken(_, context) {
+          if (context.attempt === 1) throw new Error('down');
+          await context.commands.note(context.id);
+        },
+        expired: (key, { commands }) => commands.note(`told ${key}`),
+      });
+    await expect(run()).rejects.toThrow('down');
+    expect(tested.effects).toMatchObject([{ id }]);
+    await run();
+    expect([tested.state.log.slice(-2), tested.effects]).toEqual([['told a', id], []]);
+  });
+});
+
+describe('restarts', () => {
+  test('keep the state, the time and the effects, and refuse calls meanwhile', async () => {
+    const tested = await testMachine(leases, { edit: ({ log }) => log.push('edited') });
+    const { commands, state } = tested;
+    await commands.take({ key: 'a', ms: 10 });
+    await tested.advanceTime(9);
+    const { effects } = tested;
+    const restarted = tested.restart();
+    await expect(commands.roll()).rejects.toThrow('await restart() first');
+    await restarted;
+    expect(tested.state).not.toBe(state);
+    expect([tested.state, tested.effects]).toEqual([state, effects]);
+    await tested.advanceTime(1);
+    await commands.note('end');
+    expect(tested.state.log).toEqual(['migrated', 'edited', 'a at 10', 'end']);
+  });
+
+  test('open, save, close and load a state on disk, which a later test can continue', async () => {
+    const disk = createDisk();
+    const machine = storedMailerOn(disk);
+    const tested = await testMachine(machine, { edit: ({ data }) => (data.sent = 10) });
+    await tested.commands.send('a');
+    await tested.restart();
+    await tested.close();
+    await tested.close();
+    expect([disk.openCount, disk.data.sent]).toEqual([0, 11]);
+    await expect(tested.commands.send('b')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    await using next = await testMachine(machine);
+    await next.commands.send('b');
+    expect(next.effects.map(({ payload }) => payload)).toEqual(['a', 'b']);
+  });
+
+  test('a start that fails closes the machine', async () => {
+    const disk = createDisk();
+    const started = testMachine(storedMailerOn(disk), { edit: () => JSON.parse('{') });
+    await expect(started).rejects.toMatchObject({ option: 'edit' });
+    expect(disk.openCount).toBe(0);
+  });
+});

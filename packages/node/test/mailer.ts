@@ -1,0 +1,14 @@
+/** A machine with an effect, for the tests of watches and effects on real nodes. */
+import { defineMachine, effect } from '../src/index.ts';
+
+export const mailer = defineMachine({
+  state: () => ({ receipts: [] as string[] }),
+  effects: { send: effect<string>() },
+  onException: 'stop',
+  commands: {
+    send: (_, text: string, { effects }) => effects.send(text),
+    confirm: ({ receipts }, receipt: string) => void receipts.push(receipt),
+    crash: () => JSON.parse('{') as unknown,
+  },
+  queries: { receipts: ({ receipts }) => receipts },
+});
