@@ -38,7 +38,7 @@ test('exports the verdict, except while a quiescent group gathers no evidence', 
 test('the metrics and the status show the backlog of each effect', async () => {
   const machine = defineMachine({
     state: () => ({}),
-    effects: { send: effect({ backlogMax: 7 }), idle: effect() },
+    effects: { send: effect({ backlogMax: 7, timeoutMs: 3_600_000 }), idle: effect() },
     commands: { increment: (_, __: undefined, { effects }) => effects.send() },
   });
   let attempts = 0;

@@ -106,6 +106,11 @@ describe('recording', () => {
     expect(await checksumOf('a')).toBe(await checksumOf('a'));
   });
 
+  test('an effect may be named like a call option', async () => {
+    const machine = defineMachine({ state: () => ({}), commands: {}, effects: { signal: effect() } });
+    await expect((await testMachine(machine)).runEffects({ signal() {} })).resolves.toBeUndefined();
+  });
+
   test('a declaration must come from `effect`', () => {
     const effects = { send: async () => {} } as never;
     expect(() => defineMachine({ state: () => ({}), commands: {}, effects })).toThrow(

@@ -31,6 +31,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   next: (i) => ({ add: i }),
   notebook: (i) => ({ append: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
+  reminder: (i) => ({ remindInAnHour: `text ${i}` }),
   savings: (i) => ({ deposit: { id: i % 7, amount: i } }),
   scores: (i) => ({ score: `team ${i % 3}` }),
   signups: (i) => ({ signUp: `user ${i % 5}`, confirm: `user ${i % 3}` }),

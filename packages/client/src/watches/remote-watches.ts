@@ -7,6 +7,7 @@
  * all replicas, if a second replica goes away before it has answered; compare pending-queries.ts.
  */
 import { RslError, type Slot } from '@rsl/core';
+import { frameError } from '@rsl/core/protocol';
 import { copyBytes } from '@rsl/bytes';
 import type { WatchChanges, WatchRequest } from '../client-messages.ts';
 import type { ClientLimits } from '../client-options.ts';
@@ -138,6 +139,8 @@ export class RemoteWatches {
     this.#mustAcknowledge = true;
     if (ids.length === 0) return;
     const { count, failures, offsets } = readResponse(bytes, ids.length);
+    // Unlike a query, a watch is not sent again if its result is missing, so it would go quiet.
+    if (count !== ids.length) throw frameError('expected one result for each changed watch');
     this.seenThrough = Math.max(this.seenThrough, slot);
     for (let i = 0; i < count; i += 1) {
       const subscription = this.#subscriptions.get(ids[i] as number);

@@ -68,7 +68,9 @@ const keyBytesMax = 32;
 /** Throws RSL_INVALID_OPTION unless `handlers` has exactly one function for each effect. */
 export function checkEffectHandlers(effects: object, handlers: unknown = {}): void {
   const names = Object.keys(effects);
-  checkOptionNames(handlers as object, Object.fromEntries(names.map((n) => [n, true])), 'effects.');
+  // `checkOptionNames` would expect an AbortSignal in place of the handler of an effect `signal`.
+  const given = 'signal' in effects ? { ...(handlers as object), signal: undefined } : handlers;
+  checkOptionNames(given, Object.fromEntries(names.map((n) => [n, true])), 'effects.');
   for (const name of names) {
     if (typeof Reflect.get(handlers as object, name) === 'function') continue;
     const reason = 'expected the function that runs this effect, because any node may come to lead';

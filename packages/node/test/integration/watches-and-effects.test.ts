@@ -105,8 +105,9 @@ test('a start is refused if its code lacks an effect that is pending', async () 
     code: 'RSL_INCOMPATIBLE',
     message: expect.stringContaining('lacks the effect send, of which 1 are pending'),
   });
-  const restarted = await start(group);
-  expect(await firstReceiptOf(restarted.watch.receipts(undefined, patiently))).toMatch(/^hello/);
+  await group.start(1, [1], { machine: mailer, effects } as never);
+  const { watch } = connectTo(group);
+  expect(await firstReceiptOf(watch.receipts(undefined, patiently))).toMatch(/^hello/);
 });
 
 test.each([
