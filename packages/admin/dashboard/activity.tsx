@@ -2,7 +2,14 @@
 import { useMemo } from 'preact/hooks';
 import type { GroupOverview, MemberOverview, TimelineEvent } from '../src/overview.ts';
 import { Card, Icon, Status } from './elements.tsx';
-import { formatAge, formatBytes, formatCount, formatDate, formatInteger, formatTime } from './format.ts';
+import {
+  formatAge,
+  formatBytes,
+  formatCount,
+  formatDate,
+  formatInteger,
+  formatTime,
+} from './format.ts';
 import { currentReport } from './membership.ts';
 
 export function Alarms({ overview }: { overview: GroupOverview }) {
@@ -32,16 +39,18 @@ interface Task {
 }
 
 export function Progress({ overview }: { overview: GroupOverview }) {
-  const items = [...overview.members.flatMap(listTasks), ...listEffects(overview)].map(({ title, detail, fraction }) => (
-    <li key={title}>
-      <span>{title}</span>
-      <small>
-        {detail}
-        {fraction !== undefined && ` (${Math.floor(fraction * 100)}% done)`}
-      </small>
-      {fraction !== undefined && <progress aria-label={title} max={1} value={fraction} />}
-    </li>
-  ));
+  const items = [...overview.members.flatMap(listTasks), ...listEffects(overview)].map(
+    ({ title, detail, fraction }) => (
+      <li key={title}>
+        <span>{title}</span>
+        <small>
+          {detail}
+          {fraction !== undefined && ` (${Math.floor(fraction * 100)}% done)`}
+        </small>
+        {fraction !== undefined && <progress aria-label={title} max={1} value={fraction} />}
+      </li>
+    ),
+  );
   return items.length === 0 ? null : (
     <Card title="In progress" class="tasks">
       <ul>{items}</ul>

@@ -107,7 +107,11 @@ describe('recording', () => {
   });
 
   test('an effect may be named like a call option', async () => {
-    const machine = defineMachine({ state: () => ({}), commands: {}, effects: { signal: effect() } });
+    const machine = defineMachine({
+      state: () => ({}),
+      commands: {},
+      effects: { signal: effect() },
+    });
     await expect((await testMachine(machine)).runEffects({ signal() {} })).resolves.toBeUndefined();
   });
 

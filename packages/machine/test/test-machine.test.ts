@@ -245,7 +245,10 @@ describe('time', () => {
       beginSlot: ({ jobs }) => void jobs.pop(),
     });
     const jobs = new Array<number>(3_000).fill(5);
-    const tested = await testMachine(machine, { checks: false, edit: (state) => void (state.jobs = jobs) });
+    const tested = await testMachine(machine, {
+      checks: false,
+      edit: (state) => void (state.jobs = jobs),
+    });
     await tested.advanceTime(0);
     expect([tested.state.jobs.length, jobs.length]).toEqual([0, 3_000]);
   });

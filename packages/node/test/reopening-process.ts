@@ -6,7 +6,11 @@ import { connect, startNode } from '../src/index.ts';
 import { mailer } from './mailer.ts';
 
 const options = JSON.parse(process.argv[2] ?? '');
-const node = await startNode<typeof mailer>({ ...options, machine: mailer, effects: { send() {} } });
+const node = await startNode<typeof mailer>({
+  ...options,
+  machine: mailer,
+  effects: { send() {} },
+});
 await node.createGroup();
 const client = connect<typeof mailer>({ addresses: [node.clients?.address ?? ''] });
 

@@ -165,10 +165,22 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
       return Object.entries(counts);
     },
   },
-  rsl_effects_pending: perEffect('Side effects that have been recorded, and have not been completed.', ({ pending }) => pending),
-  rsl_effects_pending_max: perEffect('The number of pending effects at which commands are refused.', ({ backlogMax }) => backlogMax),
-  rsl_effects_oldest_age_seconds: perEffect('The time since the oldest pending effect was recorded, or 0.', ({ oldestTimeMs = Infinity }) => Math.max(0, Date.now() - oldestTimeMs) / 1_000),
-  rsl_effects_failures_total: perEffect('Attempts at an effect that have failed or timed out on this replica.', ({ failures }) => failures),
+  rsl_effects_pending: perEffect(
+    'Side effects that have been recorded, and have not been completed.',
+    ({ pending }) => pending,
+  ),
+  rsl_effects_pending_max: perEffect(
+    'The number of pending effects at which commands are refused.',
+    ({ backlogMax }) => backlogMax,
+  ),
+  rsl_effects_oldest_age_seconds: perEffect(
+    'The time since the oldest pending effect was recorded, or 0.',
+    ({ oldestTimeMs = Infinity }) => Math.max(0, Date.now() - oldestTimeMs) / 1_000,
+  ),
+  rsl_effects_failures_total: perEffect(
+    'Attempts at an effect that have failed or timed out on this replica.',
+    ({ failures }) => failures,
+  ),
   rsl_snapshot_slot: {
     help: 'The slot of the newest snapshot, or 0.',
     read: ({ target }) => target.snapshots && (target.snapshots.list[0]?.slot ?? 0),

@@ -1,7 +1,11 @@
 /** Tests the replica's end of a client's watches, against low frame limits and bad messages. */
 import { expect, test } from 'vitest';
 import { bytes, text } from '../../test/request-dispatcher-fixture.ts';
-import { encodeClientMessage, readMessageFromClient, type WatchChanges } from '../client-messages.ts';
+import {
+  encodeClientMessage,
+  readMessageFromClient,
+  type WatchChanges,
+} from '../client-messages.ts';
 import { encodeQueries, readResponse } from '../query-batch.ts';
 import { ConnectionWatches } from './connection-watches.ts';
 import type { WatchHub } from './watch-hub.ts';

@@ -73,7 +73,10 @@ test('splits new watches to fit the frame limit, and fails only one that cannot 
 test('changes with fewer results than IDs, or with none, are malformed', async () => {
   const { outcomes, replicas } = await createFixture(['x', 'y']);
   const changes = { kind: 'changes', slot: 1, isConfirmed: true, ids: [1, 2] } as const;
-  for (const results of [bytes(''), executeQueryBatch(encodeQueries([bytes('x')]), (query) => query)])
+  for (const results of [
+    bytes(''),
+    executeQueryBatch(encodeQueries([bytes('x')]), (query) => query),
+  ])
     expect(() => replicas.last.send({ ...changes, bytes: results })).toThrow(
       expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
     );

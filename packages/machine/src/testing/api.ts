@@ -1,6 +1,13 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
-import type { Commands, CreateMachineOptions, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
+import type {
+  Commands,
+  CreateMachineOptions,
+  EffectsOf,
+  Machine,
+  Queries,
+  State,
+} from '../define-machine.ts';
 
 /** Options for `testMachine`. `S` is the machine's state. */
 export interface TestMachineOptions<S = unknown> {

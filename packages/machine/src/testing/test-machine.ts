@@ -11,7 +11,12 @@ import { abortedError, commandTooLargeError } from '@rsl/core/protocol';
 import { callsByName } from '../calls.ts';
 import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition.ts';
-import { effectIdsOf, encodeCompletion, payloadOf, type PendingEffect } from '../effects/effect-codec.ts';
+import {
+  effectIdsOf,
+  encodeCompletion,
+  payloadOf,
+  type PendingEffect,
+} from '../effects/effect-codec.ts';
 import { checkEffectHandlers } from '../effects/effect-runner.ts';
 import type { EffectHandlers } from '../effects/effect.ts';
 import { ClassTable } from '../values/class-table.ts';

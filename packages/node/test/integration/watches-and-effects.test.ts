@@ -59,7 +59,7 @@ test.each([
   await client.commands.send('hello', patiently);
   const receipt = expect.stringMatching(/^hello [\da-z.-]+$/);
   expect(await Promise.all(watches.map(firstReceiptOf))).toEqual([receipt, receipt]);
-  await expect.poll(() => node.status().effects, { timeout: 60_000 }).toMatchObject([{ name: 'send', pending: 0 }]);
+  await expect.poll(() => node.status().effects).toMatchObject([{ name: 'send', pending: 0 }]);
 });
 
 test('a restore keeps a pending effect and its ID, and ends the watches of clients', async () => {
