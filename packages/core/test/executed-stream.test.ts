@@ -167,7 +167,7 @@ test('a stream yields to the event loop while it reads a backlog', async () => {
   expect(turns).toBeGreaterThanOrEqual(4);
 });
 
-test('a waiting stream fails when its signal aborts, and ends when the replica closes', async () => {
+test('a waiting stream fails on an abort, and ends when the replica closes', async () => {
   cluster = await new Cluster().bootstrap();
   const replica = cluster.replica(1);
   const controller = new AbortController();

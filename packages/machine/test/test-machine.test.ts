@@ -274,7 +274,7 @@ describe('effects', () => {
     const tested = await testMachine(leases);
     await tested.commands.take({ key: 'a', ms: 1 });
     await tested.advanceTime(1);
-    const [{ id = '' } = {}] = tested.effects;
+    const id = tested.effects[0]?.id;
     const run = () =>
       tested.runEffects({
         async taken(_, context) {

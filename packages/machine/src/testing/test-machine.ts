@@ -211,7 +211,9 @@ class TestedMachine {
     this.#ready();
     checkEffectHandlers(this.#definition.effects, handlers);
     const errors: unknown[] = [];
-    for (const effect of [...this.#pending.values()]) {
+    // Iterate over a copy, because the handlers' commands may record effects without end.
+    const effects = [...this.#pending.values()];
+    for (const effect of effects) {
       const { key, name, timeMs: recordedAtMs } = effect;
       if (!this.#pending.has(key)) continue;
       const attempt = (this.#attempts.get(key) ?? 0) + 1;
