@@ -52,6 +52,7 @@ export {
   type StateMachine,
   StateMachineFailedError,
   type StopMessage,
+  type StoredPosition,
   StreamBehindError,
   TransferError,
 } from '@rsl/core';

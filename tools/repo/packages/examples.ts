@@ -1,12 +1,15 @@
 /**
  * Compiles and runs every example package against the packed tarballs in an empty folder, as a user
  * would, and compiles all published type declarations. Prints a JSON summary as the last line.
+ * With `--large`, runs each named example's script `large` instead of `start`.
  */
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
 
-const requestedNames = process.argv.slice(2);
+const isLarge = process.argv.includes('--large');
+const requestedNames = process.argv.slice(2).filter((arg) => arg !== '--large');
+const timeoutMs = isLarge ? 3_600_000 : 600_000;
 const names = readdirSync(join(root, 'examples'))
   .filter((name) => existsSync(join(root, 'examples', name, 'package.json')))
   .filter((name) => requestedNames.length === 0 || requestedNames.includes(name));
@@ -22,7 +25,8 @@ await withTempDir('examples', (folder) => {
     const cwd = join(folder, name);
     cpSync(join(root, 'examples', name), cwd, { recursive: true, filter });
     console.log(`--- ${name}`);
-    console.log(timer.time(name, () => run('npm', ['start', '--silent'], cwd)).trim());
+    const args = ['run', isLarge ? 'large' : 'start', '--silent'];
+    console.log(timer.time(name, () => run('npm', args, cwd, { timeoutMs })).trim());
   }
   console.log(JSON.stringify({ examples: names, seconds: timer.secondsByStep }));
 });
@@ -36,7 +40,9 @@ function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {
   );
   const manifest = { private: true, type: 'module', dependencies };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest));
-  run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd);
+  // better-sqlite3 compiles SQLite if it cannot download a binary. Optimizing it takes minutes.
+  const env = { JOBS: 'max', ...(isLarge ? {} : { CFLAGS: '-O0', CXXFLAGS: '-O0' }) };
+  run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd, { env, timeoutMs });
 }
 
 /** Compiles an import of every entry point, with `skipLibCheck` off and without the DOM's types. */

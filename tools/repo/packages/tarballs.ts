@@ -52,13 +52,18 @@ export function packTarballs(folder: string): ReadonlyMap<string, string> {
   );
 }
 
-export function run(command: string, args: readonly string[], cwd: string): string {
-  const timeout = 120_000;
+export function run(
+  command: string,
+  args: readonly string[],
+  cwd: string,
+  { env = {}, timeoutMs = 120_000 }: { env?: NodeJS.ProcessEnv; timeoutMs?: number } = {},
+): string {
   return execFileSync(command, args, {
     cwd,
+    env: { ...process.env, ...env },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
-    timeout,
+    timeout: timeoutMs,
   });
 }
 

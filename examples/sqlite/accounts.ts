@@ -1,0 +1,59 @@
+/** Accounts and transfers in SQL tables, which may be larger than memory. */
+import { ApplicationError, defineMachine } from '@rsl/node';
+import { type Row, SqliteStore } from './sqlite-store.ts';
+
+const schema = `
+  CREATE TABLE IF NOT EXISTS accounts (
+    id INTEGER PRIMARY KEY, name TEXT NOT NULL, balance INTEGER NOT NULL CHECK (balance >= 0)
+  ) STRICT;
+  CREATE TABLE IF NOT EXISTS transfers (
+    id INTEGER PRIMARY KEY, payer INTEGER, payee INTEGER, amount INTEGER NOT NULL CHECK (amount > 0)
+  ) STRICT;
+  CREATE INDEX IF NOT EXISTS transfers_by_payer ON transfers (payer)`;
+
+type Account = { id: number; name: string; balance: number };
+type Transfer = { from: number; to: number; amount: number };
+
+function addToBalance(db: SqliteStore, id: number, amount: number): void {
+  const update = db.sql('UPDATE accounts SET balance = balance + ? WHERE id = ?');
+  if (update.run(amount, id).changes === 0) throw new ApplicationError('unknown', `no account ${id}`);
+}
+
+/** Each node needs a file of its own. */
+export const accountsIn = (file: string) =>
+  defineMachine({
+    state: () => ({ db: new SqliteStore(file, schema) }),
+    commands: {
+      add: ({ db }, account: Account) =>
+        db.atomically(() => {
+          db.sql('INSERT INTO accounts VALUES (:id, :name, :balance)').run(account);
+        }),
+      transfer: ({ db }, { from, to, amount }: Transfer) =>
+        db.atomically(() => {
+          db.sql('INSERT INTO transfers VALUES (NULL, ?, ?, ?)').run(from, to, amount);
+          addToBalance(db, to, amount);
+          addToBalance(db, from, -amount); // If this fails, the two changes above are undone.
+        }),
+    },
+    // A query blocks the event loop, so each one uses an index and reads a bounded number of rows.
+    queries: {
+      balances: ({ db }, afterId: number) =>
+        db
+          .sql<Omit<Account, 'name'>>(
+            'SELECT id, balance FROM accounts WHERE id > ? ORDER BY id LIMIT 1000',
+          )
+          .all(afterId),
+      latestPayments: ({ db }, payer: number) =>
+        db
+          .sql<{ name: string; amount: number }>(
+            `SELECT name, amount FROM transfers JOIN accounts ON accounts.id = payee
+             WHERE payer = ? ORDER BY transfers.id DESC LIMIT 10`,
+          )
+          .all(payer),
+    },
+    open: ({ db }) => db.open(),
+    commit: ({ db }, position) => db.commit(position),
+    save: ({ db }) => db.save(),
+    load: ({ db }, rows: AsyncIterable<Row>) => db.load(rows),
+    close: ({ db }) => db.close(),
+  });
