@@ -16,7 +16,8 @@ type Transfer = { from: number; to: number; amount: number };
 
 function addToBalance(db: SqliteStore, id: number, amount: number): void {
   const update = db.sql('UPDATE accounts SET balance = balance + ? WHERE id = ?');
-  if (update.run(amount, id).changes === 0) throw new ApplicationError('unknown', `no account ${id}`);
+  if (update.run(amount, id).changes === 0)
+    throw new ApplicationError('unknown', `no account ${id}`);
 }
 
 /** Each node needs a file of its own. */

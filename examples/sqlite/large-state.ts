@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSnapshot, type MemberAddresses, restoreBackup } from '@rsl/node';
 import getPort from 'get-port';
@@ -15,20 +16,20 @@ import { accountsIn } from './accounts.ts';
 import type { Calls } from './large-state-member.ts';
 
 const { values: flags } = parseArgs({
-  options: { megabytes: { type: 'string', default: '8' }, 'check-speed': { type: 'boolean' } },
+  options: { megabytes: { type: 'string', default: '5' }, 'check-speed': { type: 'boolean' } },
 });
-const accounts = 1024 * Number(flags.megabytes); // Each has a name of 1 KiB.
+const nameBytes = 4_000;
+const accounts = Math.ceil((Number(flags.megabytes) * 2 ** 20) / nameBytes);
 const balance = 1_000_000;
 const expectedAudit = { accounts, total: accounts * balance };
 const folder = mkdtempSync(join(tmpdir(), 'rsl-sqlite-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 
-const seconds: Record<string, number> = {};
 async function timed<T>(step: string, run: () => Promise<T>): Promise<T> {
   const startMs = performance.now();
   const result = await run();
-  seconds[step] = Math.round((performance.now() - startMs) / 100) / 10;
+  console.log(`${step}: ${((performance.now() - startMs) / 1_000).toFixed(1)} s`);
   return result;
 }
 
@@ -66,7 +67,7 @@ const imported = await timed('import', () =>
     machine: accountsIn(join(folder, 'import', 'accounts.sqlite')),
     edit({ db }) {
       const insert = db.sql('INSERT INTO accounts VALUES (?, ?, ?)');
-      for (let id = 1; id <= accounts; id += 1) insert.run(id, `${id}`.padEnd(1024, '.'), balance);
+      for (let id = 1; id <= accounts; id += 1) insert.run(id, `${id}`.padEnd(nameBytes), balance);
     },
   }),
 );
@@ -80,8 +81,10 @@ await first.call('transfer', 2);
 // The transfers touch rows all over the table, so a save that mixed two slots would change the sum.
 const load = { transfers: 0, isRunning: true };
 const writing = (async () => {
-  for (; load.isRunning; load.transfers += 1)
+  for (; load.isRunning; load.transfers += 1) {
     await first.call('transfer', 1 + ((load.transfers * 7_919) % accounts));
+    await setTimeout(50); // At most 20 transfers per second.
+  }
 })();
 const backup = await timed('backup', () => first.call('backup', join(folder, 'backups')));
 const added = { 4: await freeAddress() };
@@ -105,6 +108,6 @@ await restored.stop();
 const ballots = new Set(reports.flatMap((report) => report.ballots));
 const elections = ballots.size - 2;
 const usage = [...reports, restoredReport].map((report) => report.usage);
-const summary = { bytes: backup.bytes, transfers: load.transfers, elections, seconds, usage };
+const summary = { bytes: backup.bytes, transfers: load.transfers, elections, usage };
 console.log(JSON.stringify(summary));
 if (flags['check-speed'] === true) assert.equal(elections, 0, `ballots: ${[...ballots].join()}`);

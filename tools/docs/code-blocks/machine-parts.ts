@@ -36,21 +36,21 @@ export class Database {
     this.path = path;
   }
 
-  begin(): void {}
-  commit(): void {}
+  open(): StoredPosition {
+    return this.#position ?? { slot: 0, version: 1 };
+  }
+  commit(position: StoredPosition): void {
+    this.#position = position;
+  }
   put(key: string, value: string): void {
     this.#rows.set(key, value);
   }
-  rowsInKeyOrder(): Row[] {
-    return [...this.#rows].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  deleteAll(): void {
+    this.#rows = new Map();
   }
-  replaceRows(rows: readonly Row[]): void {
-    this.#rows = new Map(rows);
+  beginRead(): { rowsInKeyOrder(): Iterable<Row>; close(): void } {
+    const rows = [...this.#rows].toSorted(([a], [b]) => (a < b ? -1 : 1));
+    return { rowsInKeyOrder: () => rows, close() {} };
   }
-  readPosition(): StoredPosition | undefined {
-    return this.#position;
-  }
-  writePosition(position: StoredPosition): void {
-    this.#position = position;
-  }
+  close(): void {}
 }

@@ -165,3 +165,32 @@ describe.each([
     await expect(restoring).rejects.toThrow('contains no complete snapshot');
   });
 });
+
+test('a state that a load left half replaced is never used, even without the snapshot', async () => {
+  const group = await TestGroup.create(1);
+  const file = join(group.folder, 'state');
+  async function start(onLoad?: () => void) {
+    const node = await startNode({
+      ...group.options(1, [1]),
+      machine: counterIn(file, true, onLoad),
+    });
+    onTestFinished(() => node.close());
+    return node;
+  }
+  const node = await start();
+  await node.createGroup();
+  await node.commands.add(1, patiently);
+  copyFileSync(file, `${file}-old`);
+  await node.commands.add(1, patiently);
+  const { location } = await node.snapshots.saveNow();
+  await node.close();
+  // The old state matches the log, but is behind the snapshot. The load changes it, and crashes.
+  copyFileSync(`${file}-old`, file);
+  const crashing = start(() => {
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), total: 100 }));
+    throw new Error('crashed');
+  });
+  await expect(crashing).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
+  rmSync(location);
+  expect(await (await start()).queries.total(undefined, patiently)).toBe(2);
+});

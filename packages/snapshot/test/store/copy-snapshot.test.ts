@@ -1,4 +1,6 @@
 /** Tests `copySnapshot`, which copies a snapshot into a backup directory. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { emptyMembership } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { copySnapshot } from '../../src/store/copy-snapshot.ts';
 import { inspectSnapshots } from '../../src/inspect/inspect-snapshots.ts';
@@ -79,4 +81,31 @@ test('rejects a snapshot of a group that was bootstrapped again under the same n
   const foreign = { ...later, membership: { ...later.membership, group: '00000000000000aa' } };
   const copied = copySnapshot({ directory, group: 'kit', meta: foreign, read: createSource([]) });
   await expect(copied).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+});
+
+test.each([0, 100_000])(
+  'replaces a copy of the same slot that is damaged at byte %i',
+  async (at) => {
+    const directory = createTempDirectory();
+    const { location } = await copyTo(directory, createSource([]));
+    const intact = readFileSync(location);
+    writeFileSync(location, Buffer.from(intact).fill(0xff, at, at + 8));
+    await copyTo(directory, createSource([]));
+    expect(readFileSync(location).equals(intact)).toBe(true);
+  },
+);
+
+test('keeps an intact copy of the same slot that has another digest', async () => {
+  const directory = createTempDirectory();
+  const first = await copyTo(directory, createSource([]));
+  const other = { directory, group: 'kit', meta: sampleMeta(7, 10), read: createSource([], 0) };
+  expect(await copySnapshot(other)).toEqual(first);
+});
+
+test('rejects a directory whose restored snapshot would hide the copy from a restore', async () => {
+  const directory = createTempDirectory();
+  const restored = { ...meta, slot: 9, membership: emptyMembership };
+  await copySnapshot({ directory, group: 'kit', meta: restored, read: createSource([]) });
+  const older = { directory, group: 'kit', meta: sampleMeta(8, 10), read: createSource([]) };
+  await expect(copySnapshot(older)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
 });

@@ -9,7 +9,7 @@ import type { ConformanceCase } from './case.ts';
 
 /** A state machine and the commands to test it with, which should cover most of its code. */
 export interface StateMachineUnderTest {
-  /** A new, empty state machine. */
+  /** A new, empty state machine. The suite calls its `open` and `close`, if it has them. */
   readonly machine: StateMachine;
   /** At least 20 commands in a valid order. Every instance must get the same commands. */
   readonly commands: readonly Uint8Array[];
@@ -105,12 +105,11 @@ const commandsPerSlot = 5;
 const tinyChunkBytes = 7;
 const largeChunkBytes = 1 << 20;
 
-/** The cases that every `StateMachine` must pass. */
-export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] = [
+const cases: readonly ConformanceCase<() => Promise<StateMachineUnderTest>>[] = [
   {
     name: 'the same batches produce the same results',
     async run(open) {
-      const [a, b] = [open(), open()];
+      const [a, b] = [await open(), await open()];
       assert.deepEqual(
         executeAll(a.machine, a.commands, commandsPerSlot),
         executeAll(b.machine, b.commands, commandsPerSlot),
@@ -120,7 +119,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
   {
     name: 'the same batches produce the same snapshot',
     async run(open) {
-      const [a, b] = [open(), open()];
+      const [a, b] = [await open(), await open()];
       executeAll(a.machine, a.commands, commandsPerSlot);
       executeAll(b.machine, b.commands, commandsPerSlot);
       assert.deepEqual(await saveState(a.machine), await saveState(b.machine));
@@ -129,7 +128,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
   {
     name: 'execute pushes exactly batch.count results, even for an empty batch',
     async run(open) {
-      const { machine, commands } = open();
+      const { machine, commands } = await open();
       executeAll(machine, commands, 1);
       const collector = new ResultCollector();
       const muchLaterMs = startMs * 2;
@@ -140,7 +139,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
   {
     name: 'load replaces the entire state with the saved state',
     async run(open) {
-      const [a, b, fresh] = [open(), open(), open()];
+      const [a, b, fresh] = [await open(), await open(), await open()];
       const half = Math.floor(a.commands.length / 2);
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands, commandsPerSlot);
@@ -159,7 +158,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
   {
     name: 'save returns a frozen view that later commands do not change',
     async run(open) {
-      const [a, b] = [open(), open()];
+      const [a, b] = [await open(), await open()];
       const half = Math.floor(a.commands.length / 2);
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
@@ -180,7 +179,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
   {
     name: 'timers that are due make progress',
     async run(open) {
-      const { machine, commands } = open();
+      const { machine, commands } = await open();
       executeAll(machine, commands, commandsPerSlot);
       const timers = new TimerMonitor(machine);
       let timeMs = startMs + commands.length;
@@ -199,3 +198,23 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
     },
   },
 ];
+
+/** The cases that every `StateMachine` must pass. */
+export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] = cases.map(
+  (one) => ({
+    name: one.name,
+    async run(create) {
+      const machines: StateMachine[] = [];
+      try {
+        await one.run(async () => {
+          const underTest = create();
+          machines.push(underTest.machine);
+          await underTest.machine.open?.();
+          return underTest;
+        });
+      } finally {
+        await Promise.all(machines.map(async (machine) => machine.close?.()));
+      }
+    },
+  }),
+);
