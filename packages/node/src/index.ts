@@ -53,6 +53,7 @@ export {
   type StateMachine,
   StateMachineFailedError,
   type StopMessage,
+  type StoredPosition,
   StreamBehindError,
   TransferError,
 } from '@rsl/core';
