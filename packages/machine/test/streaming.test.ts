@@ -77,7 +77,7 @@ describe.each([
     const early = beginSave();
     await solo.commands.edit('later');
     const late = await readAll(beginSave());
-    expect(await readAll(early)).toEqual(await readAll(table(300).beginSave()));
+    expect((await readAll(early)).equals(table(300).solo.save())).toBe(true);
     const { machine } = table(1);
     await machine.load(split(late, 7), 1);
     expect(machine.state).toEqual(solo.machine.state);
@@ -139,7 +139,7 @@ describe('a save that reads the live state is discarded', () => {
     const saveAsync = ({ rows }: { rows: Row[] }) => Readable.from(rows);
     const { beginSave, solo } = table(300, { save: isAsync ? saveAsync : save });
     const image = beginSave();
-    for (let i = 0; i < 4; i += 1) await image.next();
+    for (let i = 0; i < 5; i += 1) await image.next();
     await solo.commands.edit('later');
     await expect(readAll(image)).rejects.toEqual(unstable);
   });

@@ -60,9 +60,11 @@ class ItemReader {
     return this.#hash.digest('hex');
   }
 
+  /** The first chunk has only the first item. */
   *readChunk(): Steps<Uint8Array> {
     const parts: Uint8Array[] = [];
-    for (let bytes = 0; bytes < chunkBytes && parts.length < chunkItemsMax && !this.isDone; ) {
+    const itemsMax = this.#first === undefined ? chunkItemsMax : 1;
+    for (let bytes = 0; bytes < chunkBytes && parts.length < itemsMax && !this.isDone; ) {
       const next = this.#first ?? this.#iterator.next();
       this.#first = undefined;
       const { done, value } = (this.#isAsync ? yield Promise.resolve(next) : next) as ItemResult;
@@ -132,12 +134,16 @@ export class ItemStream {
   /** The replica requests the first chunk synchronously, so no command runs before `header`. */
   *#run(reader: ItemReader): Steps<void> {
     const { header, isChecked, items, saveAgain } = this.#options;
+    // Encode the first item before anything can change it.
+    const first = isAsync(items) ? noBytes : yield* reader.readChunk();
     const witness = this.#open(saveAgain());
     if (!isAsync(items)) {
+      yield* witness.readChunk();
       do yield* witness.readChunk();
       while (isChecked && !witness.isDone);
     }
     yield* header;
+    yield first;
     while (!reader.isDone) yield yield* reader.readChunk();
     while (!witness.isHashComplete) {
       yield* witness.readChunk();
