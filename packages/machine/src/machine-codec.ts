@@ -5,6 +5,7 @@
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
  * - A completion is the library's own command, which removes side effects; see effects/.
+ * - A follow-up is a call that a side effect's function has made; see effects/.
  */
 import {
   ApplicationError,
@@ -28,7 +29,7 @@ import {
 import { readValue, tokensOf } from './values/value-codec.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
-import { Completion } from './effects/effect-codec.ts';
+import { Completion, FollowUp } from './effects/effect-codec.ts';
 import { backlogFullError } from './effects/outbox.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
@@ -114,12 +115,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
+    return this.#packCommand(handler, this.tokenizeCall(name, validArgs), call);
   }
 
-  #packCommand(handler: Handler | undefined, tokens: unknown[]): Uint8Array {
+  #packCommand(handler: Handler | undefined, tokens: unknown[], call?: Invocation): Uint8Array {
     this.#active?.admitCall(handler, tokens);
-    return packTokens(tokens);
+    return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);
   }
 
   /** Validates a remote client's command, and returns the bytes to propose. */
@@ -156,7 +157,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   decodeCommands(bytes: Uint8Array): Invocation[] {
     const decoded = this.decodeAny(bytes, 0, bytes.length);
     if (decoded instanceof Completion) return [];
-    if (!Array.isArray(decoded)) return [decoded];
+    if (!Array.isArray(decoded)) return [{ name: decoded.name, args: decoded.args }];
     return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
   }
 
@@ -168,6 +169,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   ): Invocation | CoalescedCalls | Completion {
     const tokens = unpackCall(bytes, start, end);
     if (tokens[0] === false) return new Completion(tokens);
+    if (tokens[0] === null) return new FollowUp(this.#readCall(tokens.slice(1), classes));
     if (tokens[0] !== multicallHeader) return this.#readCall(tokens, classes);
     const calls = readValueList(tokens, classes, /* isArgument */ true);
     if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');

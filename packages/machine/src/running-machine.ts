@@ -47,7 +47,7 @@ import {
   type HookName,
 } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
-import { Completion, isCompletion } from './effects/effect-codec.ts';
+import { Completion, FollowUp, isCompletion, isFollowUp } from './effects/effect-codec.ts';
 import {
   type EffectReplica,
   type EffectRunner,
@@ -240,12 +240,15 @@ export class RunningMachine implements StateMachine {
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
     // Only unknown names are refused here. The group's manifest says which commands are active.
     if (isMulticall(bytes, start, end) || isCompletion(bytes, start, end)) return 1;
+    if (isFollowUp(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end) && 1;
   }
 
   freesMemory(command: Uint8Array): boolean {
     if (isMulticall(command, 0, command.length)) return false;
     if (isCompletion(command, 0, command.length)) return true;
+    if (isFollowUp(command, 0, command.length))
+      return this.codec.decodeCommands(command).some((c) => this.#commands.get(c.name).freesMemory);
     return this.#commands.findEncoded(command, 0, command.length)?.freesMemory === true;
   }
 
@@ -329,7 +332,8 @@ export class RunningMachine implements StateMachine {
     }
     const handler = this.#activeHandlerOf(decoded.name, batch);
     if (handler === undefined) return this.#refuseCall(decoded.name, results);
-    const result = this.#executeCall(handler, decoded.args, batch, i, results);
+    const isFromEffect = decoded instanceof FollowUp;
+    const result = this.#executeCall(handler, decoded.args, batch, i, results, isFromEffect);
     if (result === callFailed) return;
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
@@ -385,9 +389,16 @@ export class RunningMachine implements StateMachine {
    * divergence. Only the replicas that need a result encode it, so only they would record an
    * encoding error, and the comparison would fail.
    */
-  #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+  #executeCall(
+    handler: Handler,
+    args: unknown,
+    batch: Batch,
+    i: number,
+    results: BatchResults,
+    isFromEffect = false,
+  ) {
     const { outbox } = this;
-    const fullBacklog = outbox.isFull ? outbox.findFullBacklog(handler) : undefined;
+    const fullBacklog = outbox.isFull ? outbox.findFullBacklog(handler, isFromEffect) : undefined;
     if (fullBacklog !== undefined) {
       this.#callCount += 1;
       pushBacklogFull(fullBacklog, this.codec, results);
@@ -457,7 +468,7 @@ export class RunningMachine implements StateMachine {
     const { outbox, release } = this;
     if (outbox.hasUnstored) this.#storeEffects(slot.slot);
     this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
-    const effectsChecksum = outbox.takeChecksum();
+    const effectsChecksum = outbox.checksumOf(slot.slot);
     if (effectsChecksum !== 0)
       release.resultsChecksum = mixResult(release.resultsChecksum, effectsChecksum);
     this.#checks?.onSlotEnded(this.#state, this.#callCount);
@@ -479,7 +490,11 @@ export class RunningMachine implements StateMachine {
     const { outbox } = this;
     if (outbox.onAdded !== undefined)
       throw new InvalidOptionError('replica', 'already runs the effects of this instance');
-    const machine = { outbox, classes: this.#classes, effects: this.#definition.effects ?? {} };
+    const commands = this.commands({
+      propose: (call, callOptions) => replica.propose(new FollowUp(call), callOptions),
+    });
+    const { effects = {} } = this.#definition;
+    const machine = { outbox, classes: this.#classes, commands, effects };
     return new LeaderEffectRunner(replica, machine, options);
   }
 

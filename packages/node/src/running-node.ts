@@ -78,9 +78,8 @@ export class RunningNode extends NodeEventEmitter {
     this.commands = instance?.commands(replica) ?? noMethods;
     this.queries = instance?.queries(replica) ?? noMethods;
     this.watch = instance ? localWatches(replica, instance, { clock, logger }) : noMethods;
-    const { commands } = this;
     this.#effectRunner =
-      effects && instance?.runEffects(replica, { handlers: effects, commands, clock, logger });
+      effects && instance?.runEffects(replica, { handlers: effects, clock, logger });
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;

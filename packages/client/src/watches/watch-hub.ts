@@ -51,12 +51,15 @@ interface Subscription {
 
 /** The estimated memory of an entry, apart from its query and its result. */
 const entryOverheadBytes = 256;
+const keyOverheadBytes = 256;
 const barrierTimeoutMs = 10_000;
 
 export class WatchHub {
   readonly #options: WatchHubOptions;
   readonly #entries = new Map<string, Entry>();
   readonly #entriesByKey = new Map<WatchKey, Set<Entry>>();
+  /** The keys that slots have marked since the last evaluation. Undefined stands for all keys. */
+  readonly #markedKeys = new Set<WatchKey | undefined>();
   /** Entries that are new, or that a slot has marked as changed. */
   readonly #marked = new EvaluationQueue<Entry>(1 / 2);
   /** Entries without keys, in the order of their last evaluation. */
@@ -106,7 +109,7 @@ export class WatchHub {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const existing = this.#entries.get(text);
     if (existing !== undefined) return existing;
-    this.#charge(entryOverheadBytes + 2 * text.length);
+    this.#charge(entryOverheadBytes + 2 * text.length, { isNew: true });
     const entry: Entry = {
       query: new Uint8Array(bytes),
       text,
@@ -120,9 +123,11 @@ export class WatchHub {
     return entry;
   }
 
-  #charge(bytes: number): void {
+  /** New entries are refused once half of the room is used, so that running watches can grow. */
+  #charge(bytes: number, { isNew }: { readonly isNew: boolean }): void {
     const { pendingBytesMax } = this.#options.replica.limits;
-    if (bytes > 0 && this.#bytes + bytes > pendingBytesMax)
+    const isClosedToEntry = isNew && this.#bytes > pendingBytesMax / 2;
+    if (bytes > 0 && (isClosedToEntry || this.#bytes + bytes > pendingBytesMax))
       throw overloadedError('pendingBytesMax', pendingBytesMax, 'has no room for watched results');
     this.#bytes += bytes;
   }
@@ -138,6 +143,7 @@ export class WatchHub {
     this.#bytes -= entryOverheadBytes + 2 * entry.text.length + (entry.result?.length ?? 0);
     for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
     for (const key of entry.keys ?? []) {
+      this.#bytes -= keyOverheadBytes;
       const entries = this.#entriesByKey.get(key);
       entries?.delete(entry);
       if (entries?.size === 0) this.#entriesByKey.delete(key);
@@ -149,13 +155,14 @@ export class WatchHub {
 
   #activate(): () => void {
     const { changes, clock } = this.#options;
+    // This runs inside a slot, and often for the same key, so it must not visit the key's entries.
     const unsubscribe = changes?.subscribe((key) => {
-      const entries = key === undefined ? this.#keyed.entries : this.#entriesByKey.get(key);
-      for (const entry of entries ?? []) this.#marked.entries.add(entry);
+      if (key === undefined || this.#entriesByKey.has(key)) this.#markedKeys.add(key);
     });
     const stopTicks = clock.everyMs(confirmIntervalMs, () => void this.#confirm());
     return () => {
       unsubscribe?.();
+      this.#markedKeys.clear();
       stopTicks();
       this.#cancelRest?.();
     };
@@ -218,6 +225,11 @@ export class WatchHub {
     } finally {
       this.#isEvaluationScheduled = false;
     }
+    for (const key of this.#markedKeys) {
+      const entries = key === undefined ? this.#keyed.entries : this.#entriesByKey.get(key);
+      for (const entry of entries ?? []) this.#marked.entries.add(entry);
+    }
+    this.#markedKeys.clear();
     const slot = replica.executedThrough;
     const refresh = (entry: Entry): void => this.#refresh(entry, slot);
     const isStale = (entry: Entry): boolean => entry.slot !== slot;
@@ -265,13 +277,15 @@ export class WatchHub {
   #updateResult(entry: Entry): boolean {
     const result = checkQueryResult(this.#options.query(entry.query));
     if (entry.result !== undefined && Buffer.compare(result, entry.result) === 0) return false;
-    this.#charge(result.length - (entry.result?.length ?? 0));
+    const isNew = entry.result === undefined;
+    this.#charge(result.length - (entry.result?.length ?? 0), { isNew });
     entry.result = copyBytes(result, 0, result.length);
     return true;
   }
 
   #index(entry: Entry): readonly WatchKey[] {
     const keys = this.#options.changes?.keysOf(entry.query) ?? [];
+    this.#charge(keys.length * keyOverheadBytes, { isNew: false });
     for (const key of keys)
       this.#entriesByKey.set(key, (this.#entriesByKey.get(key) ?? new Set<Entry>()).add(entry));
     return keys;

@@ -1,10 +1,12 @@
 /**
- * Encodes pending effects, and the command that completes them. Both are MessagePack arrays:
+ * Encodes pending effects, and the commands that result from them. All are MessagePack arrays:
  * - An effect is its name, source, slot, index and time, followed by the tokens of its payload.
  * - A *completion* is `false`, in place of a call's name, followed by the keys of effects.
+ * - A *follow-up* is nil, followed by the tokens of a call that an effect's function has made.
  */
 import { createHash } from 'node:crypto';
 import type { Slot } from '@rsl/core';
+import type { Invocation } from '../definition.ts';
 import type { ClassTable } from '../values/class-table.ts';
 import { firstTokenAt, packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue } from '../values/value-codec.ts';
@@ -28,6 +30,7 @@ export interface PendingEffect extends EffectHeader {
 
 const headerTokens = 5;
 const completionHeaderByte = 0xc2; // `false` in MessagePack.
+const followUpHeaderByte = 0xc0; // nil
 
 export function encodeEffect(header: EffectHeader, payload: readonly unknown[]): PendingEffect {
   const { index, name, slot, source, timeMs } = header;
@@ -65,9 +68,25 @@ export const encodeCompletion = (keys: readonly string[]): Uint8Array =>
   packTokens([false, ...keys]);
 
 /** Throws if the command is not an array of tokens. */
-export function isCompletion(bytes: Uint8Array, start: number, end: number): boolean {
-  const position = firstTokenAt(bytes, start);
-  return position < end && bytes[position] === completionHeaderByte;
+const startsWith =
+  (headerByte: number) =>
+  (bytes: Uint8Array, start: number, end: number): boolean => {
+    const position = firstTokenAt(bytes, start);
+    return position < end && bytes[position] === headerByte;
+  };
+
+export const isCompletion = startsWith(completionHeaderByte);
+export const isFollowUp = startsWith(followUpHeaderByte);
+
+/** A call from an effect's function. A full backlog admits it, or it could never drain. */
+export class FollowUp implements Invocation {
+  readonly name: string;
+  readonly args: unknown;
+
+  constructor({ args, name }: Invocation) {
+    this.name = name;
+    this.args = args;
+  }
 }
 
 /** A decoded completion. */

@@ -8,14 +8,17 @@
 import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/internal';
 import { ExceptionLogLimit } from '@rsl/core/protocol';
+import type { Invocation } from '../definition.ts';
 import type { ClassTable } from '../values/class-table.ts';
 import { effectIdsOf, encodeCompletion, payloadOf, type PendingEffect } from './effect-codec.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
+import { Fifo } from './fifo.ts';
 import type { Outbox } from './outbox.ts';
 
 /** The part of a replica that is needed to run effects. */
 export interface EffectReplica
   extends Pick<Replica, 'barrier' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
+  readonly propose: Replica<Invocation, unknown>['propose'];
   on(event: 'leading' | 'following', listener: () => void): unknown;
 }
 
@@ -23,8 +26,6 @@ export interface EffectReplica
 export interface RunEffectsOptions {
   /** One function for each of the machine's `effects`. */
   readonly handlers: object;
-  /** The value of `EffectContext.commands`. */
-  readonly commands?: unknown;
   readonly logger?: Logger;
   readonly clock?: Clock | undefined;
 }
@@ -40,6 +41,14 @@ export interface EffectRunner {
 
 type Handler = (payload: unknown, context: EffectContext) => unknown;
 
+interface RunnerMachine {
+  readonly outbox: Outbox;
+  readonly classes: ClassTable;
+  /** The value of `EffectContext.commands`. */
+  readonly commands: object;
+  readonly effects: Effects<Record<string, unknown>>;
+}
+
 interface Job {
   readonly effect: PendingEffect;
   attempts: number;
@@ -51,7 +60,7 @@ interface Job {
 interface Kind extends Effect {
   readonly handler: Handler;
   /** Queue n holds the jobs whose backoff has doubled n − 1 times, so each is sorted by time. */
-  readonly queues: Set<Job>[];
+  readonly queues: Fifo<Job>[];
   /** In the order of their timeouts. */
   readonly running: Map<Job, AbortController>;
 }
@@ -97,15 +106,15 @@ export class LeaderEffectRunner implements EffectRunner {
 
   constructor(
     replica: EffectReplica,
-    machine: { outbox: Outbox; classes: ClassTable; effects: Effects<Record<string, unknown>> },
-    { clock = systemClock, commands, handlers, logger }: RunEffectsOptions,
+    machine: RunnerMachine,
+    { clock = systemClock, handlers, logger }: RunEffectsOptions,
   ) {
     checkEffectHandlers(machine.effects, handlers);
     const { group, self, state } = replica.status();
     this.#replica = replica;
     this.#outbox = machine.outbox;
     this.#classes = machine.classes;
-    this.#commands = commands;
+    this.#commands = machine.commands;
     this.#clock = clock;
     this.#logger = logger ?? resolveLogger(undefined, group, self);
     this.#idOf = effectIdsOf(group);
@@ -161,7 +170,7 @@ export class LeaderEffectRunner implements EffectRunner {
   #enqueue(effect: PendingEffect): void {
     const kind = this.#kinds.get(effect.name);
     if (kind === undefined) return;
-    (kind.queues[0] ??= new Set()).add({ effect, attempts: 0, dueAtMs: this.#clock.nowMs() });
+    (kind.queues[0] ??= new Fifo()).add({ effect, attempts: 0, dueAtMs: this.#clock.nowMs() });
     if (this.#stopTicks !== undefined && kind.queues[0].size > 1) return;
     this.#stopTicks ??= this.#clock.everyMs(tickMs, this.#update);
     // Leave the slot that is executing.
@@ -192,14 +201,14 @@ export class LeaderEffectRunner implements EffectRunner {
   };
 
   /** Returns the queue whose first job should start now. Neither retries nor new jobs starve. */
-  #nextQueue(kind: Kind, nowMs: number): Set<Job> | undefined {
+  #nextQueue(kind: Kind, nowMs: number): Fifo<Job> | undefined {
     const hasRoom =
       kind.running.size < kind.concurrencyMax && this.#succeeded.size < uncompletedMax;
     if (!hasRoom || this.#draining !== undefined) return undefined;
-    let next: Set<Job> | undefined;
+    let next: Fifo<Job> | undefined;
     let earliestMs = nowMs;
     kind.queues.forEach((queue) => {
-      const [first] = queue;
+      const { first } = queue;
       if (first === undefined || first.dueAtMs > earliestMs) return;
       [next, earliestMs] = [queue, first.dueAtMs];
     });
@@ -221,8 +230,7 @@ export class LeaderEffectRunner implements EffectRunner {
 
   #startDueJobs(kind: Kind, nowMs: number): void {
     for (let queue; (queue = this.#nextQueue(kind, nowMs)) !== undefined; ) {
-      const [job] = queue as unknown as [Job];
-      queue.delete(job);
+      const job = queue.take() as Job;
       const { key } = job.effect;
       if (this.#outbox.pending.has(key) && !this.#succeeded.has(key)) void this.#attempt(kind, job);
     }
@@ -244,9 +252,10 @@ export class LeaderEffectRunner implements EffectRunner {
       kind.handler(payloadOf(effect, this.#classes), context);
     try {
       await run();
+      // The function may have returned because of the abort, without having done its work.
+      controller.signal.throwIfAborted();
       kind.running.delete(job);
-      // Even an attempt that has timed out saves a repetition if it succeeds after all.
-      if (!this.#replica.ended.aborted) this.#succeeded.add(effect.key);
+      this.#succeeded.add(effect.key);
     } catch (error) {
       if (kind.running.has(job)) this.#onFailed(kind, job, error);
     }
@@ -272,7 +281,7 @@ export class LeaderEffectRunner implements EffectRunner {
     const doublings = Math.min(attempt - 1, doublingsMax);
     const retryInMs = Math.min(kind.backoffMsMax, backoffMsMin * 2 ** doublings);
     job.dueAtMs = nowMs + retryInMs;
-    (kind.queues[doublings + 1] ??= new Set()).add(job);
+    (kind.queues[doublings + 1] ??= new Fifo()).add(job);
     this.#outbox.countFailure(effect.name);
     if (!this.#logLimit.tryLog(effect.name, nowMs)) return;
     const fields = { effect: effect.name, id: this.#idOf(effect), attempt, retryInMs, err };

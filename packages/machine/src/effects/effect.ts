@@ -33,17 +33,18 @@ export type EffectRecorders<E> = { readonly [K in keyof E]: (payload: E[K]) => v
 /** The second argument of the function that runs an effect. `C` are the machine's commands. */
 export interface EffectContext<C = unknown> {
   /**
-   * The same in every attempt on every node, also after a restore from a backup, and different for
-   * every other effect. Pass it on as an idempotency key. At most 64 characters from `0-9a-z.-`.
+   * The same in every attempt on every node, also after a restore under the same group name, and
+   * different for every other effect. Pass it on as an idempotency key. At most 64 characters from
+   * `0-9a-z.-`.
    */
   readonly id: string;
   /** Counts from 1, and starts over on a new leader. */
   readonly attempt: number;
   /** The replicated time at which the effect was recorded, in Unix milliseconds. */
   readonly recordedAtMs: number;
-  /** Aborts after `timeoutMs`, and when this node stops leading or closes. */
+  /** Aborts after `timeoutMs`, and when this node stops leading or closes. The attempt then fails. */
   readonly signal: AbortSignal;
-  /** The commands of this node, through which the function can store what it has found out. */
+  /** Commands with which the function can store its outcome, even while a backlog is full. */
   readonly commands: C;
 }
 

@@ -6,7 +6,7 @@
  * refuses commands before they start: those that have recorded some of it. See decision 69.
  */
 import { crc32 } from '@rsl/bytes';
-import { type EffectBacklog, type Manifest, RslError, type SlotContext } from '@rsl/core';
+import { type EffectBacklog, type Manifest, RslError, type Slot, type SlotContext } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
 import type { Handler } from '../handler-table.ts';
 import type { ClassTable } from '../values/class-table.ts';
@@ -30,6 +30,8 @@ interface Backlog {
 const backlogBytesMax = 64 * 1024 * 1024;
 /** Hooks cannot be refused. At this multiple of its limits, their backlog stops what feeds them. */
 const overrunFactor = 2;
+/** Calls from effects are refused only at these limits, which stop a chain that keeps growing. */
+const followUpLimits = { countMax: 2 * highestBacklogMax, bytesMax: 4 * backlogBytesMax };
 
 /** The manifest's entries for effects, such as `effect sendEmail 10000` with the `backlogMax`. */
 export const effectFeaturesOf = ({ effects = {} }: AnyDefinition): string[] =>
@@ -85,7 +87,7 @@ export class Outbox {
 
   /** Adds the effects that the command `source`, or a hook, has just recorded. */
   commitStaged(source: string | null, { slot, timeMs }: SlotContext): void {
-    if (slot !== this.#lastSlot) this.#countInSlot = 0;
+    if (slot !== this.#lastSlot) this.#countInSlot = this.#checksum = 0;
     this.#lastSlot = slot;
     for (const { name, payload } of this.#staged) {
       const effect = encodeEffect(
@@ -101,11 +103,9 @@ export class Outbox {
     this.#updateIsFull();
   }
 
-  /** Returns a checksum of the effects that were added since the last call, or 0 for none. */
-  takeChecksum(): number {
-    const checksum = this.#checksum;
-    this.#checksum = 0;
-    return checksum;
+  /** Returns a checksum of the effects that the current slot has added, or 0 for none. */
+  checksumOf(slot: Slot): number {
+    return slot === this.#lastSlot ? this.#checksum : 0;
   }
 
   #add(effect: PendingEffect): void {
@@ -168,12 +168,11 @@ export class Outbox {
   }
 
   /** Returns the name of an effect whose backlog refuses the command, if any. */
-  findFullBacklog({ freesMemory, name }: Handler): string | undefined {
+  findFullBacklog(handler: Handler, isFromEffect: boolean): string | undefined {
     // Choose the same name on every replica, whatever the order of `effects` in its code.
     let first: string | undefined;
     for (const backlog of this.#backlogs.values()) {
-      const isSource = backlog.countsBySource.has(name) && hasReached(backlog, 1);
-      if (!isSource && (freesMemory || !isOverrun(backlog))) continue;
+      if (!(isFromEffect ? refusesFollowUp : refusesCall)(backlog, handler)) continue;
       if (first === undefined || backlog.name < first) first = backlog.name;
     }
     return first;
@@ -243,6 +242,14 @@ const hasReached = ({ bytes, countMax, effects }: Backlog, factor: number): bool
 
 const isOverrun = (backlog: Backlog): boolean =>
   backlog.countsBySource.has(null) && hasReached(backlog, overrunFactor);
+
+const refusesCall = (backlog: Backlog, { freesMemory, name }: Handler): boolean =>
+  (backlog.countsBySource.has(name) && hasReached(backlog, 1)) ||
+  (!freesMemory && isOverrun(backlog));
+
+const refusesFollowUp = ({ bytes, countsBySource, effects }: Backlog, { name }: Handler): boolean =>
+  countsBySource.has(name) &&
+  (effects.size >= followUpLimits.countMax || bytes >= followUpLimits.bytesMax);
 
 export const backlogFullError = (name: string): RslError =>
   new RslError(

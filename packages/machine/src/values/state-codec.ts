@@ -159,7 +159,8 @@ export class StateLoader {
   #readEffects(tokens: readonly unknown[]): void {
     for (const token of tokens) {
       if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
-      this.#effects.push(token);
+      // Copy the bytes, because the token is a view of a buffer that the next part overwrites.
+      this.#effects.push(new Uint8Array(token));
     }
   }
 
