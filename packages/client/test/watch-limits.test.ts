@@ -1,6 +1,7 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
 import { defineMachine, type Watches } from '@rsl/machine';
 import { expect, test, vi } from 'vitest';
+import { EvaluationQueue } from '../src/watches/evaluation-queue.ts';
 import { Consumer, type counters, WatchedGroup } from './watch-fixture.ts';
 
 const limits = { commandBytesMax: 10_000, batchBytesMax: 10_000, pendingBytesMax: 100_000 };
@@ -57,4 +58,22 @@ test('a slot that marks a key many times visits the watches of that key once', a
   add.mockRestore();
   await Promise.all(consumers.map((consumer) => consumer.reach(1)));
   expect(addCount).toBeLessThan((200 * 200) / 10);
+});
+
+test("one owner's slow queries do not hold up those of other owners", () => {
+  const queue = new EvaluationQueue<{ owner: string }>(1 / 2);
+  for (const owner of ['slow', 'fast']) for (let i = 0; i < 100; i += 1) queue.add({ owner });
+  const owners: string[] = [];
+  let nowMs = 0;
+  const evaluate = (entry: { owner: string }): void => {
+    queue.delete(entry);
+    owners.push(entry.owner);
+    nowMs += entry.owner === 'slow' ? 50 : 0.1;
+  };
+  while (nowMs !== Infinity) {
+    const restMs = queue.run({ nowMs: () => nowMs }, () => true, evaluate);
+    nowMs += restMs;
+  }
+  expect(owners).toHaveLength(200);
+  expect(owners.lastIndexOf('fast')).toBeLessThan(120);
 });

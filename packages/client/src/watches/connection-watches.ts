@@ -33,6 +33,8 @@ export class ConnectionWatches {
   /** The function that cancels each watch, by ID. A failed watch stays until its error is sent. */
   readonly #cancels = new Map<number, () => void>();
   readonly #unsent = new Map<number, Uint8Array | RslError>();
+  /** Identifies this client to the hub, which divides its time among clients. */
+  readonly #owner = Symbol('client');
   #maySend = false;
   #isConfirmed = false;
 
@@ -71,7 +73,7 @@ export class ConnectionWatches {
       if (hub === undefined) throw new QueryFailedError('this replica does not support queries');
       if (this.#cancels.size >= watchesMax) throw tooManyWatchesError(watchesMax);
       checkRole(query);
-      this.#cancels.set(id, hub.subscribe(query, { onResult: report, onError }));
+      this.#cancels.set(id, hub.subscribe(query, { onResult: report, onError }, this.#owner));
     } catch (error) {
       // A client never exceeds the limit by this much. Each refusal takes memory until it is sent.
       if (this.#cancels.size >= 2 * watchesMax) throw frameError('far too many watches');

@@ -1,13 +1,17 @@
 /**
  * A queue of watched queries that may use only a share of the thread's time. However many queries
  * are watched, the replica then keeps voting, and watchers merely skip more intermediate results.
+ * The owners of the queries take turns, so that one client's slow queries do not hold up all others.
  */
 import type { Clock } from '@rsl/core';
 import { workSliceMs } from '../work-share.ts';
 
-export class EvaluationQueue<Entry> {
-  /** In the order in which they are due. */
-  readonly entries = new Set<Entry>();
+/** An owner's turn ends with the first evaluation that finishes after this time. */
+const turnMs = 1;
+
+export class EvaluationQueue<Entry extends { readonly owner: unknown }> {
+  /** The owners in the order of their turns, and their entries in the order in which they are due. */
+  readonly #entriesByOwner = new Map<unknown, Set<Entry>>();
   readonly #share: number;
   /** A token bucket: the time that the queue may still use, up to one slice. */
   #creditMs = 0;
@@ -18,8 +22,27 @@ export class EvaluationQueue<Entry> {
     this.#share = share;
   }
 
+  /** Adds `entry` at the end, unless it is already in the queue. */
+  add(entry: Entry): void {
+    const entries = this.#entriesByOwner.get(entry.owner);
+    if (entries === undefined) this.#entriesByOwner.set(entry.owner, new Set([entry]));
+    else entries.add(entry);
+  }
+
+  /** Returns true if `entry` was in the queue. */
+  delete(entry: Entry): boolean {
+    const entries = this.#entriesByOwner.get(entry.owner);
+    if (entries?.delete(entry) !== true) return false;
+    if (entries.size === 0) this.#entriesByOwner.delete(entry.owner);
+    return true;
+  }
+
+  *[Symbol.iterator](): Iterator<Entry> {
+    for (const entries of this.#entriesByOwner.values()) yield* entries;
+  }
+
   /**
-   * Calls `evaluate` for the first entry for as long as `isDue` holds for it and time is left.
+   * Calls `evaluate` for each owner's first entry, as long as `isDue` holds and time is left.
    * `evaluate` must remove the entry, or move it to the end. Returns how long to wait before the
    * next call, or Infinity if nothing is due.
    */
@@ -28,21 +51,35 @@ export class EvaluationQueue<Entry> {
     isDue: (entry: Entry) => boolean,
     evaluate: (entry: Entry) => void,
   ): number {
-    if (this.entries.size === 0) return Infinity;
+    if (this.#entriesByOwner.size === 0) return Infinity;
     let nowMs = clock.nowMs();
     const earnedMs = (nowMs - this.#creditedAtMs) * this.#share;
     // A queue with a small share also gets short slices, so that it does not delay the others.
     const sliceMs = Math.min(workSliceMs, 100 * this.#share);
     this.#creditMs = Math.min(sliceMs, this.#creditMs + earnedMs);
     this.#creditedAtMs = nowMs;
-    for (const entry of this.entries) {
-      if (!isDue(entry)) break;
-      if (this.#creditMs <= 0) return (sliceMs / 2 - this.#creditMs) / this.#share;
-      evaluate(entry);
-      const startMs = nowMs;
-      nowMs = clock.nowMs();
-      this.#creditMs -= nowMs - startMs;
+    for (const [owner, entries] of this.#entriesByOwner) {
+      const turnEndMs = nowMs + turnMs;
+      let hasEvaluated = false;
+      for (const entry of entries) {
+        if (!isDue(entry)) break;
+        if (this.#creditMs <= 0) return (sliceMs / 2 - this.#creditMs) / this.#share;
+        evaluate(entry);
+        hasEvaluated = true;
+        const startMs = nowMs;
+        nowMs = clock.nowMs();
+        this.#creditMs -= nowMs - startMs;
+        if (nowMs >= turnEndMs || this.#creditMs <= 0) break;
+      }
+      // The loop reaches a moved owner again.
+      if (hasEvaluated) this.#moveToEnd(owner);
     }
     return Infinity;
+  }
+
+  #moveToEnd(owner: unknown): void {
+    const entries = this.#entriesByOwner.get(owner);
+    this.#entriesByOwner.delete(owner);
+    if (entries !== undefined) this.#entriesByOwner.set(owner, entries);
   }
 }

@@ -32,6 +32,8 @@ interface Entry {
   /** The encoded query, and the same bytes as text. */
   readonly query: Uint8Array;
   readonly text: string;
+  /** The client that watched the query first, or undefined for this process. */
+  readonly owner: symbol | undefined;
   /** Empty if any slot may change the result. Undefined until the first evaluation. */
   keys: readonly WatchKey[] | undefined;
   result: Uint8Array | undefined;
@@ -90,12 +92,12 @@ export class WatchHub {
    * Passes `subscriber` a linearizable result, and then the changed ones, never synchronously.
    * Returns a function that cancels. Throws RSL_OVERLOADED.
    */
-  subscribe(query: Uint8Array, subscriber: Subscriber): () => void {
+  subscribe(query: Uint8Array, subscriber: Subscriber, owner?: symbol): () => void {
     const { clock, replica } = this.#options;
     const { pendingReadsMax } = replica.limits;
     if (this.#subscriptionCount >= pendingReadsMax)
       throw overloadedError('pendingReadsMax', pendingReadsMax, 'has too many watches');
-    const entry = this.#entryOf(query);
+    const entry = this.#entryOf(query, owner);
     const subscription = { entry, subscriber, hasResult: false };
     entry.subscriptions.add(subscription);
     this.#subscriptionCount += 1;
@@ -105,7 +107,7 @@ export class WatchHub {
     return () => this.#cancel(subscription);
   }
 
-  #entryOf(bytes: Uint8Array): Entry {
+  #entryOf(bytes: Uint8Array, owner: symbol | undefined): Entry {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const existing = this.#entries.get(text);
     if (existing !== undefined) return existing;
@@ -113,6 +115,7 @@ export class WatchHub {
     const entry: Entry = {
       query: new Uint8Array(bytes),
       text,
+      owner,
       keys: undefined,
       result: undefined,
       slot: -1,
@@ -141,7 +144,7 @@ export class WatchHub {
     if (entry.subscriptions.size > 0) return;
     this.#entries.delete(entry.text);
     this.#bytes -= entryOverheadBytes + 2 * entry.text.length + (entry.result?.length ?? 0);
-    for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
+    for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.delete(entry);
     for (const key of entry.keys ?? []) {
       this.#bytes -= keyOverheadBytes;
       const entries = this.#entriesByKey.get(key);
@@ -185,7 +188,7 @@ export class WatchHub {
     for (const subscription of starting) {
       if (!this.#unconfirmed.delete(subscription)) continue;
       subscription.entry.starting.add(subscription);
-      this.#marked.entries.add(subscription.entry);
+      this.#marked.add(subscription.entry);
     }
     for (const listener of this.confirmationListeners) listener();
     this.#scheduleEvaluation();
@@ -226,8 +229,8 @@ export class WatchHub {
       this.#isEvaluationScheduled = false;
     }
     for (const key of this.#markedKeys) {
-      const entries = key === undefined ? this.#keyed.entries : this.#entriesByKey.get(key);
-      for (const entry of entries ?? []) this.#marked.entries.add(entry);
+      const entries = key === undefined ? this.#keyed : this.#entriesByKey.get(key);
+      for (const entry of entries ?? []) this.#marked.add(entry);
     }
     this.#markedKeys.clear();
     const slot = replica.executedThrough;
@@ -252,7 +255,7 @@ export class WatchHub {
    * Brings an entry up to `slot`, notifies its subscribers, and moves it to the end of its queue.
    */
   #refresh(entry: Entry, slot: Slot): void {
-    const wasMarked = this.#marked.entries.delete(entry);
+    const wasMarked = this.#marked.delete(entry);
     let hasChanged: boolean;
     try {
       hasChanged = entry.slot !== slot && this.#updateResult(entry);
@@ -262,9 +265,9 @@ export class WatchHub {
     }
     if (entry.slot !== slot) {
       entry.slot = slot;
-      const { entries } = entry.keys.length === 0 ? this.#unkeyed : this.#keyed;
-      entries.delete(entry);
-      entries.add(entry);
+      const queue = entry.keys.length === 0 ? this.#unkeyed : this.#keyed;
+      queue.delete(entry);
+      queue.add(entry);
     }
     if (hasChanged && !wasMarked && entry.keys.length > 0) this.#warnOfMissingMark(entry);
     for (const subscription of entry.starting) subscription.hasResult = true;
@@ -295,7 +298,7 @@ export class WatchHub {
    * Spares the subscriptions that are not confirmed yet, since the state may be too old for them.
    */
   #fail(entry: Entry, error: RslError): void {
-    for (const queue of [this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
+    for (const queue of [this.#unkeyed, this.#keyed]) queue.delete(entry);
     entry.slot = -1;
     for (const subscription of entry.subscriptions) {
       if (this.#unconfirmed.has(subscription)) continue;

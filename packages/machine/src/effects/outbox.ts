@@ -6,7 +6,13 @@
  * refuses commands before they start: those that have recorded some of it. See decision 69.
  */
 import { crc32 } from '@rsl/bytes';
-import { type EffectBacklog, type Manifest, RslError, type Slot, type SlotContext } from '@rsl/core';
+import {
+  type EffectBacklog,
+  type Manifest,
+  RslError,
+  type Slot,
+  type SlotContext,
+} from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
 import type { Handler } from '../handler-table.ts';
 import type { ClassTable } from '../values/class-table.ts';
