@@ -1,7 +1,7 @@
 /**
  * A queue of watched queries that may use only a share of the thread's time. However many queries
  * are watched, the replica then keeps voting, and watchers merely skip more intermediate results.
- * The owners of the queries take turns, so that one client's slow queries do not hold up all others.
+ * The owners of the queries take turns, so that one client cannot hold up all the others.
  */
 import type { Clock } from '@rsl/core';
 import { workSliceMs } from '../work-share.ts';
@@ -10,7 +10,7 @@ import { workSliceMs } from '../work-share.ts';
 const turnMs = 1;
 
 export class EvaluationQueue<Entry extends { readonly owner: unknown }> {
-  /** The owners in the order of their turns, and their entries in the order in which they are due. */
+  /** The owners in the order of their turns, each with its entries, earliest due first. */
   readonly #entriesByOwner = new Map<unknown, Set<Entry>>();
   readonly #share: number;
   /** A token bucket: the time that the queue may still use, up to one slice. */

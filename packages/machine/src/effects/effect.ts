@@ -42,7 +42,7 @@ export interface EffectContext<C = unknown> {
   readonly attempt: number;
   /** The replicated time at which the effect was recorded, in Unix milliseconds. */
   readonly recordedAtMs: number;
-  /** Aborts after `timeoutMs`, and when this node stops leading or closes. The attempt then fails. */
+  /** Aborts after `timeoutMs`, and when this node stops leading or closes. That is a failure. */
   readonly signal: AbortSignal;
   /** Commands with which the function can store its outcome, even while a backlog is full. */
   readonly commands: C;
