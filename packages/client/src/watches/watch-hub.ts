@@ -32,6 +32,8 @@ interface Entry {
   /** The encoded query, and the same bytes as text. */
   readonly query: Uint8Array;
   readonly text: string;
+  /** The client that watched the query first, or undefined for this process. */
+  readonly owner: symbol | undefined;
   /** Empty if any slot may change the result. Undefined until the first evaluation. */
   keys: readonly WatchKey[] | undefined;
   result: Uint8Array | undefined;
@@ -51,12 +53,15 @@ interface Subscription {
 
 /** The estimated memory of an entry, apart from its query and its result. */
 const entryOverheadBytes = 256;
+const keyOverheadBytes = 256;
 const barrierTimeoutMs = 10_000;
 
 export class WatchHub {
   readonly #options: WatchHubOptions;
   readonly #entries = new Map<string, Entry>();
   readonly #entriesByKey = new Map<WatchKey, Set<Entry>>();
+  /** The keys that slots have marked since the last evaluation. Undefined stands for all keys. */
+  readonly #markedKeys = new Set<WatchKey | undefined>();
   /** Entries that are new, or that a slot has marked as changed. */
   readonly #marked = new EvaluationQueue<Entry>(1 / 2);
   /** Entries without keys, in the order of their last evaluation. */
@@ -87,12 +92,12 @@ export class WatchHub {
    * Passes `subscriber` a linearizable result, and then the changed ones, never synchronously.
    * Returns a function that cancels. Throws RSL_OVERLOADED.
    */
-  subscribe(query: Uint8Array, subscriber: Subscriber): () => void {
+  subscribe(query: Uint8Array, subscriber: Subscriber, owner?: symbol): () => void {
     const { clock, replica } = this.#options;
     const { pendingReadsMax } = replica.limits;
     if (this.#subscriptionCount >= pendingReadsMax)
       throw overloadedError('pendingReadsMax', pendingReadsMax, 'has too many watches');
-    const entry = this.#entryOf(query);
+    const entry = this.#entryOf(query, owner);
     const subscription = { entry, subscriber, hasResult: false };
     entry.subscriptions.add(subscription);
     this.#subscriptionCount += 1;
@@ -102,14 +107,15 @@ export class WatchHub {
     return () => this.#cancel(subscription);
   }
 
-  #entryOf(bytes: Uint8Array): Entry {
+  #entryOf(bytes: Uint8Array, owner: symbol | undefined): Entry {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const existing = this.#entries.get(text);
     if (existing !== undefined) return existing;
-    this.#charge(entryOverheadBytes + 2 * text.length);
+    this.#charge(entryOverheadBytes + 2 * text.length, { isNew: true });
     const entry: Entry = {
       query: new Uint8Array(bytes),
       text,
+      owner,
       keys: undefined,
       result: undefined,
       slot: -1,
@@ -120,9 +126,11 @@ export class WatchHub {
     return entry;
   }
 
-  #charge(bytes: number): void {
+  /** New entries are refused once half of the room is used, so that running watches can grow. */
+  #charge(bytes: number, { isNew }: { readonly isNew: boolean }): void {
     const { pendingBytesMax } = this.#options.replica.limits;
-    if (bytes > 0 && this.#bytes + bytes > pendingBytesMax)
+    const isClosedToEntry = isNew && this.#bytes > pendingBytesMax / 2;
+    if (bytes > 0 && (isClosedToEntry || this.#bytes + bytes > pendingBytesMax))
       throw overloadedError('pendingBytesMax', pendingBytesMax, 'has no room for watched results');
     this.#bytes += bytes;
   }
@@ -136,8 +144,9 @@ export class WatchHub {
     if (entry.subscriptions.size > 0) return;
     this.#entries.delete(entry.text);
     this.#bytes -= entryOverheadBytes + 2 * entry.text.length + (entry.result?.length ?? 0);
-    for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
+    for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.delete(entry);
     for (const key of entry.keys ?? []) {
+      this.#bytes -= keyOverheadBytes;
       const entries = this.#entriesByKey.get(key);
       entries?.delete(entry);
       if (entries?.size === 0) this.#entriesByKey.delete(key);
@@ -149,13 +158,14 @@ export class WatchHub {
 
   #activate(): () => void {
     const { changes, clock } = this.#options;
+    // This runs inside a slot, and often for the same key, so it must not visit the key's entries.
     const unsubscribe = changes?.subscribe((key) => {
-      const entries = key === undefined ? this.#keyed.entries : this.#entriesByKey.get(key);
-      for (const entry of entries ?? []) this.#marked.entries.add(entry);
+      if (key === undefined || this.#entriesByKey.has(key)) this.#markedKeys.add(key);
     });
     const stopTicks = clock.everyMs(confirmIntervalMs, () => void this.#confirm());
     return () => {
       unsubscribe?.();
+      this.#markedKeys.clear();
       stopTicks();
       this.#cancelRest?.();
     };
@@ -178,7 +188,7 @@ export class WatchHub {
     for (const subscription of starting) {
       if (!this.#unconfirmed.delete(subscription)) continue;
       subscription.entry.starting.add(subscription);
-      this.#marked.entries.add(subscription.entry);
+      this.#marked.add(subscription.entry);
     }
     for (const listener of this.confirmationListeners) listener();
     this.#scheduleEvaluation();
@@ -218,6 +228,11 @@ export class WatchHub {
     } finally {
       this.#isEvaluationScheduled = false;
     }
+    for (const key of this.#markedKeys) {
+      const entries = key === undefined ? this.#keyed : this.#entriesByKey.get(key);
+      for (const entry of entries ?? []) this.#marked.add(entry);
+    }
+    this.#markedKeys.clear();
     const slot = replica.executedThrough;
     const refresh = (entry: Entry): void => this.#refresh(entry, slot);
     const isStale = (entry: Entry): boolean => entry.slot !== slot;
@@ -240,7 +255,7 @@ export class WatchHub {
    * Brings an entry up to `slot`, notifies its subscribers, and moves it to the end of its queue.
    */
   #refresh(entry: Entry, slot: Slot): void {
-    const wasMarked = this.#marked.entries.delete(entry);
+    const wasMarked = this.#marked.delete(entry);
     let hasChanged: boolean;
     try {
       hasChanged = entry.slot !== slot && this.#updateResult(entry);
@@ -250,9 +265,9 @@ export class WatchHub {
     }
     if (entry.slot !== slot) {
       entry.slot = slot;
-      const { entries } = entry.keys.length === 0 ? this.#unkeyed : this.#keyed;
-      entries.delete(entry);
-      entries.add(entry);
+      const queue = entry.keys.length === 0 ? this.#unkeyed : this.#keyed;
+      queue.delete(entry);
+      queue.add(entry);
     }
     if (hasChanged && !wasMarked && entry.keys.length > 0) this.#warnOfMissingMark(entry);
     for (const subscription of entry.starting) subscription.hasResult = true;
@@ -265,13 +280,15 @@ export class WatchHub {
   #updateResult(entry: Entry): boolean {
     const result = checkQueryResult(this.#options.query(entry.query));
     if (entry.result !== undefined && Buffer.compare(result, entry.result) === 0) return false;
-    this.#charge(result.length - (entry.result?.length ?? 0));
+    const isNew = entry.result === undefined;
+    this.#charge(result.length - (entry.result?.length ?? 0), { isNew });
     entry.result = copyBytes(result, 0, result.length);
     return true;
   }
 
   #index(entry: Entry): readonly WatchKey[] {
     const keys = this.#options.changes?.keysOf(entry.query) ?? [];
+    this.#charge(keys.length * keyOverheadBytes, { isNew: false });
     for (const key of keys)
       this.#entriesByKey.set(key, (this.#entriesByKey.get(key) ?? new Set<Entry>()).add(entry));
     return keys;
@@ -281,7 +298,7 @@ export class WatchHub {
    * Spares the subscriptions that are not confirmed yet, since the state may be too old for them.
    */
   #fail(entry: Entry, error: RslError): void {
-    for (const queue of [this.#unkeyed, this.#keyed]) queue.entries.delete(entry);
+    for (const queue of [this.#unkeyed, this.#keyed]) queue.delete(entry);
     entry.slot = -1;
     for (const subscription of entry.subscriptions) {
       if (this.#unconfirmed.has(subscription)) continue;
