@@ -18,16 +18,14 @@ const start = (id: number): Promise<Worker> =>
 const [first, second, third] = await Promise.all([start(1), start(2), start(3)]);
 await first.createGroup();
 
-/** Waits for a job and claims it. Checks the local state again after every executed slot. */
+/** Waits for a job and claims it. */
 async function claim(worker: Worker, durationMs: number): Promise<Job> {
   for (;;) {
-    const from = worker.status().executedThrough + 1;
-    if ((await worker.queries.waitingCount(undefined, { consistency: 'local' })) > 0) {
-      // If another worker claims the job first, the result is undefined.
-      const job = await worker.commands.claim(durationMs);
-      if (job !== undefined) return job;
-    }
-    for await (const _ of worker.executed({ from })) break;
+    // If another worker claims the job first, the result is undefined. Start a new watch then,
+    // because a further job may have restored the count that the old watch yielded last.
+    for await (const count of worker.watch.waitingCount()) if (count > 0) break;
+    const job = await worker.commands.claim(durationMs);
+    if (job !== undefined) return job;
   }
 }
 

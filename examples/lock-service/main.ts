@@ -40,9 +40,8 @@ const client = connect<typeof lockService>({ addresses });
 assert.equal(await client.commands.acquire('printer'), undefined);
 
 // The lock is released in the slot in which the session of the killed holder expires.
-const slots = node.executed({ from: node.status().executedThrough + 1 });
 holder.kill('SIGKILL');
-for await (const _ of slots) if (!(await node.queries.isHeld('printer'))) break;
+for await (const isHeld of client.watch.isHeld('printer')) if (!isHeld) break;
 
 const token = await client.commands.acquire('printer');
 assert.ok(token !== undefined && token > staleToken);

@@ -32,6 +32,10 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./scenarios/snapshot-transfer/main.ts')).childFunctions);
     case 'groups':
       return serveRpc((await import('./scenarios/groups/main.ts')).childFunctions);
+    case 'watched-node':
+      return serveRpc((await import('./scenarios/watches/processes.ts')).nodeFunctions(setup));
+    case 'watchers':
+      return serveRpc((await import('./scenarios/watches/processes.ts')).watcherFunctions(setup));
     default:
       throw new Error(`unknown child role: ${role}`);
   }

@@ -37,6 +37,11 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   store: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
   storeIn: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
   tally: (i) => ({ add: { amount: i } }),
+  theater: (i) => {
+    const token = `00000000-0000-4000-8000-${`${i}`.padStart(12, '0')}`;
+    const book = { seat: 2 * Math.ceil(i / 2), token, email: 'anna@example.com' };
+    return { hold: { seat: i, token, holdMs: 1_000 }, book };
+  },
   tickets: () => ({ issue: undefined }),
 };
 

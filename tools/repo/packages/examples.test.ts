@@ -35,6 +35,15 @@ test('the custom log store fits in 150 lines, excluding its table', () => {
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 
+test('the seat reservation service fits in 120 lines, excluding its page', () => {
+  const files = source
+    .allFiles('examples/seat-reservation')
+    .filter((path) => /\.m?[jt]s$/.test(path));
+  const lines = files.flatMap((path) => source.read(path).trimEnd().split('\n'));
+  expect(files).toHaveLength(2);
+  expect(lines.length).toBeLessThanOrEqual(120);
+});
+
 test('examples/README.md lists every example', () => {
   const listed = [...source.read('examples/README.md').matchAll(/^\| \[([a-z-]+)\]\(\1\)/gm)];
   const folders = source.allFiles('examples').map((path) => path.split('/')[1] ?? '');

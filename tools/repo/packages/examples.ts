@@ -2,8 +2,12 @@
  * Compiles and runs every example package against the packed tarballs in an empty folder, as a user
  * would, and compiles all published type declarations. Prints a JSON summary as the last line.
  */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import getPort from 'get-port';
 import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
 
 const requestedNames = process.argv.slice(2);
@@ -14,7 +18,7 @@ const names = readdirSync(join(root, 'examples'))
 /** Skips the output of local builds. */
 const filter = (path: string): boolean => !/[/\\](node_modules|dist)$/.test(path);
 
-await withTempDir('examples', (folder) => {
+await withTempDir('examples', async (folder) => {
   const timer = new StepTimer();
   timer.time('install', () => install(folder, packTarballs(folder)));
   timer.time('types', () => checkTypes(folder));
@@ -22,10 +26,30 @@ await withTempDir('examples', (folder) => {
     const cwd = join(folder, name);
     cpSync(join(root, 'examples', name), cwd, { recursive: true, filter });
     console.log(`--- ${name}`);
-    console.log(timer.time(name, () => run('npm', ['start', '--silent'], cwd)).trim());
+    // A service runs until it is stopped, so it has a separate script that only compiles it.
+    const isService = 'build' in readManifest(name).scripts;
+    const script = isService ? 'build' : 'start';
+    console.log(timer.time(name, () => run('npm', ['run', script, '--silent'], cwd)).trim());
+    if (isService) await checkService(cwd);
   }
   console.log(JSON.stringify({ examples: names, seconds: timer.secondsByStep }));
 });
+
+/** Starts a compiled service as a group of one, loads its page, and stops it. */
+async function checkService(cwd: string): Promise<void> {
+  const PORT = `${await getPort()}`;
+  const env = { PORT, MEMBERS: JSON.stringify({ 1: `127.0.0.1:${await getPort()}` }) };
+  const args = ['dist/server.js', '1', 'init'];
+  const server = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const exit = once(server, 'exit');
+  try {
+    await Promise.race([once(server.stdout, 'data'), exit]);
+    assert.match(await (await fetch(`http://127.0.0.1:${PORT}`)).text(), /^<!doctype html>/);
+  } finally {
+    server.kill('SIGTERM');
+  }
+  assert.deepEqual(await exit, [0, null]);
+}
 
 /** Installs the dependencies of all examples at once, with the tarballs replacing @rsl packages. */
 function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {
@@ -55,7 +79,7 @@ function checkTypes(cwd: string): void {
 }
 
 type Versions = Readonly<Record<string, string>>;
-type Manifest = { readonly dependencies: Versions; readonly devDependencies: Versions };
+type Manifest = Readonly<Record<'dependencies' | 'devDependencies' | 'scripts', Versions>>;
 
 function readManifest(name: string): Manifest {
   return JSON.parse(readFileSync(join(root, 'examples', name, 'package.json'), 'utf8')) as Manifest;

@@ -26,6 +26,7 @@ const names = [
   'snapshot-transfer',
   'system-calls',
   'targets',
+  'watches',
 ];
 
 test.each(names)('%s is listed in the help and runs without options', async (name) => {

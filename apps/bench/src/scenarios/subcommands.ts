@@ -30,6 +30,7 @@ const loaders = {
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
   block: () => import('./block/main.ts'),
   groups: () => import('./groups/main.ts'),
+  watches: () => import('./watches/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
 
 type AddScenario = (name: keyof typeof loaders, description: string) => Command;
@@ -56,6 +57,7 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   addThroughputScenarios(add);
   addSnapshotScenarios(add);
   addRuntimeScenarios(add);
+  addWatchScenario(add);
 }
 
 function addThroughputScenarios(add: AddScenario): void {
@@ -137,4 +139,18 @@ function addRuntimeScenarios(add: AddScenario): void {
     .addOption(
       choiceOption('--backend <kind>', backendHelp, ['memory', 'shared']).default('shared'),
     );
+}
+
+function addWatchScenario(add: AddScenario): void {
+  const queriesHelp = 'whether the ten watches that a write affects have the same query';
+  const connectHelp = 'connect all watchers to the leader, or spread them over the nodes';
+  add('watches', 'Measures how soon 10,000 watches deliver the results of writes.')
+    .option(...smallOption)
+    .addOption(choiceOption('--queries <kind>', queriesHelp, ['distinct', 'equal']))
+    .option('--without-keys', 'define the machine without watchKeys')
+    .addOption(choiceOption('--connect-to <node>', connectHelp, ['leader', 'any']))
+    .option('--per-second <n>', 'writes per second (default: 1000)', integerParser(1, 20_000))
+    .option('--warm-up <n>', 'seconds of warm-up (default: 10)', decimalParser(0, 600))
+    .option('--seconds <n>', 'duration of the measurement (default: 20)', decimalParser(0.1, 600))
+    .option('--profile <directory>', 'write a CPU profile of the nodes and of the watchers');
 }

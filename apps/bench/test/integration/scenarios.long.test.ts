@@ -19,3 +19,13 @@ test('machine-save restores the snapshot that it saved under load', async () => 
   expect(report).toMatchObject({ entries: 5_000, isCorrect: true, wrongAccounts: 0 });
   expect(code).toBe(report.isFast ? 0 : 3);
 }, 60_000);
+
+test.each(['--queries=distinct', '--queries=equal --without-keys --connect-to=any'])(
+  'watches %s accounts for ten deliveries of each write',
+  async (options) => {
+    const { code, stdout } = await runBench('watches', '--small', ...options.split(' '));
+    const report = parseLastJsonLine(stdout) as Verdict;
+    expect(report).toMatchObject({ writes: 100, deliveries: 1_000, undelivered: 0, errors: 0 });
+    expect(code).toBe(report.isFast ? 0 : 3);
+  },
+);

@@ -1,0 +1,107 @@
+/** The child processes of `rsl-bench watches`: the nodes, and the process with all watchers. */
+import { connect, defineMachine, startNode, type Watch } from '@rsl/node';
+import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
+import { profilerFunctions } from '../../processes/profiler.ts';
+import { nowMs } from '../../tracing/clock.ts';
+import { type Receipts, type Schedule, summarizeDeliveries } from './deliveries.ts';
+
+export interface Setup {
+  readonly members: Readonly<Record<number, string>>;
+  readonly counters: number;
+  readonly connections: number;
+  readonly connectTo: 'leader' | 'any';
+  readonly queries: 'distinct' | 'equal';
+  readonly hasKeys: boolean;
+}
+
+export const watchesPerCounter = 10;
+export const callOptions = { timeoutMs: 120_000 };
+
+/** `view` has no effect, except that it makes the queries of one counter differ. */
+interface Query {
+  readonly counter: number;
+  readonly view: number;
+}
+
+const defineCounters = (hasKeys: boolean) =>
+  defineMachine({
+    state: () => new Map<number, number>(),
+    commands: {
+      increment(values, counter: number, { markChanged }) {
+        const value = (values.get(counter) ?? 0) + 1;
+        values.set(counter, value);
+        if (hasKeys) markChanged(counter);
+        return value;
+      },
+    },
+    queries: { value: (values, { counter }: Query) => values.get(counter) ?? 0 },
+    watchKeys: hasKeys ? { value: ({ counter }: Query) => counter } : {},
+  });
+
+export type Counters = ReturnType<typeof defineCounters>;
+
+function usageFunctions() {
+  let sample = sampleCpu();
+  return {
+    ...profilerFunctions,
+    beginUsage: (): void => void (sample = sampleCpu()),
+    coresUsed: (): number => coresUsedSince(sample),
+  };
+}
+
+export function nodeFunctions(setup: Setup & { readonly id: number; readonly dataDir: string }) {
+  const { dataDir, hasKeys, id, members } = setup;
+  // Disable the development checks, whose overhead would distort the results.
+  const node = startNode({ machine: defineCounters(hasKeys), id, members, dataDir, checks: false });
+  return {
+    ...usageFunctions(),
+    createGroup: async () => (await node).createGroup(),
+    isLeader: async () => (await node).status().state === 'leader',
+  };
+}
+
+export function watcherFunctions({ connections, connectTo, counters, members, queries }: Setup) {
+  const watches: Receipts[] = [];
+  const errors: string[] = [];
+
+  async function follow(watch: Watch<number>, { timesMs, values }: Receipts): Promise<void> {
+    for await (const value of watch) {
+      const last = values.at(-1) ?? 0;
+      if (value <= last) throw new Error(`a watch yielded ${value} after ${last}`);
+      values.push(value);
+      timesMs.push(nowMs());
+    }
+  }
+
+  return {
+    ...usageFunctions(),
+    /** Resolves once every watch has its first result. */
+    async start(): Promise<void> {
+      const all = Object.values(members);
+      const clients = Array.from({ length: connections }, (_, i) => {
+        const addresses = connectTo === 'any' ? [all[i % all.length] as string] : all;
+        return connect<Counters>({ addresses, connectTo });
+      });
+      const starts = Array.from({ length: counters * watchesPerCounter }, async (_, i) => {
+        const counter = Math.floor(i / watchesPerCounter);
+        const view = queries === 'equal' ? 0 : i % watchesPerCounter;
+        const client = clients[i % connections] as (typeof clients)[number];
+        const watch = client.watch.value({ counter, view }, callOptions);
+        const receipts = { counter, values: [], timesMs: [] };
+        watches.push(receipts);
+        await watch.next();
+        follow(watch, receipts).catch((error: unknown) => errors.push(String(error)));
+      });
+      await Promise.all(starts);
+    },
+    haveReached: (finalValues: readonly number[]): boolean =>
+      watches.every(({ counter, values }) => (values.at(-1) ?? 0) === finalValues[counter]),
+    summarize: (schedule: Schedule) => ({
+      ...summarizeDeliveries(watches, schedule, nowMs()),
+      errors,
+    }),
+  };
+}
+
+export type WatchedNode = ReturnType<typeof nodeFunctions>;
+export type Watchers = ReturnType<typeof watcherFunctions>;
