@@ -64,7 +64,7 @@ async function handle(request: IncomingMessage, response: ServerResponse) {
 // TCP keep-alive detects a browser that has vanished without closing its connection.
 const server = createServer({ keepAlive: true, keepAliveInitialDelay: 30_000 }, handle);
 await once(server.listen(Number(PORT), '127.0.0.1'), 'listening');
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => void node.close());
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => void node.close());
 node.once('stopped', ({ error }) => {
   server.close().closeAllConnections();
   if (error !== undefined) throw error;

@@ -1,5 +1,5 @@
 /** Runs the servers of examples/seat-reservation as processes, on this repository's packages. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,10 +12,8 @@ const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta
 
 /** A built library starts faster than its sources. */
 const { RSL_BUILD = 'source', RSL_PROGRAMS: build = RSL_BUILD } = process.env;
-const nodeFlags = [
-  `--conditions=${build === 'source' ? '@rsl/source' : build}`,
-  `--import=${pathOf('../../repo/build/run-sources.mjs')}`,
-];
+const loader = build === 'source' ? ['--import', pathOf('../../repo/build/run-sources.mjs')] : [];
+const nodeFlags = [`--conditions=${build === 'source' ? '@rsl/source' : build}`, ...loader];
 
 export class SeatServer {
   readonly address: string;
@@ -80,19 +78,19 @@ export async function startSeatServers(
     await Promise.all(servers.map((server) => server.stop('SIGKILL')));
     rmSync(folder, { recursive: true });
   });
-  // The sources take the place of the compiler's output.
-  for (const file of ['index.html', 'dist/server.ts', 'dist/theater.ts']) {
-    const source = pathOf(`../../../examples/seat-reservation/${file.replace('dist/', '')}`);
-    cpSync(source, join(folder, file));
-  }
+  for (const file of ['index.html', 'package.json', 'server.ts', 'theater.ts', 'tsconfig.json'])
+    cpSync(pathOf(`../../../examples/seat-reservation/${file}`), join(folder, file));
   symlinkSync(pathOf('../../node_modules'), join(folder, 'node_modules'));
+  // `npm run check -- examples` checks the types.
+  const tsc = [pathOf('../../node_modules/typescript7/bin/tsc'), '--noCheck', '--types', ''];
+  execFileSync(process.execPath, tsc, { cwd: folder, stdio: 'inherit' });
 
   const members: Record<number, string> = {};
   for (let id = 1; id <= count; id += 1) {
     const [address, port] = [`127.0.0.1:${await freePort()}`, await freePort()];
     members[id] = address;
     const spawnServer = (args: readonly string[]): ChildProcess =>
-      spawn(process.execPath, [...nodeFlags, 'dist/server.ts', `${id}`, ...args], {
+      spawn(process.execPath, [...nodeFlags, 'dist/server.js', `${id}`, ...args], {
         cwd: folder,
         env: { ...settings, MEMBERS: JSON.stringify(members), PORT: `${port}` },
       });

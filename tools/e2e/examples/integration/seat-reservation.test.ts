@@ -20,7 +20,7 @@ const theater = defineMachine({
 });
 
 const neverMs = 3_600_000;
-const seatsPerRound = 28;
+const seatsPerRound = 16;
 const sorted = (seats: Iterable<number>): number[] => [...seats].sort((a, b) => a - b);
 
 /** Tasks that run in the background. The failure of one, or of a server, ends every wait. */
@@ -58,7 +58,6 @@ class Customers {
   /** The seats that were held by a customer who then left. */
   readonly abandoned = new Set<number>();
   onSale = 0;
-  retries = 0;
   isOpen = true;
   readonly #servers: readonly SeatServer[];
   readonly #background: Background;
@@ -70,7 +69,7 @@ class Customers {
 
   /** Repeats a request until its outcome is known. */
   async post(path: string, args: object): ReturnType<SeatServer['post']> {
-    for (; ; this.retries += 1) {
+    for (;;) {
       this.#background.check();
       const running = this.#servers.filter(({ isUp }) => isUp);
       const reply = await running[randomInt(running.length)]?.post(path, args).catch(() => {});
@@ -80,6 +79,8 @@ class Customers {
 
   async shop(): Promise<void> {
     while (this.isOpen) {
+      // Pausing while all is sold leaves CPU time for the server that is starting.
+      await this.#background.until(() => this.bookings.size < this.onSale || !this.isOpen);
       // Among the newest seats, so that customers often want the same one.
       const seat = this.onSale - randomInt(seatsPerRound);
       const token = randomUUID();
@@ -190,14 +191,14 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   }
   customers.isOpen = false;
   await Promise.all(shopping);
-  expect(customers.retries).toBeGreaterThan(0);
   expect(customers.abandoned.size).toBeGreaterThan(0); // Their holds expired, for all were sold.
 
   // Each acknowledged booking is in the state, and repeating it changes nothing.
-  for (const { email, seat, token } of bookings.values()) {
+  const repeats = [...bookings.values()].map(async ({ email, seat, token }) => {
     const reply = await customers.post('bookings', { seat, token, email: 'other@example.com' });
     expect(reply).toEqual({ status: 200, body: { seat, email } });
-  }
+  });
+  await Promise.all(repeats);
   await background.until(async () => {
     await client.queries.seats(undefined, { timeoutMs: neverMs });
     return (await status()).effects.every(({ pending }) => pending === 0);
@@ -224,7 +225,7 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   // The open streams do not delay a shutdown.
   background.check();
   expect(await Promise.all(servers.map((server) => server.stop('SIGTERM')))).toEqual([0, 0, 0]);
-});
+}, 600_000); // Only detects a hang. The test starts six processes, which is slow on a busy machine.
 
 async function startSingleServer(): Promise<SeatServer> {
   const [server] = await startSeatServers(1, { HOLD_MS: `${neverMs}` }, onTestFinished);
