@@ -159,7 +159,7 @@ export class StateLoader {
   #readEffects(tokens: readonly unknown[]): void {
     for (const token of tokens) {
       if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
-      this.#effects.push(token);
+      this.#effects.push(new Uint8Array(token));
     }
   }
 
