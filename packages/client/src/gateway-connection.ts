@@ -65,7 +65,7 @@ export interface GatewayContext {
 /** The interval of `onTick`. */
 export const gatewayTickMs = 500;
 /** The login timeout. It is counted in ticks, so that a blocked event loop does not use it up. */
-const loginTicksMax = 5_000 / gatewayTickMs;
+export const loginTicksMax = 5_000 / gatewayTickMs;
 const timeoutMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead of a queued message, and of a pending request. */
 const messageOverheadBytes = 512;
@@ -76,7 +76,7 @@ const slowReaderBytes = 1024 * 1024;
 const partBytesMax = 8 * 1024;
 const partCommandsMax = 256;
 /** A hello has no request number, so the reply to a failed login uses this one. */
-const helloRequestNumber = 0;
+export const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
 const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
   RSL_OVERLOADED: 'auth-overloaded',

@@ -318,6 +318,10 @@ export class ReplicaConnection {
     const message = readClientMessage(bytes);
     if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
     if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
+    // A replica without a group may be about to join another group of the same name, in which this
+    // client's session ID belongs to someone else.
+    if (message.kind === 'welcome' && message.groupId === undefined && this.#groupId !== undefined)
+      return this.disconnect(`reached replica ${message.replica}, which ${message.condition}`);
     if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
       if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
       if (message.members !== undefined) this.#knownMembers.onReported(message.members);

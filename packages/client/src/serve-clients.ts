@@ -121,6 +121,16 @@ function budgetOf(clock: Clock): BufferBudget {
   return budget;
 }
 
+/** The groups that share a listener also share the time that its clients may take. */
+const shares = new WeakMap<Factory<ClientListener>, WorkShare>();
+
+function shareOf({ clock, listen }: GatewayOptions): WorkShare {
+  const existing = shares.get(listen);
+  const share = existing?.clock === clock ? existing : new WorkShare(clock);
+  shares.set(listen, share);
+  return share;
+}
+
 type GatewayOptions = ServeClientsOptions &
   typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
@@ -143,7 +153,7 @@ class Gateway<C, R> implements ClientServer {
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
-    const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare(clock) };
+    const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(options) };
     const sharedOptions = { replica, query, queryRole, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);

@@ -14,4 +14,4 @@
 export { fileLog } from './file-log.ts';
 export { type LockedLog, lockLog } from './write/lock-log.ts';
 export type { FileLogOptions } from './options.ts';
-export { sharedFileLog, type SharedFileLog } from './shared/shared-file-log.ts';
+export { type OpenSharedLog, sharedFileLog, type SharedFileLog } from './shared/shared-file-log.ts';

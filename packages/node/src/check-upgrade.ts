@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkGroup, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { DecidedLog } from '@rsl/core/protocol';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import {
@@ -11,6 +11,7 @@ import {
   type UpgradeReport,
 } from '@rsl/snapshot/offline';
 import { describeValue } from './addresses.ts';
+import { groupDirectoryOf } from './host/group-storage.ts';
 import { defaultLocation, readLocation } from './log-location.ts';
 
 /** Options for `checkUpgrade`. Most programs need only `machine` and `dataDir`. */
@@ -20,11 +21,14 @@ export interface CheckUpgradeOptions extends Omit<OfflineOptions, 'snapshots'> {
    * snapshots. `log` is needed only if the member keeps its log elsewhere.
    */
   readonly dataDir: string;
+  /** The group to check, if `dataDir` belongs to a host from `startHost`. Otherwise omit it. */
+  readonly group?: string;
 }
 
 const optionNames: OptionNames<CheckUpgradeOptions> = {
   machine: true,
   dataDir: true,
+  group: true,
   log: true,
   logger: true,
   onProgress: true,
@@ -41,13 +45,20 @@ const optionNames: OptionNames<CheckUpgradeOptions> = {
  */
 export async function checkUpgrade(options: CheckUpgradeOptions): Promise<UpgradeReport> {
   checkOptionNames(options, optionNames);
-  const { dataDir, ...rest } = options;
+  const { dataDir, group, ...rest } = options;
   if (typeof dataDir !== 'string' || !fs.existsSync(dataDir)) {
     const reason = `expected an existing directory or backup, got ${describeValue(dataDir)}`;
     throw new InvalidOptionError('dataDir', reason);
   }
-  const log = options.log ?? (await openLog(dataDir));
-  const directory = join(dataDir, 'snapshots');
+  if (group !== undefined) checkGroup(group);
+  if (isHostDirectory(dataDir) !== (group !== undefined)) {
+    const problem = group === undefined ? 'is required' : 'must be omitted';
+    const owner = group === undefined ? 'belongs' : 'does not belong';
+    throw new InvalidOptionError('group', `${problem}, because ${dataDir} ${owner} to a host`);
+  }
+  const log = options.log ?? (await openLog(dataDir, group));
+  const groupDirectory = group === undefined ? dataDir : groupDirectoryOf(dataDir, group);
+  const directory = join(groupDirectory, 'snapshots');
   const backup = log === undefined ? dataDir : undefined;
   return checkOffline({
     ...rest,
@@ -56,10 +67,13 @@ export async function checkUpgrade(options: CheckUpgradeOptions): Promise<Upgrad
   });
 }
 
-async function openLog(dataDir: string): Promise<DecidedLog | undefined> {
+const isHostDirectory = (dataDir: string): boolean =>
+  fs.existsSync(join(dataDir, 'groups')) && !fs.existsSync(join(dataDir, 'snapshots'));
+
+async function openLog(dataDir: string, group?: string): Promise<DecidedLog | undefined> {
   const location = readLocation(dataDir);
   if (location === undefined) return undefined;
-  if (location === defaultLocation) return openDecidedLog(join(dataDir, location));
+  if (location === defaultLocation) return openDecidedLog(join(dataDir, location), group === undefined ? {} : { group });
   const advice = 'open a copy of it with openDecidedLog, and pass the result';
   throw new InvalidOptionError('log', `this node's log is in ${location}; ${advice}`);
 }

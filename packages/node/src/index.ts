@@ -1,6 +1,7 @@
 /**
- * Runs a replicated state machine with `startNode`, and calls it from another process with
- * `connect`. It re-exports what an application needs from the packages that it combines.
+ * Runs a replicated state machine with `startNode`, or many with `startHost`, and calls it from
+ * another process with `connect`. It re-exports what an application needs from the packages that it
+ * combines.
  *
  * @module @rsl/node
  */
@@ -96,6 +97,8 @@ export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export { checkUpgrade, type CheckUpgradeOptions } from './check-upgrade.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
+export type * from './host/api.ts';
+export { startHost } from './host/start-host.ts';
 export {
   type BackupSource,
   createSnapshot,

@@ -15,6 +15,8 @@ import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
 
+type NetworkOptions = Omit<NodeOptions, 'machine'>;
+
 export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
@@ -31,7 +33,7 @@ export interface Network {
  * Creates the transport and listener factories, without opening them. `ownMember` is this node's
  * entry in `members`. Throws RSL_INVALID_OPTION.
  */
-export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | undefined): Network {
+export function resolveNetwork(options: NetworkOptions, ownMember: PeerAddress | undefined): Network {
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = ownMember?.addresses ?? {};
   const hasSeparateClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
@@ -78,7 +80,7 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
  * option promises that all traffic is encrypted, so it is rejected if `transport` or `clients` is a
  * custom factory.
  */
-function resolveTls(options: NodeOptions): TlsOptions | undefined {
+function resolveTls(options: NetworkOptions): TlsOptions | undefined {
   // The network has two sides: `transport` serves peers, and `clients` serves clients.
   const sides = ['transport', 'clients'] as const;
   const customSide = sides.find((side) => hasMethod(options[side], 'open'));
@@ -118,7 +120,7 @@ export function combineTlsControls(controls: readonly TlsControl[]): TlsControl 
 }
 
 function resolveTcpOptions(
-  options: NodeOptions,
+  options: NetworkOptions,
   tls: TlsOptions | undefined,
   listen: string | undefined,
 ): TcpOptions {
@@ -144,7 +146,7 @@ function resolveTcpOptions(
  * has neither `tls` nor `allowPlaintext`.
  */
 function securityOptionsFor(
-  { allowPlaintext = false }: NodeOptions,
+  { allowPlaintext = false }: NetworkOptions,
   tls: TlsOptions | undefined,
   address: string,
 ): Pick<TcpOptions, 'allowPlaintext' | 'tls'> {

@@ -35,7 +35,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   random: true,
 };
 
-const optionNames: OptionNames<NodeOptions> = {
+export const nodeOptionNames: OptionNames<NodeOptions> = {
   machine: true,
   id: true,
   members: true,
@@ -58,8 +58,8 @@ const optionNames: OptionNames<NodeOptions> = {
 };
 
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
-export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
-  checkOptionNames(options, optionNames);
+export function checkNodeOptions(options: Omit<NodeOptions, 'machine'>): readonly PeerAddress[] {
+  checkOptionNames(options, nodeOptionNames);
   const { dataDir, id, limits, listen } = options;
   checkId('id', id);
   for (const name of ['allowPlaintext', 'checks', 'renewsLostStores'] as const) {

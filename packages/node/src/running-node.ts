@@ -48,6 +48,12 @@ const noMethods = Object.freeze({});
 /** Longer than the default of other calls, because the other members may still be starting. */
 const createGroupTimeoutMs = 60_000;
 
+export function reloadUsers(users: Users | undefined, contents: string | Uint8Array): void {
+  if (users === undefined)
+    throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
+  users.reload(contents);
+}
+
 export class RunningNode extends NodeEventEmitter {
   readonly id: ReplicaId;
   readonly commands: unknown;
@@ -94,9 +100,7 @@ export class RunningNode extends NodeEventEmitter {
   }
 
   reloadUsers(contents: string | Uint8Array): void {
-    if (this.users === undefined)
-      throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
-    this.users.reload(contents);
+    reloadUsers(this.users, contents);
   }
 
   async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {

@@ -33,8 +33,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  * A failed start leaves nothing open. It rejects with:
  *
  * - RSL_INVALID_OPTION, before anything is created.
- * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, or if `log` was changed without
- *   `migrateLog`.
+ * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group or to a host, or if `log` was
+ *   changed without `migrateLog`.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
  *   replace it.
  * - RSL_REPLAY_MISMATCH, RSL_INCOMPATIBLE or RSL_UPGRADE_FAILED if the machine's code would change

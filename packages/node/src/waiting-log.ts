@@ -10,8 +10,13 @@ const noGroup =
   'waiting for a group, because this node has none yet. If the group exists, the node joins it ' +
   'by itself. Only if it has never existed, create it with node.createGroup() or `rsl-server init`';
 
-export function logWhileWaiting(replica: Pick<Replica, 'status'>, logger: Logger): void {
-  const schedule = (delayMs: number): void => void setTimeout(warn, delayMs, delayMs).unref();
+export function logWhileWaiting(replica: Pick<Replica, 'ended' | 'status'>, logger: Logger): void {
+  let timer: NodeJS.Timeout | undefined;
+  const schedule = (delayMs: number): void => {
+    timer = setTimeout(warn, delayMs, delayMs).unref();
+  };
+  // The timer would keep a closed node in memory.
+  replica.ended.addEventListener('abort', () => clearTimeout(timer));
   const warn = (delayMs: number): void => {
     const status = replica.status();
     if (status.state !== 'waiting') return;

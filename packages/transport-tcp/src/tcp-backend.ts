@@ -31,7 +31,7 @@ const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: k
 export interface ClientRoute {
   /** The most clients that can be connected at once. */
   readonly clientsMax: number;
-  /** The group whose clients are served, or '' if there is none at the moment. */
+  /** The group whose clients are served, or '' if there is none at the moment or many. */
   readonly group: string;
   onListening(address: string): void;
   /** Takes over a client's connection, or returns a refusal. */
@@ -140,7 +140,7 @@ const refuseForDescriptors = (): Refusal => ({
 /** How a port treats TLS. */
 export interface PortSecurity {
   readonly security: Security;
-  /** Returns the group whose clients the port serves, or '' if there is none at the moment. */
+  /** Returns the group whose clients the port serves, or '' if it serves none or many. */
   clientGroup(): string;
 }
 

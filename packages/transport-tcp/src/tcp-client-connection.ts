@@ -17,7 +17,8 @@ import {
   type SendQueue,
 } from '@rsl/peering';
 import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
-import type { CheckedClient } from './protocol-detector.ts';
+import type { Inbound } from './protocol-detector.ts';
+import type { TlsSession } from './tls/session.ts';
 
 /** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
@@ -38,10 +39,11 @@ const loginBytesMax = 8 * 1024;
 
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
-  readonly identity: ClientIdentity | undefined;
+  identity: ClientIdentity | undefined;
   /** Whether an inbound client connected with TLS. */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
+  readonly #session: TlsSession | undefined;
   #events: ClientConnectionEvents | undefined;
   #connection: Connection<ClientHello> | undefined;
   #queue: SendQueue | undefined;
@@ -49,13 +51,19 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #frameBytesMax: number;
   #isAwaitingLogin = false;
 
-  /** `checked` is the result of the listener's TLS checks, for an inbound client. */
-  constructor(remote: string, owner: ClientConnectionOwner, checked?: CheckedClient) {
+  /** `inbound` is set on the replica's end, and has the result of the listener's TLS checks. */
+  constructor(remote: string, owner: ClientConnectionOwner, inbound?: Inbound) {
     this.remote = remote;
-    this.identity = checked?.identity;
-    this.isEncrypted = checked?.isEncrypted === true;
+    this.identity = inbound?.client?.identity;
+    this.isEncrypted = inbound?.client?.isEncrypted === true;
+    this.#session = inbound?.stream.security;
     this.#owner = owner;
     this.#frameBytesMax = owner.limits.frameBytesMax;
+  }
+
+  selectGroup(group: string): string | undefined {
+    this.identity = this.#session?.clientIdentityIn(group);
+    return this.#session?.checkClient(group)?.detail;
   }
 
   setEventHandlers(events: ClientConnectionEvents): void {

@@ -189,7 +189,7 @@ export class TcpClientListener
     const client = new TcpClientConnection(
       connection.remote,
       this,
-      this.#inbounds.get(connection)?.client,
+      this.#inbounds.get(connection),
     );
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));

@@ -38,6 +38,8 @@ export function formatRecord(record: LogRecord): string {
     // In a log that several groups share, this record identifies one of the replicas that use it.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;
+    case 'owner-deleted':
+      return 'deleted';
     case 'lost-vote':
       return `lost vote, slot ${record.slot}, ballot ${formatBallot(record.ballot)}`;
     case 'lost-tail':

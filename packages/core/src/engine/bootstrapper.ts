@@ -26,6 +26,7 @@ import {
 } from '../paxos/membership.ts';
 import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
+import type { LogStore } from '../ports/log-store.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 import type { Admission } from './admission/admission.ts';
 import type { PeerTable } from './admission/peer-table.ts';
@@ -38,9 +39,10 @@ interface BootstrapperDeps {
   readonly self: Identity;
   /** The replica's `peers` option. */
   readonly configuredPeers: readonly PeerAddress[];
+  readonly log: Pick<LogStore, 'hasDiscardedStore'>;
   readonly peers: Pick<PeerTable, 'all' | 'statusOf'>;
   readonly send: SendEngineMessage;
-  readonly admission: Pick<Admission, 'mayGroupAlreadyExist' | 'setSeeds'>;
+  readonly admission: Pick<Admission, 'mayGroupAlreadyExist' | 'onDeletedGroup' | 'setSeeds'>;
   readonly rollbackDetector: Pick<RollbackDetector, 'isCheckComplete'>;
 }
 
@@ -278,7 +280,7 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
-        return this.#onPeerConfiguration(message);
+        return this.#onPeerConfiguration(from, message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, /* distanceMin */ 1);
       case 'not-admitted':
@@ -407,10 +409,13 @@ export class Bootstrapper {
     this.#finish(isOwnProposal ? 'bootstrapped' : 'already-bootstrapped');
   }
 
-  #onPeerConfiguration({ membership }: BootstrappedMessage): void {
+  #onPeerConfiguration(from: PeerIdentity, { membership }: BootstrappedMessage): void {
     if (this.#membership !== undefined)
       return this.#skipAheadIfSafe(membership, /* distanceMin */ 2);
     const { id, store } = this.#deps.self;
+    const listed = membership.members.find((member) => member.id === id);
+    if (listed !== undefined && this.#deps.log.hasDiscardedStore?.(listed.store) === true)
+      return this.#onDeletedGroup(from);
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
@@ -424,6 +429,18 @@ export class Bootstrapper {
       return;
     }
     this.#enterConfiguration(membership);
+  }
+
+  /** Stays out of a group that was deleted here, since its name may now stand for another group. */
+  #onDeletedGroup(from: PeerIdentity): void {
+    const { admission, self } = this.#deps;
+    const message =
+      `replica ${from.id} still has the group of this name that was deleted on replica ` +
+      `${self.id}. To replace that group, delete it on every member, including this one again, ` +
+      `and then create it. To rejoin it, remove member ${self.id} from it and add it again`;
+    admission.onDeletedGroup(message);
+    const attempt = this.#attempt;
+    if (attempt !== undefined) attempt.conflict = { ...attempt.conflict, message };
   }
 
   /**

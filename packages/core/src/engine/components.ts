@@ -122,7 +122,7 @@ function createMembership(options: LocalEngineOptions, io: Io) {
   );
   const configuredPeers = options.peers;
   const bootstrapper = new Bootstrapper(
-    { groupName: group, self, configuredPeers, peers, send, admission, rollbackDetector },
+    { groupName: group, self, configuredPeers, log, peers, send, admission, rollbackDetector },
     recovered.membership,
     recovered.bootstrapMembership,
   );

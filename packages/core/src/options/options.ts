@@ -234,6 +234,9 @@ export function encodeText(option: string, text: unknown, bytesMax: number): Buf
 export function checkGroup(group: unknown): void {
   if (typeof group !== 'string')
     throw new InvalidOptionError('group', `expected a string, got ${typeof group}`);
+  // UTF-8 encodes every lone surrogate as U+FFFD, so different names would become the same.
+  if (/\p{Surrogate}/u.test(group))
+    throw new InvalidOptionError('group', `${JSON.stringify(group)} is not valid Unicode`);
   const bytes = Buffer.byteLength(group);
   if (bytes >= 1 && bytes <= 128) return;
   throw new InvalidOptionError('group', `expected 1 to 128 bytes of UTF-8, got ${bytes}`);

@@ -36,8 +36,16 @@ export interface ClientConnectionEvents {
 export interface ClientConnection {
   /** The address of the other end, for logging. */
   readonly remote: string;
-  /** Set on the replica's end if the client presented a certificate. It never changes. */
+  /**
+   * Set on the replica's end if the client presented a certificate. Only `selectGroup` changes it.
+   */
   readonly identity?: ClientIdentity | undefined;
+  /**
+   * A listener that was opened with the group name '' serves any group. On its connections, checks
+   * the client's certificate for `group`, and sets `identity`. Returns the reason to refuse the
+   * client, if any.
+   */
+  selectGroup?(group: string): string | undefined;
   /**
    * True if the connection uses TLS. Set on the replica's end. If true, the client must present a
    * certificate or a password.

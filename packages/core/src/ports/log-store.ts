@@ -162,6 +162,12 @@ export interface LogStore {
    * with snapshots.
    */
   leaveSpaceForSnapshots?(volume: string, bytes: number): void;
+  /**
+   * True if `store` is the ID of an earlier log of this replica that was discarded on purpose, as
+   * opposed to lost. A replica without a group then does not join a group that lists `store`, so
+   * that a deleted group cannot take over its replacement. A log that cannot be deleted omits this.
+   */
+  hasDiscardedStore?(store: StoreId): boolean;
   /** Returns the current state, counting only the appends that are durable. */
   info(): LogInfo;
   /** Waits for all appends and probes, then releases the lock. Idempotent. */

@@ -17,6 +17,7 @@ import type { OpenContext } from '@rsl/core/protocol';
 import { isStoreId } from '@rsl/storage';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
+import { sharedIdentity } from './shared-record.ts';
 import { abandonedStoreError, type StoreIdentity, parseSuccessor } from '@rsl/storage/inspect';
 
 const segmentName = /^([0-9]{10})\.log$/;
@@ -145,9 +146,20 @@ export function readIdentity(
   check('format', formatVersion, 'open it with the version of @rsl/log-file that wrote it');
   // `successor` is set if disaster recovery has replaced this log's group with a new one.
   if (identity.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
+  checkSharing(directory, identity.replica, self);
   check('group', group, 'give each replica its own directory');
   check('replica', self, 'give each replica its own directory');
   return identity;
+}
+
+/** Throws if a shared log is opened as the log of one replica, or the reverse. */
+function checkSharing(directory: string, storedReplica: ReplicaId, self: ReplicaId): void {
+  const isShared = storedReplica === sharedIdentity.self;
+  if (isShared === (self === sharedIdentity.self)) return;
+  const problem = isShared
+    ? 'is shared by many groups; open it with startHost or sharedFileLog'
+    : 'belongs to a single group; open it with startNode or fileLog';
+  throw new RslError('RSL_WRONG_STORE', `the log in ${directory} ${problem}, or use another directory`);
 }
 
 /** `store` is the log's random ID. If that ID has ever changed, `formerly` lists the old IDs. */

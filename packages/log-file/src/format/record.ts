@@ -32,7 +32,7 @@ import { zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { getUint53, RecordCodec, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import type { LostTailRecord } from '@rsl/storage/inspect';
-import { encodeOwner, type SharedRecord } from './shared-record.ts';
+import { encodeOwner, ownerDeletedKind, type SharedRecord } from './shared-record.ts';
 
 /** Writes are aligned and padded to whole blocks, so a synced block is never rewritten. */
 export const blockBytes = 4096;
@@ -73,6 +73,7 @@ const kinds: readonly FileRecord['kind'][] = [
   'divergence',
   'migration',
   'outcomes',
+  'owner-deleted',
 ];
 
 export const lostTailKind = kinds.indexOf('lost-tail') + 1;
@@ -82,10 +83,11 @@ export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
 
 /**
- * True for the kinds of `LogRecord`. The rest, `owner` through `lost-tail`, are internal to this
- * package.
+ * True for the kinds of `LogRecord`. The rest, `owner` through `lost-tail` and `owner-deleted`, are
+ * internal to this package.
  */
-export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
+export const isLogRecordKind = (kind: number): boolean =>
+  kind < ownerKind || (kind > lostTailKind && kind !== ownerDeletedKind);
 
 export interface WriteGroupFields {
   readonly number: number;
@@ -189,6 +191,8 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
   switch (record.kind) {
     case 'owner':
       return codec.writeFields(view, at, zeroBallot, 0, crc32(value));
+    case 'owner-deleted':
+      return codec.writeFields(view, at, zeroBallot, 0);
     case 'lost-vote':
       return codec.writeFields(view, at, record.ballot, record.slot);
     case 'lost-tail':

@@ -27,6 +27,7 @@ import {
   lostDecidedKind,
   lostVoteKind,
   type OwnerEntry,
+  ownerDeletedKind,
   ownerKind,
   sharedIdentity,
   type SharedRecord,
@@ -108,6 +109,11 @@ export class RecordCollector {
       }
       const record = this.#applyRecord(segment, stored, memory, header, isCorrupt);
       const summary = this.#summaries.get(stored.ownerId);
+      if (stored.kind === ownerDeletedKind && stored.ownerId !== soleOwnerId) {
+        // The repair of a lost tail can repeat a deletion whose owner has no other record left.
+        if (summary === undefined) return true;
+        this.#summaries.delete(stored.ownerId);
+      }
       // A corrupt `outcomes` record is not damage: recovery drops it, and a crash can cause it.
       if (record === undefined && summary !== undefined && stored.kind === outcomesKind)
         return true;
@@ -231,6 +237,8 @@ function applySharedRecord(
   memory: ByteView,
 ): SharedRecord | undefined {
   switch (kind) {
+    case ownerDeletedKind:
+      return { kind: 'owner-deleted' };
     case firstSlotKind:
       summary.acceptor.truncate(slot);
       return { kind: 'first-slot', slot };

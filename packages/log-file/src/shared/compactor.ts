@@ -228,8 +228,8 @@ export class Compactor {
 
   /**
    * Appends the collected copies that are still valid. A copy must not be written after a newer
-   * record for its slot. Nor may it be written after a change of store ID, which makes the replica
-   * a new acceptor and discards its votes.
+   * record for its slot, or after the deletion of its replica. Nor may it be written after a change
+   * of store ID, which makes the replica a new acceptor and discards its votes.
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;
@@ -257,8 +257,8 @@ export class Compactor {
   }
 
   #mayCopy({ owner, record: { slot }, from, outcomesKey }: RecordCopy): boolean {
-    if (outcomesKey !== undefined) return owner.outcomes.has(outcomesKey);
-    if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {
+    if (outcomesKey !== undefined && !owner.isDeleted) return owner.outcomes.has(outcomesKey);
+    if (owner.hasPendingValue(slot) || owner.isChangingStoreId || owner.isDeleted) {
       this.#hasSkippedRecord = true;
       return false;
     }

@@ -8,9 +8,9 @@ import {
   type StoreId,
 } from '@rsl/core';
 import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
-import { generateStoreId } from '@rsl/storage';
 import { type LocatedValue, readValues } from '../read/log-reader.ts';
 import { type WriteGroup, buildWriteGroup } from '../format/record.ts';
+import { generateOwnerStoreId, isOwnerStoreId } from './owner-store-id.ts';
 import type { RecordOwner } from './record-owner.ts';
 import type { SharedStorage } from './shared-storage.ts';
 import { withPinnedSegments } from '../read/segment.ts';
@@ -169,7 +169,8 @@ export class GroupLog implements LogStore {
   async changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;
-    const store = generateStoreId(this.#deps.context.random);
+    const { random } = this.#deps.context;
+    const store = generateOwnerStoreId(this.#storage.state.store, owner.group, random);
     const entry = { ...owner.entry, store, copied: false };
     owner.isChangingStoreId = true;
     try {
@@ -178,6 +179,11 @@ export class GroupLog implements LogStore {
       owner.isChangingStoreId = false;
     }
     return owner.store;
+  }
+
+  hasDiscardedStore(store: StoreId): boolean {
+    const owner = this.#owner;
+    return store !== owner.store && isOwnerStoreId(this.#storage.state.store, owner.group, store);
   }
 
   /** Asks the shared log to leave `bytes` of `volume` free for this replica's snapshots. */

@@ -59,6 +59,8 @@ export class RecordOwner {
   readonly pendingAppends: (readonly LogRecord[])[] = [];
   /** True while a change of store ID is being written. */
   isChangingStoreId = false;
+  /** True once its deletion is queued, unless that write fails. No record may follow it. */
+  isDeleted = false;
   readonly #bytesBySegment: LiveBytes;
   /** Records before this location were written under an earlier store ID. */
   #storeIdChangedAt: LogLocation = { segment: 0, offset: 0 };
@@ -176,6 +178,13 @@ export class RecordOwner {
     this.acceptor.truncate(before);
     this.index.dropBefore(before, (value) => this.#subtractBytes(value));
     for (const [key, { slot }] of this.outcomes) if (slot < before) this.releaseOutcomes(key);
+  }
+
+  /** Applies a durable deletion, which frees the space of all records. */
+  applyDeletion(): void {
+    this.isDeleted = true;
+    for (const value of this.index.values()) this.#subtractBytes(value);
+    for (const key of this.outcomes.keys()) this.releaseOutcomes(key);
   }
 
   #addBytes(value: SlotIndexEntry): void {

@@ -1,9 +1,10 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import { resolve } from 'node:path';
-import type { Factory } from '@rsl/core';
-import { coreModuleUrl, type LogStore, type OpenContext } from '@rsl/core/protocol';
+import type { Factory, ReplicaId, RslError } from '@rsl/core';
+import { coreModuleUrl, type LogStore, type OpenContext, type ProcessContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkElectionReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
+import { closedError } from '../write/errors.ts';
 import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
@@ -22,6 +23,30 @@ export interface SharedFileLog {
    * `RSL_STORAGE_LOCKED` if the group's log is already open.
    */
   group(): Factory<LogStore>;
+  /**
+   * Opens the directory to list and delete groups, and keeps it open until `close`. Create the
+   * context with `createOpenContext`. Rejects with the same errors as opening a group's log.
+   */
+  open(context: ProcessContext): Promise<OpenSharedLog>;
+}
+
+/** The directory of a {@link SharedFileLog}, while it is open. */
+export interface OpenSharedLog {
+  /** The error that has stopped the log for all groups, if any. */
+  readonly failure: RslError | undefined;
+  /** Returns the names of the stored groups, each with the ID of its replica. */
+  listGroups(): ReadonlyMap<string, ReplicaId>;
+  /**
+   * Deletes all records of a group atomically, and resolves once that is durable: with true, or
+   * with false if there is no such group. Their space is reclaimed in the background. Delete the
+   * replica's snapshots too. A later replica of that name is a new acceptor, and does not join a
+   * group that still lists the deleted one.
+   *
+   * Rejects with `RSL_STORAGE_LOCKED` if the group's log is open, or with an append's error.
+   */
+  deleteGroup(group: string): Promise<boolean>;
+  /** Closes the directory, or lets it close with the last group's log. Idempotent. */
+  close(): Promise<void>;
 }
 
 /** A reference-counted handle to the open directory. */
@@ -32,10 +57,10 @@ interface StorageHandle {
 }
 
 /**
- * Returns a log in `directory` for up to 4,096 groups. Groups cannot be deleted from it. The groups
- * share one lock and one writer, and their concurrent appends share one fsync. Each group has the
- * same guarantees as with `fileLog`, but a disk failure affects all of them. `storeBytesMax` must
- * allow at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
+ * Returns a log in `directory` for up to 4,096 groups at a time. The groups share one lock and one
+ * writer, and their concurrent appends share one fsync. Each group has the same guarantees as with
+ * `fileLog`, but a disk failure affects all of them. `storeBytesMax` must allow at least four
+ * segments. Throws `RSL_INVALID_OPTION` for invalid options.
  */
 export function sharedFileLog(directory: string, options: FileLogOptions = {}): SharedFileLog {
   const resolved = resolveSharedOptions(directory, options);
@@ -44,7 +69,13 @@ export function sharedFileLog(directory: string, options: FileLogOptions = {}): 
     checkElectionReserveFits(context.limits, resolved);
     return shared.group().open(context);
   };
-  return { group: () => ({ coreModuleUrl, open, location: resolve(directory) }) };
+  return {
+    group: () => ({ coreModuleUrl, open, location: resolve(directory) }),
+    async open(context) {
+      checkElectionReserveFits(context.limits, resolved);
+      return shared.open(context);
+    },
+  };
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {
@@ -63,7 +94,7 @@ export function createSharedFileLog(
   /** Resolves once the directory has finished closing. Reopening waits for it. */
   let lastClose: Promise<void> = Promise.resolve();
 
-  function acquire(context: OpenContext): StorageHandle {
+  function acquire(context: ProcessContext): StorageHandle {
     if (current === undefined) {
       const open = () => SharedStorage.open(directory, options, context, overrides);
       const handle: StorageHandle = {
@@ -108,5 +139,28 @@ export function createSharedFileLog(
       throw error;
     }
   }
-  return { group: () => ({ open }) };
+  return {
+    group: () => ({ open }),
+    async open(context) {
+      const handle = acquire(context);
+      // If opening fails, the handle is discarded together with its references.
+      return manageGroups(await handle.opening, () => release(handle));
+    },
+  };
+}
+
+function manageGroups(storage: SharedStorage, release: () => Promise<void>): OpenSharedLog {
+  let closing: Promise<void> | undefined;
+  return {
+    get failure() {
+      return closing === undefined ? storage.failure : undefined;
+    },
+    listGroups: () =>
+      new Map([...storage.state.owners.values()].map(({ group, replica }) => [group, replica])),
+    async deleteGroup(group) {
+      if (closing !== undefined) throw closedError();
+      return storage.deleteGroup(group);
+    },
+    close: () => (closing ??= release()),
+  };
 }

@@ -32,6 +32,7 @@ import {
   firstSlotKind,
   lostDecidedKind,
   lostVoteKind,
+  ownerDeletedKind,
   ownerKind,
 } from '../format/shared-record.ts';
 
@@ -47,16 +48,14 @@ export class SharedLogState extends SegmentCatalog {
   readonly segmentsWithCorruptValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
+  /** The highest owner ID in any record read or written, including those of deleted owners. */
+  highestOwnerId = 0;
   /** The owners whose latest truncation is not yet durable. */
   readonly #pendingTruncations = new Set<RecordOwner>();
 
   ownerOf(group: string): RecordOwner | undefined {
     for (const owner of this.owners.values()) if (owner.group === group) return owner;
     return undefined;
-  }
-
-  get nextOwnerId(): number {
-    return [...this.owners.keys()].reduce((highest, id) => Math.max(highest, id), 0) + 1;
   }
 
   /**
@@ -128,12 +127,18 @@ export class SharedLogState extends SegmentCatalog {
         ...(surviving ?? []),
       ]);
     }
+    // The marker is newer than the surviving log, so the lost tail deleted any owner that it lacks.
+    for (const id of this.owners.keys())
+      if (!records.has(id)) records.set(id, [{ kind: 'owner-deleted' }]);
     return records;
   }
 
   buildTruncationWriteGroup(): WriteGroup | undefined {
     if (this.#pendingTruncations.size === 0) return undefined;
-    const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
+    const owners = [...this.#pendingTruncations]
+      .filter(({ isDeleted }) => !isDeleted)
+      .slice(0, truncationsPerWriteMax);
+    if (owners.length === 0) return undefined;
     const records = owners.map(
       ({ acceptor }): FileRecord => ({ kind: 'first-slot', slot: acceptor.firstSlot }),
     );
@@ -184,6 +189,7 @@ export class SharedLogState extends SegmentCatalog {
     // A `relocated` record is a copy that compaction made, not a new append.
     const { kind, slot, relocated } = record;
     if (kind === ownerKind) return this.#applyOwnerRecord(segment, record, memory, header);
+    if (kind === ownerDeletedKind) return this.#applyDeletion(record.ownerId);
     const owner = this.owners.get(record.ownerId);
     if (owner === undefined) return false;
     if (header.isCarryOver && segment.header.followsLostTail) owner.hasRestoredMetadata = true;
@@ -227,11 +233,22 @@ export class SharedLogState extends SegmentCatalog {
   ): boolean {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
     if (entry === undefined) return false;
+    this.highestOwnerId = Math.max(this.highestOwnerId, ownerId);
     const existing = this.owners.get(ownerId);
     if (existing !== undefined) {
       if (existing.group !== entry.group || existing.replica !== entry.replica) return false;
       existing.applyEntry(entry, { segment: sequence, offset });
     } else this.owners.set(ownerId, new RecordOwner(ownerId, entry, this.liveBytes));
+    return true;
+  }
+
+  /** The repair of a lost tail can repeat a deletion whose owner has no other record left. */
+  #applyDeletion(ownerId: number): true {
+    const owner = this.owners.get(ownerId);
+    if (owner === undefined) return true;
+    owner.applyDeletion();
+    this.owners.delete(ownerId);
+    this.#pendingTruncations.delete(owner);
     return true;
   }
 

@@ -4,9 +4,8 @@
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, RslError, type StoreId } from '@rsl/core';
-import type { OpenContext } from '@rsl/core/protocol';
+import type { OpenContext, ProcessContext } from '@rsl/core/protocol';
 import { diskFullAdvice, appendBytesMax } from '../write/errors.ts';
-import { generateStoreId } from '@rsl/storage';
 import type { LogComponents, TestOverrides } from '../write/log-components.ts';
 import { closeLogComponents, lockAndOpen, openLogComponents } from '../write/log-components.ts';
 import type { ResolvedOptions } from '../options.ts';
@@ -14,14 +13,17 @@ import { type WriteGroup, type FileRecord, buildWriteGroup } from '../format/rec
 import { planStoreIdChange } from '../write/store-id-change.ts';
 import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
 import { Compactor } from './compactor.ts';
+import { generateOwnerStoreId } from './owner-store-id.ts';
 import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
+import { ioProgressOf } from '../write/log-components.ts';
+import type { IoProgress } from '../write/writer.ts';
 
 /** Limited because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
-import { ioProgressOf } from '../write/log-components.ts';
-import type { IoProgress } from '../write/writer.ts';
+/** A record header has 32 bits for its owner. */
+const ownerIdMax = 2 ** 32 - 1;
 
 /**
  * A write answers the probes of all groups for this long, so that their cost does not grow with the
@@ -35,6 +37,7 @@ export class SharedStorage {
   readonly state: SharedLogState;
   readonly #components: LogComponents<SharedLogState>;
   readonly #compactor: Compactor;
+  /** The groups that are open or being deleted. */
   readonly #openGroups = new Set<string>();
   /** The space that each open group wants left on the volume for its next snapshot. */
   readonly #headroomBytesByGroup = new Map<string, number>();
@@ -51,7 +54,7 @@ export class SharedStorage {
     this.options = options;
     this.state = state;
     this.#components = components;
-    this.#nextOwnerId = state.nextOwnerId;
+    this.#nextOwnerId = state.highestOwnerId + 1;
     this.#compactor = new Compactor({
       state,
       appender,
@@ -67,7 +70,7 @@ export class SharedStorage {
   static open(
     directory: string,
     options: ResolvedOptions,
-    context: OpenContext,
+    context: ProcessContext,
     overrides: TestOverrides = {},
   ): Promise<SharedStorage> {
     return lockAndOpen(directory, options, overrides, async (locked) => {
@@ -113,9 +116,36 @@ export class SharedStorage {
     }
   }
 
+  /**
+   * Durably deletes the group's records with one record, which may use the space that is reserved
+   * for compaction. Returns false if the log has no such group.
+   */
+  async deleteGroup(group: string): Promise<boolean> {
+    if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
+    const owner = this.state.ownerOf(group);
+    if (owner === undefined) return false;
+    this.#openGroups.add(group);
+    owner.isDeleted = true;
+    try {
+      await this.appendAsync(buildWriteGroup([{ kind: 'owner-deleted' }], owner.id));
+    } catch (error) {
+      owner.isDeleted = false;
+      throw error;
+    } finally {
+      this.#openGroups.delete(group);
+    }
+    this.#components.pool.releaseExtraSpares();
+    return true;
+  }
+
+  /** The error that has stopped the log for all groups, if any. */
+  get failure(): RslError | undefined {
+    return this.#components.appender.failure;
+  }
+
   releaseGroup({ group }: RecordOwner): void {
     this.#openGroups.delete(group);
-    this.#headroomBytesByGroup.delete(group);
+    if (this.#headroomBytesByGroup.delete(group)) this.#updateHeadroom();
   }
 
   append(writeGroup: WriteGroup, done: (error?: RslError) => void): void {
@@ -183,11 +213,14 @@ export class SharedStorage {
    * largest request, so groups that save at the same time may have to retry.
    */
   leaveSpaceForSnapshots({ group }: RecordOwner, volume: string, bytes: number): void {
-    const { appender, pool, volume: ownVolume } = this.#components;
-    if (volume !== ownVolume) return;
+    if (volume !== this.#components.volume) return;
     this.#headroomBytesByGroup.set(group, bytes);
-    pool.setHeadroom(Math.max(...this.#headroomBytesByGroup.values()));
-    appender.retryBackgroundWork();
+    this.#updateHeadroom();
+    this.#components.appender.retryBackgroundWork();
+  }
+
+  #updateHeadroom(): void {
+    this.#components.pool.setHeadroom(Math.max(0, ...this.#headroomBytesByGroup.values()));
   }
 
   get descriptorWaiter(): DescriptorWaiter {
@@ -218,11 +251,15 @@ export class SharedStorage {
   async #createOwner({ group, self, random }: OpenContext): Promise<RecordOwner> {
     if (this.state.owners.size + this.#pendingOwnerCount >= groupsMax)
       throw tooManyGroupsError(this.directory);
+    if (this.#nextOwnerId > ownerIdMax) {
+      const problem = `${ownerIdMax} groups have been created in ${this.directory}`;
+      throw new RslError('RSL_STORAGE_FULL', `${problem}; use another directory`);
+    }
     const id = this.#nextOwnerId++;
     const entry: OwnerEntry = {
       group,
       replica: self,
-      store: generateStoreId(random),
+      store: generateOwnerStoreId(this.state.store, group, random),
       firstSlot: 1,
       position: 0,
       copied: false,
@@ -280,7 +317,7 @@ export class SharedStorage {
 function tooManyGroupsError(directory: string): RslError {
   const problem = `${directory} already holds the maximum of ${groupsMax} groups`;
   const cause = new OverloadedError('groupsMax', problem);
-  return new RslError('RSL_STORAGE_FULL', `${problem}; use another directory`, { cause });
+  return new RslError('RSL_STORAGE_FULL', `${problem}; delete one, or use another directory`, { cause });
 }
 
 function alreadyOpenError(directory: string, group: string): RslError {

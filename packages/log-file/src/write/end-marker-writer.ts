@@ -57,6 +57,8 @@ export class EndMarkerWriter {
   readonly #versions: (string | undefined)[];
   /** The copy to write next. The other copy is valid, and at least as new. */
   #nextCopy: number;
+  /** The size of each copy's file, as far as this writer has made it grow. */
+  readonly #fileBytes = new Map<string, number>();
   #delayMs = delayMsMin;
   #stopTimer: (() => void) | undefined;
   #writing: Promise<Error | undefined> | undefined;
@@ -161,6 +163,10 @@ export class EndMarkerWriter {
       this.isWriting = isAsync;
       if (isAsync) await promisify(fs.writeFile)(fd, bytes);
       else files.write(fd, bytes, 0);
+      // The marker of a shared log shrinks when groups are deleted.
+      const neededBytes = Math.max(preallocatedBytes, bytes.length);
+      if (neededBytes < (this.#fileBytes.get(file) ?? 0)) fs.ftruncateSync(fd, neededBytes);
+      this.#fileBytes.set(file, neededBytes);
     } finally {
       this.isWriting = false;
       files.close(fd);

@@ -85,6 +85,8 @@ export class SegmentPool {
   /** True if the last preallocation failed. The file system may still report free space. */
   #hasAllocationFailed = false;
   #headroomBytes = 0;
+  /** False from `releaseExtraSpares` until the log next needs a segment. */
+  #keepsExtraSpares = true;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -161,6 +163,15 @@ export class SegmentPool {
     this.#headroomBytes = bytes;
   }
 
+  /**
+   * Returns the space of unneeded spares and segments to the file system, until the log grows
+   * again. Call it after deleting data that is not expected to come back.
+   */
+  releaseExtraSpares(): void {
+    this.#keepsExtraSpares = false;
+    this.adjustSpares();
+  }
+
   /** Starts to preallocate a spare if one is needed, or to delete a spare if space is low. */
   adjustSpares(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
@@ -183,6 +194,7 @@ export class SegmentPool {
 
   /** Passes `done` a spare of at least `bytesMin`, allocating one if necessary. */
   acquire(bytesMin: number, done: AcquireCallback): void {
+    this.#keepsExtraSpares = true;
     // Take the most recently written spare, which is the most likely to be in the page cache.
     const index = this.#spares.findLastIndex(({ bytes }) => bytes >= bytesMin);
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
@@ -220,7 +232,7 @@ export class SegmentPool {
   retire({ file, size: bytes }: Pick<Segment, 'file' | 'size'>, done: IoCallback): void {
     const { directory, disk } = this.#options;
     const isUrgent = this.isVolumeLowOnSpace;
-    const shouldRecycle = isUrgent
+    const shouldRecycle = isUrgent || !this.#keepsExtraSpares
       ? this.#needsSpare(this.spareBytes)
       : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isValidSpareSize(bytes, this.#options.segmentBytes);
@@ -277,10 +289,12 @@ export class SegmentPool {
   #shouldDeleteSpare(): boolean {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
-    if (spare === undefined || !this.isVolumeLowOnSpace) return false;
-    if (!this.#canDeleteSpare(segmentFreeBytes())) return false;
+    if (spare === undefined) return false;
     const otherSpareBytes = this.spareBytes - spare.bytes;
-    if (!this.#needsSpare(otherSpareBytes)) return true;
+    const isExtra = !this.#needsSpare(otherSpareBytes);
+    if (!this.isVolumeLowOnSpace) return isExtra && !this.#keepsExtraSpares;
+    if (!this.#canDeleteSpare(segmentFreeBytes())) return false;
+    if (isExtra) return true;
     const bytesFreeForSnapshots = disk.freeInodes === 0 ? 0 : disk.freeBytes;
     if (bytesFreeForSnapshots >= this.#headroomBytes) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or

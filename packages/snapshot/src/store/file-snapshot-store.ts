@@ -321,7 +321,7 @@ export class FileSnapshotStore implements SnapshotStore {
   async #open(): Promise<void> {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
-    this.#lock = await files.lock(this.#directory);
+    if (this.#options.locksDirectory) this.#lock = await files.lock(this.#directory);
     // A crash may have left a snapshot's rename unsynced. Make it durable now, before the replica
     // relies on that snapshot to truncate the log.
     await files.syncDirectory(this.#directory);

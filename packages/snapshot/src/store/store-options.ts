@@ -30,9 +30,14 @@ export interface FileSnapshotsOptions {
 export interface StoreOptions extends Required<FileSnapshotsOptions> {
   /** The size of a chunk, the unit in which a file is checksummed and read. An internal option. */
   readonly chunkBytes: number;
+  /**
+   * False if the caller holds a lock that covers the directory. This saves two file descriptors for
+   * each group of a host. An internal option.
+   */
+  readonly locksDirectory: boolean;
 }
 
-const internalOptions = { chunkBytes: 1024 * 1024 };
+const internalOptions = { chunkBytes: 1024 * 1024, locksDirectory: true };
 
 const defaultStoreOptions: Required<FileSnapshotsOptions> = {
   compression: 'none',

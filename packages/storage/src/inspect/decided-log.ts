@@ -57,24 +57,30 @@ export interface ValueScanResult {
   readonly knownThrough: Slot;
 }
 
-/** Runs the first scan, which locates the values. Passes the Paxos group's records to `visit`. */
+/**
+ * Runs the first scan, which locates the values. Passes the Paxos group's records to `visit`, which
+ * must forget all earlier records when it gets an `owner-deleted` record.
+ */
 export async function scanValues(
   log: InspectableLog,
   { group, onProgress }: DecidedLogOptions,
   visit: (record: InspectedRecord['record']) => void = () => {},
 ): Promise<ValueScanResult> {
-  const locations = new SlotLocations();
-  const outcomes: OutcomesRecord[] = [];
+  let locations = new SlotLocations();
+  let outcomes: OutcomesRecord[] = [];
+  let hasDeletion = false;
   const { damage, identity, stores } = await log.inspect({
     onProgress,
     visit: (writeGroup) => {
-      forEachSlotValue(writeGroup, group, ({ kind, slot }, offset) =>
-        locations.add(slot, writeGroup.file, offset, kind === 'decided'),
-      );
-      for (const entry of writeGroup.records) {
-        if (group !== undefined && entry.group !== group) continue;
-        if (entry.record.kind === 'outcomes') outcomes.push(entry.record);
-        visit(entry.record);
+      for (const { group: recordGroup, offset, record } of writeGroup.records) {
+        if (group !== undefined && recordGroup !== group) continue;
+        if (record.kind === 'vote' || record.kind === 'decided')
+          locations.add(record.slot, writeGroup.file, offset, record.kind === 'decided');
+        else if (record.kind === 'outcomes') outcomes.push(record);
+        // Later records with this name belong to a new group.
+        else if (record.kind === 'owner-deleted')
+          [locations, outcomes, hasDeletion] = [new SlotLocations(), [], true];
+        visit(record);
       }
     },
   });
@@ -84,6 +90,11 @@ export async function scanValues(
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(log.location, stores, group);
+  if (group === undefined && hasDeletion) {
+    // The scan has mixed the one remaining group with deleted ones.
+    visit({ kind: 'owner-deleted' });
+    return scanValues(log, { group: store.group, onProgress }, visit);
+  }
   // Refuse a stale or incomplete copy that a log migration has left behind.
   await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
@@ -102,14 +113,14 @@ function selectStore(
   throw new InvalidOptionError('group', `specify one of the groups in ${directory}: ${names}`);
 }
 
-/** Visits the votes and decided values of `replicaGroup`, or of all groups if it is undefined. */
+/** Visits the votes and decided values of `replicaGroup`. */
 function forEachSlotValue(
   { records }: InspectedWriteGroup,
-  replicaGroup: string | undefined,
+  replicaGroup: string,
   visit: (value: InspectedValue, offset: number) => void,
 ): void {
   for (const { group, offset, record } of records) {
-    if (replicaGroup !== undefined && group !== replicaGroup) continue;
+    if (group !== replicaGroup) continue;
     if (record.kind === 'vote' || record.kind === 'decided') visit(record, offset);
   }
 }

@@ -37,6 +37,8 @@ export interface OwnerEntry {
 /** The records that occur only in a log that several groups share. */
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
+  /** Discards all records of its owner. No later record has that owner. */
+  | { readonly kind: 'owner-deleted' }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
   /** Written by compaction in place of a vote with a corrupt value. Keeps its slot and ballot. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }

@@ -41,8 +41,11 @@ export async function readSurvivorLog(
   checkOptionNames(options, optionNames);
   const { location } = source;
   const { snapshot } = options;
-  const votes = new TailVotes();
-  const scan = await scanValues(source, options, (record) => votes.apply(record));
+  let votes = new TailVotes();
+  const scan = await scanValues(source, options, (record) => {
+    if (record.kind === 'owner-deleted') votes = new TailVotes();
+    else votes.apply(record);
+  });
   const { identity, knownThrough: logKnownThrough, store } = scan;
   if (identity?.successor !== undefined) throw abandonedStoreError(location, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);

@@ -36,7 +36,7 @@ export function findPlaintextPortRefusal(
 
 /**
  * Checks a connection to a port with TLS, and returns a refusal if it is not allowed. `clientGroup`
- * is the group whose clients the port serves, or '' if there is none.
+ * is the group whose clients the port serves, or '' if it serves none or many.
  */
 export function findTlsPortRefusal(
   tls: TlsContext,

@@ -65,6 +65,8 @@ export class Admission {
   readonly #peersAhead = new Set<ReplicaId>();
   /** The current claim: the peer that last made it, and when it was first and last made. */
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
+  /** The latest report of a group that this replica has deleted. It expires like a claim. */
+  #deletedGroup: { readonly message: string; readonly atMs: number } | undefined;
   #quorum: Quorum;
   #peerListJson = '';
   #needsFlush = false;
@@ -92,7 +94,7 @@ export class Admission {
     this.#tracker.setMembership(membership);
     this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots(protocol);
     this.#quorum = new Quorum(membership);
-    this.#claim = undefined;
+    this.#claim = this.#deletedGroup = undefined;
     this.#reclassify();
   }
 
@@ -178,6 +180,11 @@ export class Admission {
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return false;
     this.#needsFlush = true;
     return true;
+  }
+
+  /** Raises an alarm with `message`, because a peer has a group that this replica has deleted. */
+  onDeletedGroup(message: string): void {
+    this.#deletedGroup = { message, atMs: this.#deps.clock.nowMs() };
   }
 
   /** Called for every valid frame. `isDenied` is true if the sender was not allowed to send it. */
@@ -345,6 +352,9 @@ export class Admission {
   #alarms(nowMs: number): readonly Alarm[] {
     const { isCutOff, membership } = this.#tracker;
     const { alarms } = this.#peers.receivedRefusals;
+    const deleted = this.#deletedGroup;
+    if (deleted !== undefined && nowMs - deleted.atMs < claimTtlMs)
+      return [{ kind: 'not-admitted', member: this.#deps.self.id, message: deleted.message }];
     if (this.#claim === undefined || (membership.number > 0 && !isCutOff)) return alarms;
     if (nowMs - this.#claim.sinceMs < claimAlarmDelayMs) return alarms;
     const message =

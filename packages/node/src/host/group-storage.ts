@@ -1,0 +1,155 @@
+/**
+ * Lists, restores and deletes the data of a host's groups. A group has records in the shared log,
+ * and a directory with everything else:
+ *
+ *   log/                     the shared log, whose lock covers all of `dataDir`
+ *   groups/NAME/             a group's snapshots, failure reports and other files
+ *   groups/NAME.deleting/    the group is deleted, but may still have files or records
+ *   groups/NAME.restoring/   an unfinished restore
+ *
+ * The caller must not run two operations on one group at the same time.
+ */
+import fs from 'node:fs';
+import { join, resolve } from 'node:path';
+import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
+import type { OpenSharedLog } from '@rsl/log-file';
+import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
+import type { HostedRestoreOptions } from './api.ts';
+import { directoryNameOf, groupOf } from './directory-names.ts';
+
+const deleting = '.deleting';
+const restoring = '.restoring';
+
+export const groupDirectoryOf = (dataDir: string, group: string): string =>
+  resolve(dataDir, 'groups', directoryNameOf(group));
+
+const remove = (path: string): Promise<void> =>
+  fs.promises.rm(path, { recursive: true, force: true });
+
+export class GroupStorage {
+  readonly #dataDir: string;
+  readonly #parent: string;
+  readonly #log: OpenSharedLog;
+
+  /** `dataDir` is an absolute path. */
+  constructor(dataDir: string, log: OpenSharedLog) {
+    this.#dataDir = dataDir;
+    this.#parent = join(dataDir, 'groups');
+    this.#log = log;
+  }
+
+  /** Finishes the deletions, and discards the restores, that a crash has interrupted. */
+  async recover(logger: Logger): Promise<void> {
+    await this.#withStorageErrors(async () => {
+      await fs.promises.mkdir(this.#parent, { recursive: true, mode: 0o700 });
+      await syncDirectory(this.#dataDir);
+      for (const group of this.#findGroups(restoring))
+        await remove(this.directoryOf(group) + restoring);
+    });
+    // A failure affects only that group, which cannot start until its deletion has finished.
+    for (const group of this.#findGroups(deleting)) {
+      await this.finishDeletion(group).catch((err: unknown) => {
+        logger.warn({ group, err }, 'failed to finish the deletion of a group');
+      });
+    }
+  }
+
+  directoryOf(group: string): string {
+    return groupDirectoryOf(this.#dataDir, group);
+  }
+
+  list(): string[] {
+    const groups = new Set([...this.#log.listGroups().keys(), ...this.#findGroups('')]);
+    for (const group of this.#findGroups(deleting)) groups.delete(group);
+    return [...groups].sort();
+  }
+
+  hasDirectory(group: string): boolean {
+    return group !== '' && fs.existsSync(this.directoryOf(group));
+  }
+
+  /** Deletes a group that is not running. Returns false if there is none. */
+  async delete(group: string): Promise<boolean> {
+    await this.finishDeletion(group);
+    if (!this.#has(group)) return false;
+    const directory = this.directoryOf(group);
+    // This one step decides the deletion. The group's records must never be used without its
+    // snapshots, nor its snapshots by a new group.
+    await this.#withStorageErrors(async () => {
+      if (this.hasDirectory(group)) await fs.promises.rename(directory, directory + deleting);
+      else await fs.promises.mkdir(directory + deleting);
+    });
+    await this.finishDeletion(group);
+    return true;
+  }
+
+  /** Completes the group's deletion, if one has begun. Call before the name is used again. */
+  finishDeletion(group: string): Promise<void> {
+    const marker = this.directoryOf(group) + deleting;
+    return this.#withStorageErrors(async () => {
+      // Unlike `existsSync`, this throws if it cannot tell.
+      if (fs.statSync(marker, { throwIfNoEntry: false }) === undefined) return;
+      await syncDirectory(this.#parent);
+      // Delete the files first, because the log may need their space to record the deletion.
+      for (const name of await fs.promises.readdir(marker)) await remove(join(marker, name));
+      await this.#log.deleteGroup(group);
+      await remove(marker);
+      // If a crash brought the marker back, it would delete a new group of the same name.
+      await syncDirectory(this.#parent);
+    });
+  }
+
+  async restore(options: HostedRestoreOptions): Promise<RestoredBackup> {
+    const { group } = options;
+    await this.finishDeletion(group);
+    if (this.#has(group)) {
+      const problem = `this host already has group ${JSON.stringify(group)}`;
+      throw new InvalidOptionError('group', `${problem}; delete it first, or use another name`);
+    }
+    const directory = this.directoryOf(group);
+    const draft = directory + restoring;
+    return this.#withStorageErrors(async () => {
+      try {
+        const restored = await restoreBackup({ ...options, to: join(draft, 'snapshots') });
+        await fs.promises.rename(draft, directory);
+        await syncDirectory(this.#parent);
+        return { ...restored, location: directory + restored.location.slice(draft.length) };
+      } finally {
+        await remove(draft);
+      }
+    });
+  }
+
+  #has(group: string): boolean {
+    return this.hasDirectory(group) || this.#log.listGroups().has(group);
+  }
+
+  /** Returns the groups that have a directory with this suffix. */
+  #findGroups(suffix: string): string[] {
+    return fs
+      .readdirSync(this.#parent)
+      .filter((name) => name.endsWith(suffix))
+      .flatMap((name) => groupOf(name.slice(0, name.length - suffix.length)) ?? []);
+  }
+
+  async #withStorageErrors<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (cause) {
+      if (cause instanceof RslError) throw cause;
+      const problem = `cannot change ${this.#parent} (${String(cause)})`;
+      const message = `${problem}; check the directory and the disk, then try again`;
+      throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
+    }
+  }
+}
+
+async function syncDirectory(directory: string): Promise<void> {
+  if (process.platform === 'win32') return; // Windows cannot sync a directory.
+  const handle = await fs.promises.open(directory, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}

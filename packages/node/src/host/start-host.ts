@@ -1,0 +1,96 @@
+/** `startHost`: opens the log and the port that the nodes of many groups share. */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
+import { GroupRouter } from '@rsl/client/internal';
+import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
+import { createOpenContext, type ProcessContext, type Transport } from '@rsl/core/protocol';
+import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
+import { warnOfFileSystem } from '../file-system-warnings.ts';
+import { resolveNetwork } from '../network.ts';
+import { withOptionPrefix } from '../options.ts';
+import type { HostOptions, RslHost } from './api.ts';
+import { GroupStorage } from './group-storage.ts';
+import { type HostSettings, resolveHostOptions } from './host-options.ts';
+import { RunningHost } from './running-host.ts';
+
+/**
+ * Starts a host, which runs the nodes of up to 4,096 groups on one port and one log. It finishes
+ * any deletions that a crash has interrupted, but starts no node; see `RslHost.listGroups`.
+ *
+ * A failed start leaves nothing open. It rejects with:
+ *
+ * - RSL_INVALID_OPTION, before anything is created.
+ * - RSL_WRONG_STORE if `dataDir` belongs to a single node from `startNode`, or to another ID.
+ * - RSL_STORAGE_LOCKED if `dataDir` is in use.
+ * - RSL_LISTEN_FAILED if the host cannot listen on its address.
+ */
+export async function startHost(options: HostOptions): Promise<RslHost> {
+  const settings = resolveHostOptions(options);
+  checkNoDuplicateCore({ ...options });
+  const { dataDir, id, limits = {} } = settings;
+  const logger = resolveLogger(settings.logger);
+  const context = { ...createOpenContext({ group: '', self: id, limits }), logger };
+  const network = resolveNetwork(settings, settings.ownMember);
+  const log = withOptionPrefix('log', () => sharedFileLog(join(dataDir, 'log'), settings.log));
+  checkNotSingleNode(dataDir);
+  /** What has been opened so far, in the order in which to close it. */
+  const opened: { close(): Promise<void> }[] = [];
+  const close = async (): Promise<void> => {
+    const errors: unknown[] = [];
+    for (const part of opened) await part.close().catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
+  };
+  try {
+    const openLog = await log.open(context);
+    opened.unshift(openLog);
+    checkOwnId(openLog, settings);
+    warnOfFileSystem(dataDir, logger);
+    const storage = new GroupStorage(dataDir, openLog);
+    await storage.recover(logger);
+    // The built-in transport, unlike a custom one, needs no group in its context.
+    const transport = network.transport as Factory<Transport, ProcessContext>;
+    const runtime = await openRuntime({ transport, logger: withoutMissingGroupWarnings(logger) });
+    opened.unshift(runtime);
+    const isStored = (group: string): boolean => storage.hasDirectory(group);
+    const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
+    if (router !== undefined) opened.unshift(router);
+    const shared = { runtime, network: { ...network, clients: router?.listen } };
+    return new RunningHost({ settings, shared, log: log.group(), openLog, storage, close });
+  } catch (error) {
+    // A failure to close must not hide the reason why the start failed.
+    await close().catch(() => {});
+    throw error;
+  }
+}
+
+/** The log detects a single node too, but only if that node keeps its log in `dataDir`. */
+function checkNotSingleNode(dataDir: string): void {
+  if (!['snapshots', 'log-location'].some((name) => fs.existsSync(join(dataDir, name)))) return;
+  throw new RslError(
+    'RSL_WRONG_STORE',
+    `${dataDir} belongs to a single node; open it with startNode, or give the host another ` +
+      'directory. To move the group to a host, pass its snapshot to host.restoreBackup()',
+  );
+}
+
+function checkOwnId(log: OpenSharedLog, { dataDir, id }: HostSettings): void {
+  const otherId = [...log.listGroups().values()].find((replica) => replica !== id);
+  if (otherId === undefined) return;
+  const problem = `${dataDir} belongs to host ${otherId}, not ${id}`;
+  throw new RslError('RSL_WRONG_STORE', `${problem}; give each host its own directory`);
+}
+
+/**
+ * The transport warns whenever a peer asks for a group that is not running, which is normal while
+ * hosts start and delete groups. A node that lacks a majority logs a warning of its own.
+ */
+const withoutMissingGroupWarnings = (logger: Logger): Logger => ({
+  debug: (fields, message) => logger.debug(fields, message),
+  info: (fields, message) => logger.info(fields, message),
+  warn(fields, message) {
+    const isMissingGroup = 'reason' in fields && fields.reason === 'no-such-group';
+    logger[isMissingGroup ? 'debug' : 'warn'](fields, message);
+  },
+  error: (fields, message) => logger.error(fields, message),
+});

@@ -1,0 +1,108 @@
+/**
+ * Creates and deletes many groups on three hosts in this process. Prints the resources in use
+ * before, while all groups exist, and afterwards. Needs `--expose-gc`.
+ */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import timers from 'node:timers/promises';
+import { connect, type HostOptions, silentLogger, startHost } from '../src/index.ts';
+import { bank } from './bank.ts';
+
+export interface ChurnOptions {
+  readonly hosts: readonly Pick<HostOptions, 'dataDir' | 'id' | 'log' | 'members'>[];
+  readonly groupCount: number;
+}
+
+export interface Usage {
+  readonly heapBytes: number;
+  readonly bufferBytes: number;
+  readonly rssBytes: number;
+  readonly descriptors: number;
+  readonly timers: number;
+  readonly diskBytes: number;
+  readonly files: number;
+  /** The nodes and replicas that have not been garbage collected. */
+  readonly liveObjects: number;
+}
+
+export type ChurnResult = Record<'before' | 'during' | 'after', Usage>;
+
+const options = JSON.parse(process.argv[2] ?? '') as ChurnOptions;
+const patiently = { timeoutMs: 600_000 };
+const concurrency = 25;
+const hosts = await Promise.all(
+  options.hosts.map((host) => startHost({ ...host, logger: silentLogger })),
+);
+const addresses = hosts.map(({ address }) => address);
+let references: WeakRef<object>[] = [];
+
+async function createGroup(group: string): Promise<void> {
+  const nodes = await Promise.all(
+    hosts.map((host) => host.startNode({ group, machine: bank, checks: false })),
+  );
+  references.push(...nodes.flatMap((node) => [new WeakRef(node), new WeakRef(node.replica)]));
+  await nodes[0]?.createGroup(patiently);
+  const client = connect<typeof bank>({ addresses, group, logger: silentLogger });
+  await client.commands.open('x'.repeat(20_000), patiently);
+  await client.close();
+  await nodes[0]?.snapshots.saveNow();
+}
+
+async function deleteGroup(group: string): Promise<void> {
+  await Promise.all(hosts.map((host) => host.deleteGroup(group)));
+}
+
+async function forEachGroup(prefix: string, count: number, run: typeof createGroup) {
+  let next = 0;
+  const work = async (): Promise<void> => {
+    while (next < count) await run(`${prefix}-${next++}`);
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+}
+
+function measure(): Usage {
+  for (let i = 0; i < 3; i += 1) globalThis.gc?.();
+  references = references.filter((reference) => reference.deref() !== undefined);
+  const { arrayBuffers, heapUsed, rss } = process.memoryUsage();
+  const paths = options.hosts.flatMap(({ dataDir }) =>
+    fs.readdirSync(dataDir, { recursive: true }).map((name) => join(dataDir, String(name))),
+  );
+  const stats = paths.map((path) => fs.statSync(path, { throwIfNoEntry: false }));
+  return {
+    heapBytes: heapUsed,
+    bufferBytes: arrayBuffers,
+    rssBytes: rss,
+    descriptors: fs.readdirSync('/dev/fd').length,
+    timers: process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length,
+    diskBytes: stats.reduce((sum, stat) => sum + (stat?.isFile() === true ? stat.size : 0), 0),
+    files: paths.length,
+    liveObjects: references.length,
+  };
+}
+
+/** Measures until `isSettled`, because space is reclaimed in the background. */
+async function measureWhen(isSettled: (usage: Usage) => boolean): Promise<Usage> {
+  for (;;) {
+    await timers.setTimeout(200);
+    const usage = measure();
+    if (isSettled(usage)) return usage;
+    process.stderr.write(`${JSON.stringify(usage)}\n`);
+  }
+}
+
+// The first groups load code and start the hosts' connections, which the starting level includes.
+await forEachGroup('first', 3, createGroup);
+await forEachGroup('first', 3, deleteGroup);
+const before = await measureWhen(({ liveObjects }) => liveObjects === 0);
+await forEachGroup('group', options.groupCount, createGroup);
+const during = measure();
+await forEachGroup('group', options.groupCount, deleteGroup);
+const after = await measureWhen(
+  (usage) =>
+    usage.liveObjects === 0 &&
+    (['descriptors', 'diskBytes', 'files', 'timers'] as const).every(
+      (name) => usage[name] <= before[name],
+    ),
+);
+console.log(JSON.stringify({ before, during, after } satisfies ChurnResult));
+await Promise.all(hosts.map((host) => host.close()));

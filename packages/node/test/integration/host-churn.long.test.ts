@@ -1,0 +1,6 @@
+/** Hosts keep nothing of the groups that they have deleted. */
+import { test } from 'vitest';
+import { runChurnScenario } from '../churn-scenario.ts';
+
+test('creating and deleting 1,000 groups returns memory and disk use to their starting level', () =>
+  runChurnScenario(1_000, 4 * 1024 * 1024));
