@@ -1,41 +1,67 @@
-// Twenty counters, each a group of three replicas, share three runtimes and their connections.
+// Counters, sharded by key over eight groups. Three hosts each run a member of every group.
 import assert from 'node:assert/strict';
-import { openRuntime, startReplica } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
-import { memoryLog } from '@rsl/testing';
-import { tcp } from '@rsl/transport-tcp';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { connect, defineMachine, startHost } from '@rsl/node';
 
-const counter = defineMachine({
-  state: () => ({ total: 0 }),
-  commands: { add: (state, amount) => (state.total += amount) },
+const counters = defineMachine({
+  state: () => ({ totals: new Map() }),
+  commands: {
+    increment({ totals }, key) {
+      totals.set(key, (totals.get(key) ?? 0) + 1);
+    },
+  },
+  queries: {
+    total: ({ totals }, key) => totals.get(key) ?? 0,
+    keyCount: ({ totals }) => totals.size,
+  },
 });
 
-// In production, each runtime is a separate process and has a durable log.
-const log = { open: (context) => memoryLog().open(context) }; // A separate log for each replica.
-const runtimes = await Promise.all(
-  [1, 2, 3].map(() => openRuntime({ transport: tcp('127.0.0.1:0'), log })),
+// The number of shards decides where each key lives, so it cannot change without moving keys.
+const shards = Array.from({ length: 8 }, (_, i) => `shard-${i}`);
+const members = { 1: '127.0.0.1:7101', 2: '127.0.0.1:7102', 3: '127.0.0.1:7103' };
+const folder = mkdtempSync(join(tmpdir(), 'many-groups-'));
+
+// In production, each host is a process on its own machine.
+const hosts = await Promise.all(
+  [1, 2, 3].map((id) => startHost({ id, members, dataDir: join(folder, `${id}`) })),
 );
-const members = runtimes.map(({ address }, i) => ({ id: i + 1, addresses: { tcp: address } }));
 
-/** Starts one replica of the group on each runtime, and returns the commands of each. */
-const startGroup = (group) =>
-  Promise.all(
-    runtimes.map(async (runtime, i) => {
-      const stateMachine = counter.create();
-      const replica = await startReplica({ runtime, group, self: i + 1, stateMachine });
-      await replica.bootstrap(members);
-      return stateMachine.commands(replica);
-    }),
-  );
-
-// The groups are independent: each one has a different total.
+// Create each group once: start its node on every host, and call createGroup on one of them.
 await Promise.all(
-  Array.from({ length: 20 }, async (_, i) => {
-    const [first, , third] = await startGroup(`counter ${i}`);
-    await first.add(i);
-    assert.equal(await third.add(1), i + 1);
+  shards.map(async (group) => {
+    const nodes = await Promise.all(
+      hosts.map((host) => host.startNode({ group, machine: counters })),
+    );
+    await nodes[0].createGroup();
   }),
 );
-console.log('groups:', runtimes[0].groups.length);
-console.log('links of runtime 1:', runtimes[0].transport.counters().links);
-await Promise.all(runtimes.map((runtime) => runtime.close()));
+
+// An application has one client for each shard, and picks one by a hash of the key.
+const addresses = Object.values(members);
+const clients = shards.map((group) => connect({ addresses, group }));
+const clientOf = (key) => clients[crc32(key) % clients.length];
+
+const keys = Array.from({ length: 100 }, (_, i) => `page-${i}`);
+await Promise.all([...keys, 'page-7'].map((key) => clientOf(key).commands.increment(key)));
+const keyCounts = await Promise.all(clients.map(({ queries }) => queries.keyCount()));
+console.log('keys per shard:', keyCounts.join(' '));
+
+// A host that restarts lists its groups, and starts their nodes again.
+await hosts[0].close();
+hosts[0] = await startHost({ id: 1, members, dataDir: join(folder, '1') });
+await Promise.all(
+  hosts[0].listGroups().map((group) => hosts[0].startNode({ group, machine: counters })),
+);
+assert.equal(await clientOf('page-7').queries.total('page-7'), 2);
+await Promise.all(clients.map((client) => client.close()));
+
+// Deleting a group on every host frees its memory and its disk space.
+await Promise.all(hosts.map((host) => host.deleteGroup('shard-0')));
+assert.deepEqual(hosts[0].listGroups(), shards.slice(1));
+console.log('groups left:', hosts[0].listGroups().length);
+
+await Promise.all(hosts.map((host) => host.close()));
+rmSync(folder, { recursive: true });

@@ -13,9 +13,8 @@ const heapGrowthBytesMax = 6 * 1024 * 1024;
 export async function runChurnScenario(groupCount: number, segmentBytes: number): Promise<void> {
   const places = await TestGroup.create(3);
   const members = places.members(1, 2, 3);
-  const log = { segmentBytes };
-  const hosts = [1, 2, 3].map((id) => ({ id, members, dataDir: places.dataDir(id), log }));
-  const options = JSON.stringify({ hosts, groupCount } satisfies ChurnOptions);
+  const hosts = [1, 2, 3].map((id) => ({ id, members, dataDir: places.dataDir(id) }));
+  const options = JSON.stringify({ hosts, groupCount, segmentBytes } satisfies ChurnOptions);
   const flags = [...process.execArgv, '--expose-gc'];
   const running = promisify(execFile)(process.execPath, [...flags, program, options]);
   onTestFinished(() => void running.child.kill('SIGKILL'));

@@ -9,7 +9,8 @@ import { connect, type HostOptions, silentLogger, startHost } from '../src/index
 import { bank } from './bank.ts';
 
 export interface ChurnOptions {
-  readonly hosts: readonly Pick<HostOptions, 'dataDir' | 'id' | 'log' | 'members'>[];
+  readonly hosts: readonly Pick<HostOptions, 'dataDir' | 'id' | 'members'>[];
+  readonly segmentBytes: number;
   readonly groupCount: number;
 }
 
@@ -21,6 +22,8 @@ export interface Usage {
   readonly timers: number;
   readonly diskBytes: number;
   readonly files: number;
+  /** The logs' segments, including the preallocated ones. */
+  readonly logFiles: number;
   /** The nodes and replicas that have not been garbage collected. */
   readonly liveObjects: number;
 }
@@ -30,8 +33,9 @@ export type ChurnResult = Record<'before' | 'during' | 'after', Usage>;
 const options = JSON.parse(process.argv[2] ?? '') as ChurnOptions;
 const patiently = { timeoutMs: 600_000 };
 const concurrency = 25;
+const log = { segmentBytes: options.segmentBytes };
 const hosts = await Promise.all(
-  options.hosts.map((host) => startHost({ ...host, logger: silentLogger })),
+  options.hosts.map((host) => startHost({ ...host, log, logger: silentLogger })),
 );
 const addresses = hosts.map(({ address }) => address);
 let references: WeakRef<object>[] = [];
@@ -76,6 +80,7 @@ function measure(): Usage {
     timers: process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length,
     diskBytes: stats.reduce((sum, stat) => sum + (stat?.isFile() === true ? stat.size : 0), 0),
     files: paths.length,
+    logFiles: paths.filter((path, i) => stats[i] && /\.log$|spare-\d+$/.test(path)).length,
     liveObjects: references.length,
   };
 }
@@ -93,7 +98,8 @@ async function measureWhen(isSettled: (usage: Usage) => boolean): Promise<Usage>
 // The first groups load code and start the hosts' connections, which the starting level includes.
 await forEachGroup('first', 3, createGroup);
 await forEachGroup('first', 3, deleteGroup);
-const before = await measureWhen(({ liveObjects }) => liveObjects === 0);
+// An empty log has the segment that it writes to, and has preallocated the next one.
+const before = await measureWhen(({ liveObjects, logFiles }) => liveObjects === 0 && logFiles === 2 * hosts.length);
 await forEachGroup('group', options.groupCount, createGroup);
 const during = measure();
 await forEachGroup('group', options.groupCount, deleteGroup);

@@ -11,6 +11,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     transfer: { from: 'anna', to: 'ben', amount: i },
   }),
   counter: (i) => ({ reset: undefined, add: i }),
+  counters: (i) => ({ increment: `key ${i % 5}` }),
   deployed: (i) => ({ add: i }),
   jobQueue: (i) => ({ put: `job ${i}`, claim: 1_000, acknowledge: { id: i, attempt: i % 2 } }),
   jobs: (i) => ({

@@ -12,7 +12,8 @@ import { markdownFolder, pages, sitePathOf } from './pages.ts';
 const sections = {
   'Getting started': 'overview tutorial comparison contents',
   Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
-  'Building a service': `guide/machines guide/locks guide/queues guide/large-state guide/testing
+  'Building a service': `guide/machines guide/locks guide/queues guide/large-state
+    guide/many-groups guide/testing
     guide/redis-clients
     guide/redis-blocking
     guide/redis-scripts

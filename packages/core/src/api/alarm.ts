@@ -14,6 +14,7 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different `layers`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
+   *   Or a peer still has a group that was deleted here.
    * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
    *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.

@@ -81,6 +81,8 @@ export class Compactor {
    * Without this flag, an idle log's live records could be copied over and over.
    */
   #mayStart = false;
+  /** A deleted group may have left dead bytes in the segments below this one. */
+  #deletedBefore = 0;
   #isStopped = false;
 
   constructor(context: CompactorContext) {
@@ -89,6 +91,13 @@ export class Compactor {
 
   noteActivity(): void {
     this.#mayStart = true;
+  }
+
+  /** Lets compaction work through the existing segments once, even if the log now stays idle. */
+  onGroupDeleted(): void {
+    this.#deletedBefore = this.#context.state.current.sequence;
+    this.#mayStart = true;
+    this.startIfDue();
   }
 
   startIfDue(): void {
@@ -101,6 +110,8 @@ export class Compactor {
     this.#mayStart = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
+      const isEmptied = state.liveBytes.bytesIn(oldest.sequence) === 0;
+      if (isEmptied && oldest.sequence < this.#deletedBefore) this.#mayStart = true;
       this.startIfDue();
     });
   }

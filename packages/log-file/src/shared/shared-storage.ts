@@ -82,7 +82,7 @@ export class SharedStorage {
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
-        onWritten: () => {
+        onChanged: () => {
           if (storage !== undefined) storage.#compactor.startIfDue();
         },
       });
@@ -134,7 +134,8 @@ export class SharedStorage {
     } finally {
       this.#openGroups.delete(group);
     }
-    this.#components.pool.releaseExtraSpares();
+    this.#components.pool.releaseExtraSpares(this.state.current.sequence);
+    this.#compactor.onGroupDeleted();
     return true;
   }
 

@@ -44,6 +44,8 @@ export interface AppenderContext extends SegmentRotatorContext {
   readonly clock: Clock;
   /** Called after each durable write, and after each rotation to a new segment. */
   onProgress(this: void, hasRotated: boolean): void;
+  /** Called after a segment has been recycled or deleted. */
+  onReclaimed(this: void): void;
   /** Writes a copy of the end marker (the record of how far the log is durable) again. */
   rewriteEndMarker(this: void): Promise<Error | undefined>;
 }
@@ -111,6 +113,7 @@ export class Appender {
     this.#reclaimer = new SegmentReclaimer(context.catalog, context.pool, (error) => {
       if (error !== undefined) this.fail(fileOperationError(options.directory, error));
       this.#advance();
+      context.onReclaimed();
     });
     this.#space = new SegmentSpace(context.catalog, context.pool, this.#reclaimer);
     this.#markers.schedule();

@@ -59,8 +59,8 @@ export interface LogSetup<S extends SegmentCatalog> extends LockedDirectory {
   createState(this: void, store: StoreId): S;
   /** Called after all segments (log files) are read, and before the first append. */
   afterRecovery?(this: void, state: S): Promise<void>;
-  /** Called after each durable write and each switch to a new segment. */
-  onWritten?(this: void): void;
+  /** Called after each durable write, each switch to a new segment, and each reclaimed segment. */
+  onChanged?(this: void): void;
 }
 
 export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
@@ -289,9 +289,10 @@ function createComponents<S extends SegmentCatalog>(
     if (hasRotated) diskMonitor.poll();
     else diskMonitor.pollIfDue();
     endMarker.schedule();
-    setup.onWritten?.();
+    setup.onChanged?.();
   };
-  const hooks = { onProgress, rewriteEndMarker: endMarker.rewrite.bind(endMarker) };
+  const onReclaimed = () => setup.onChanged?.();
+  const hooks = { onProgress, onReclaimed, rewriteEndMarker: endMarker.rewrite.bind(endMarker) };
   const appender: Appender = new Appender(
     { ...options, directory, isDirect },
     { catalog: state, files, writer, pool, clock, random, descriptorWaiter, ...hooks },

@@ -85,8 +85,8 @@ export class SegmentPool {
   /** True if the last preallocation failed. The file system may still report free space. */
   #hasAllocationFailed = false;
   #headroomBytes = 0;
-  /** False from `releaseExtraSpares` until the log next needs a segment. */
-  #keepsExtraSpares = true;
+  /** While set, only the needed spares are kept. See `releaseExtraSpares`. */
+  #releasesThrough: number | undefined;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -164,12 +164,16 @@ export class SegmentPool {
   }
 
   /**
-   * Returns the space of unneeded spares and segments to the file system, until the log grows
-   * again. Call it after deleting data that is not expected to come back.
+   * Returns the space of unneeded spares to the file system, and later that of the segments up to
+   * number `through`. Call it after deleting data that is not expected to come back.
    */
-  releaseExtraSpares(): void {
-    this.#keepsExtraSpares = false;
+  releaseExtraSpares(through: number): void {
+    this.#releasesThrough = through;
     this.adjustSpares();
+  }
+
+  get #keepsExtraSpares(): boolean {
+    return this.#releasesThrough === undefined;
   }
 
   /** Starts to preallocate a spare if one is needed, or to delete a spare if space is low. */
@@ -194,7 +198,6 @@ export class SegmentPool {
 
   /** Passes `done` a spare of at least `bytesMin`, allocating one if necessary. */
   acquire(bytesMin: number, done: AcquireCallback): void {
-    this.#keepsExtraSpares = true;
     // Take the most recently written spare, which is the most likely to be in the page cache.
     const index = this.#spares.findLastIndex(({ bytes }) => bytes >= bytesMin);
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
@@ -229,7 +232,9 @@ export class SegmentPool {
   }
 
   /** Durably removes a segment from the log, by recycling or deleting its file. */
-  retire({ file, size: bytes }: Pick<Segment, 'file' | 'size'>, done: IoCallback): void {
+  retire(segment: Pick<Segment, 'file' | 'sequence' | 'size'>, done: IoCallback): void {
+    const { file, sequence, size: bytes } = segment;
+    if (sequence > (this.#releasesThrough ?? Infinity)) this.#releasesThrough = undefined;
     const { directory, disk } = this.#options;
     const isUrgent = this.isVolumeLowOnSpace;
     const shouldRecycle = isUrgent || !this.#keepsExtraSpares
@@ -246,6 +251,7 @@ export class SegmentPool {
       // Space was freed, so the next preallocation may succeed.
       this.#hasAllocationFailed = false;
       this.#resumeAcquire();
+      if (spare !== undefined && !this.#keepsExtraSpares) this.adjustSpares();
       done(error);
     });
   }

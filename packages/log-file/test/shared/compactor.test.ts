@@ -99,6 +99,14 @@ test('skips a slot with a pending vote, which the copy would override', async ()
   await close();
 });
 
+test('copies nothing of a group whose deletion is being written', async () => {
+  const outcomes: LogRecord = { kind: 'outcomes', slot: 1, bytes: Uint8Array.of(1) };
+  const { owner, copy, close } = await openLogWith([vote(1, 1), outcomes]);
+  owner.isDeleted = true;
+  expect(await copy()).toEqual([]);
+  await close();
+});
+
 test("skips a group's votes while it is being renewed (S2)", async () => {
   const { owner, copy, close } = await openLogWith([vote(1, 1), vote(2, 1)]);
   owner.isChangingStoreId = true;

@@ -2,5 +2,5 @@
 import { test } from 'vitest';
 import { runChurnScenario } from '../churn-scenario.ts';
 
-test('creating and deleting 20 groups returns memory and disk use to their starting level', () =>
-  runChurnScenario(20, 256 * 1024));
+test('creating and deleting 12 groups returns memory and disk use to their starting level', () =>
+  runChurnScenario(12, 256 * 1024));

@@ -44,7 +44,7 @@ test('a deleted member returns to its group only by being removed and added', as
   await expectToStayOut(returning);
 
   await node.members.remove(3, patiently);
-  await node.members.add(3, hosts.places.address(3), patiently);
+  await node.members.add(hosts.places.members(3), patiently);
   expect(await returning.queries.balance('alice', patiently)).toBe(5n);
 });
 

@@ -65,7 +65,7 @@ test('a certificate is valid only in its group, and a password in all groups', a
   const authority = await createAuthority();
   const password = 'correct horse';
   const users = `ann read-write ${await hashPassword(password, { cost: 10 })}\n`;
-  const memberTls = (id: number) => issueMemberCertificate(authority, { group: '*', id });
+  const memberTls = (id: number) => issueMemberCertificate(authority, { group: undefined, id });
   const hosts = await TestHosts.start(2, async (id) => ({ tls: await memberTls(id), users }));
   await Promise.all([hosts.createGroup('a', 1n), hosts.createGroup('b', 2n)]);
   const tls = await issueClientCertificate(authority, { group: 'a', name: 'x', role: 'read-only' });
@@ -239,5 +239,5 @@ test('checkUpgrade replays one group of a host, without its deleted predecessor'
   await hosts.host(1).close();
   const options = { machine: bank, dataDir: hosts.places.dataDir(1) };
   await expect(checkUpgrade(options)).rejects.toMatchObject({ option: 'group' });
-  expect(await checkUpgrade({ ...options, group: 'bank' })).toMatchObject({ problems: [] });
+  expect(await checkUpgrade({ ...options, group: 'bank' })).toMatchObject({ canStart: true });
 });
