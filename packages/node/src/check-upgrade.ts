@@ -73,7 +73,8 @@ const isHostDirectory = (dataDir: string): boolean =>
 async function openLog(dataDir: string, group?: string): Promise<DecidedLog | undefined> {
   const location = readLocation(dataDir);
   if (location === undefined) return undefined;
-  if (location === defaultLocation) return openDecidedLog(join(dataDir, location), group === undefined ? {} : { group });
+  if (location === defaultLocation)
+    return openDecidedLog(join(dataDir, location), group === undefined ? {} : { group });
   const advice = 'open a copy of it with openDecidedLog, and pass the result';
   throw new InvalidOptionError('log', `this node's log is in ${location}; ${advice}`);
 }

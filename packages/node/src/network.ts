@@ -33,7 +33,10 @@ export interface Network {
  * Creates the transport and listener factories, without opening them. `ownMember` is this node's
  * entry in `members`. Throws RSL_INVALID_OPTION.
  */
-export function resolveNetwork(options: NetworkOptions, ownMember: PeerAddress | undefined): Network {
+export function resolveNetwork(
+  options: NetworkOptions,
+  ownMember: PeerAddress | undefined,
+): Network {
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = ownMember?.addresses ?? {};
   const hasSeparateClientPort = clientAddress !== undefined && clientAddress !== peerAddress;

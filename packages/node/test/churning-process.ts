@@ -32,7 +32,9 @@ export type ChurnResult = Record<'before' | 'during' | 'after', Usage>;
 
 const options = JSON.parse(process.argv[2] ?? '') as ChurnOptions;
 const patiently = { timeoutMs: 600_000 };
-const concurrency = 25;
+const concurrency = 12;
+/** Three hosts share this process's event loop, so their timers must be cheap. */
+const timings = { tickMs: 250, heartbeatMs: 1_000, electionTimeoutMsMin: 3_000 };
 const log = { segmentBytes: options.segmentBytes };
 const hosts = await Promise.all(
   options.hosts.map((host) => startHost({ ...host, log, logger: silentLogger })),
@@ -42,10 +44,12 @@ let references: WeakRef<object>[] = [];
 
 async function createGroup(group: string): Promise<void> {
   const nodes = await Promise.all(
-    hosts.map((host) => host.startNode({ group, machine: bank, checks: false })),
+    hosts.map((host) => host.startNode({ group, machine: bank, checks: false, timings })),
   );
   references.push(...nodes.flatMap((node) => [new WeakRef(node), new WeakRef(node.replica)]));
   await nodes[0]?.createGroup(patiently);
+  // This only saves the wait for an election, which may also have begun already.
+  await nodes[0]?.campaign().catch(() => {});
   const client = connect<typeof bank>({ addresses, group, logger: silentLogger });
   await client.commands.open('x'.repeat(20_000), patiently);
   await client.close();
@@ -99,7 +103,9 @@ async function measureWhen(isSettled: (usage: Usage) => boolean): Promise<Usage>
 await forEachGroup('first', 3, createGroup);
 await forEachGroup('first', 3, deleteGroup);
 // An empty log has the segment that it writes to, and has preallocated the next one.
-const before = await measureWhen(({ liveObjects, logFiles }) => liveObjects === 0 && logFiles === 2 * hosts.length);
+const before = await measureWhen(
+  ({ liveObjects, logFiles }) => liveObjects === 0 && logFiles === 2 * hosts.length,
+);
 await forEachGroup('group', options.groupCount, createGroup);
 const during = measure();
 await forEachGroup('group', options.groupCount, deleteGroup);

@@ -186,11 +186,7 @@ export class TcpClientListener
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) throw frameError('expected a hello, got a refusal');
-    const client = new TcpClientConnection(
-      connection.remote,
-      this,
-      this.#inbounds.get(connection),
-    );
+    const client = new TcpClientConnection(connection.remote, this, this.#inbounds.get(connection));
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
     client.markOpen(connection, hello);

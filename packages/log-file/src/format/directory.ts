@@ -159,7 +159,10 @@ function checkSharing(directory: string, storedReplica: ReplicaId, self: Replica
   const problem = isShared
     ? 'is shared by many groups; open it with startHost or sharedFileLog'
     : 'belongs to a single group; open it with startNode or fileLog';
-  throw new RslError('RSL_WRONG_STORE', `the log in ${directory} ${problem}, or use another directory`);
+  throw new RslError(
+    'RSL_WRONG_STORE',
+    `the log in ${directory} ${problem}, or use another directory`,
+  );
 }
 
 /** `store` is the log's random ID. If that ID has ever changed, `formerly` lists the old IDs. */

@@ -1,7 +1,12 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import { resolve } from 'node:path';
 import type { Factory, ReplicaId, RslError } from '@rsl/core';
-import { coreModuleUrl, type LogStore, type OpenContext, type ProcessContext } from '@rsl/core/protocol';
+import {
+  coreModuleUrl,
+  type LogStore,
+  type OpenContext,
+  type ProcessContext,
+} from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkElectionReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import { closedError } from '../write/errors.ts';

@@ -318,7 +318,9 @@ export class SharedStorage {
 function tooManyGroupsError(directory: string): RslError {
   const problem = `${directory} already holds the maximum of ${groupsMax} groups`;
   const cause = new OverloadedError('groupsMax', problem);
-  return new RslError('RSL_STORAGE_FULL', `${problem}; delete one, or use another directory`, { cause });
+  return new RslError('RSL_STORAGE_FULL', `${problem}; delete one, or use another directory`, {
+    cause,
+  });
 }
 
 function alreadyOpenError(directory: string, group: string): RslError {

@@ -65,7 +65,7 @@ test('counts a spare that is becoming a segment against storeBytesMax', () => {
 
 test('counts a segment that is being recycled against storeBytesMax', () => {
   const { pool, tasks } = createPool({ segmentCount: 2, spareCount: 0 });
-  pool.retire({ file: '1.log', size: segmentBytes }, () => {});
+  pool.retire({ file: '1.log', sequence: 1, size: segmentBytes }, () => {});
   pool.adjustSpares();
   expect(tasks).toEqual(['retire']);
 });
@@ -102,7 +102,7 @@ test.each([
     },
   );
   const done = vi.fn();
-  pool.retire({ file: '1.log', size: 8 * MiB }, () => {});
+  pool.retire({ file: '1.log', sequence: 1, size: 8 * MiB }, () => {});
   pool.acquire(bytesMin, done);
   await setImmediate();
   completeTask();

@@ -237,9 +237,10 @@ export class SegmentPool {
     if (sequence > (this.#releasesThrough ?? Infinity)) this.#releasesThrough = undefined;
     const { directory, disk } = this.#options;
     const isUrgent = this.isVolumeLowOnSpace;
-    const shouldRecycle = isUrgent || !this.#keepsExtraSpares
-      ? this.#needsSpare(this.spareBytes)
-      : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
+    const shouldRecycle =
+      isUrgent || !this.#keepsExtraSpares
+        ? this.#needsSpare(this.spareBytes)
+        : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isValidSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     const recycledBytes = spare === undefined ? 0 : bytes;

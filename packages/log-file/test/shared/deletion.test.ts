@@ -163,7 +163,11 @@ test('offline readers ignore the values of deleted groups', async () => {
   for (const selection of [{ group: 'a' }, {}]) {
     const decided = await openDecidedLog(directory, selection);
     const lengths: number[] = [];
-    await decided.read(1, decided.decidedThrough, (_, { bytes }) => void lengths.push(bytes.length));
+    await decided.read(
+      1,
+      decided.decidedThrough,
+      (_, { bytes }) => void lengths.push(bytes.length),
+    );
     expect(lengths).toEqual([20]);
     const survivor = await openSurvivorLog(directory, selection);
     expect(survivor).toMatchObject({ decidedThrough: 1, omittedSlots: 0 });

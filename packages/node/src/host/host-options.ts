@@ -63,7 +63,10 @@ export function resolveHostOptions(options: HostOptions): HostSettings {
     throw new InvalidOptionError('dataDir', 'is required; give each host its own directory');
   for (const name of ['log', 'transport', 'clients'] as const) {
     if (!hasMethod(options[name], 'open')) continue;
-    throw new InvalidOptionError(name, 'a host takes only options here; for others, see openRuntime');
+    throw new InvalidOptionError(
+      name,
+      'a host takes only options here; for others, see openRuntime',
+    );
   }
   if (options.limits !== undefined) checkOptionNames(options.limits, defaultLimits, 'limits.');
   const users = resolveUsers(givenUsers);

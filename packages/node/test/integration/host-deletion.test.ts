@@ -92,7 +92,10 @@ test('a deletion that ends at any step is either undone or finished by the next 
         (step += 1) >= failAt ? Promise.reject(new Error('a crash')) : original(...args);
       vi.spyOn(fs.promises, name).mockImplementation(failOrRun);
     }
-    const isCompleted = await hosts.host(1).deleteGroup('bank').catch(() => false);
+    const isCompleted = await hosts
+      .host(1)
+      .deleteGroup('bank')
+      .catch(() => false);
     vi.restoreAllMocks();
     const isKept = hosts.host(1).listGroups().includes('bank');
     outcomes.add(isCompleted ? 'completed' : isKept ? 'undone' : 'finished later');
