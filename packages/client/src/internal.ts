@@ -6,5 +6,5 @@ export {
   type BufferHolder,
   defaultBufferBytesMax,
 } from './buffer-budget.ts';
-export { GroupRouter } from './group-router.ts';
+export { GroupRouter } from './routing/group-router.ts';
 export { WorkShare } from './work-share.ts';

@@ -32,7 +32,7 @@ export type ChurnResult = Record<'before' | 'during' | 'after', Usage>;
 
 const options = JSON.parse(process.argv[2] ?? '') as ChurnOptions;
 const patiently = { timeoutMs: 600_000 };
-const concurrency = 12;
+const concurrency = 20;
 /** Three hosts share this process's event loop, so their timers must be cheap. */
 const timings = { tickMs: 250, heartbeatMs: 1_000, electionTimeoutMsMin: 3_000 };
 const log = { segmentBytes: options.segmentBytes };
@@ -50,8 +50,11 @@ async function createGroup(group: string): Promise<void> {
   await nodes[0]?.createGroup(patiently);
   // This only saves the wait for an election, which may also have begun already.
   await nodes[0]?.campaign().catch(() => {});
+  await nodes[0]?.commands.open('x'.repeat(20_000), patiently);
+  // Every tenth group also has a client and a snapshot.
+  if (!group.endsWith('0')) return;
   const client = connect<typeof bank>({ addresses, group, logger: silentLogger });
-  await client.commands.open('x'.repeat(20_000), patiently);
+  await client.commands.open('alice', patiently);
   await client.close();
   await nodes[0]?.snapshots.saveNow();
 }

@@ -1,7 +1,7 @@
 /**
- * Generates the store IDs of the replicas in a shared log. (A store ID is the identity under which a
- * replica votes.) The log can recognize every ID that it has issued for a group, so it knows the ID
- * of a deleted replica without keeping any record of the deletion.
+ * Generates the store IDs of the replicas in a shared log. (A store ID is the identity under which
+ * a replica votes.) The log can recognize every ID that it has issued for a group, so it knows the
+ * ID of a deleted replica without keeping any record of the deletion.
  *
  * An ID consists of 40 random bits and a 24-bit hash of those bits, the group's name and the log's
  * own random ID. Another log's ID matches with a probability of 2^-24. Such a match only keeps a

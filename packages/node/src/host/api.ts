@@ -90,8 +90,8 @@ export interface RslHost extends EventEmitter<HostEvents>, TlsControl {
   /** The address on which the host listens for peers. */
   readonly address: string;
   /**
-   * Starts this host's member of a group, as `startNode` does. The node's `close` stops it and keeps
-   * its data. If the node fails, it logs the error and stops, but does not end the process.
+   * Starts this host's member of a group, as `startNode` does. The node's `close` stops it and
+   * keeps its data. If the node fails, it logs the error and stops, but does not end the process.
    *
    * Rejects with the errors of `startNode`. The error is RSL_STORAGE_LOCKED if the group is already
    * running on this host, and RSL_STORAGE_FULL if it would be the host's 4,097th.

@@ -76,7 +76,7 @@ test("a deleted group's client sends nothing to the new group, even before it ex
     expect(await node.queries.balance(id, patiently)).toBeUndefined();
 });
 
-test('a deletion that ends at any step is either undone or finished by the next start', async () => {
+test('a deletion that ends at any step is undone, or finished by the next start', async () => {
   const hosts = await TestHosts.start(1);
   const groups = join(hosts.places.dataDir(1), 'groups');
   onTestFinished(() => void vi.restoreAllMocks());

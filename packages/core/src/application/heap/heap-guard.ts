@@ -29,6 +29,9 @@ export interface HeapGuardOptions {
 }
 
 const checkIntervalMs = 250;
+/** Measuring is slow, so the periodic checks of a process's many replicas share measurements. */
+const sharedUsageAgeMsMax = 25;
+const latestChecks = new WeakMap<Heap, { clock: Clock; atMs: number; usage: HeapUsage }>();
 /** The heap is also measured around one slot in each period of this length. */
 const slotSampleIntervalMs = 5;
 /** The other members get a report whenever the usage has changed by this share of its size. */
@@ -77,7 +80,9 @@ export class HeapGuard {
   }
 
   start(): void {
-    this.#stopTimer = this.#options.clock.everyMs(checkIntervalMs, () => this.#check());
+    this.#stopTimer = this.#options.clock.everyMs(checkIntervalMs, () =>
+      this.#check(sharedUsageAgeMsMax),
+    );
     this.#check();
   }
 
@@ -118,8 +123,16 @@ export class HeapGuard {
     if (this.#stopTimer !== undefined) this.#applyLimits();
   }
 
-  #check(): void {
-    this.#update(this.#options.heap.measure(), { isReportDue: true });
+  /** Uses the measurement of another replica's check, if it is less than `ageMsMax` old. */
+  #check(ageMsMax = 0): void {
+    const { clock, heap } = this.#options;
+    const nowMs = clock.nowMs();
+    let latest = latestChecks.get(heap);
+    if (latest?.clock !== clock || nowMs - latest.atMs >= ageMsMax) {
+      latest = { clock, atMs: nowMs, usage: heap.measure() };
+      latestChecks.set(heap, latest);
+    }
+    this.#update(latest.usage, { isReportDue: true });
   }
 
   #update(usage: HeapUsage, { isReportDue = false } = {}): void {

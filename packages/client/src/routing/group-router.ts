@@ -10,15 +10,15 @@ import {
   frameError,
   type ProcessContext,
 } from '@rsl/core/protocol';
-import { AccessControl } from './access/access-control.ts';
+import { AccessControl } from '../access/access-control.ts';
 import {
   type ClientMessage,
   connectionLimitsOf,
   encodeClientMessage,
   readMessageFromClient,
-} from './client-messages.ts';
-import { gatewayTickMs, helloRequestNumber, loginTicksMax } from './gateway-connection.ts';
-import { toWireError } from './wire-error.ts';
+} from '../client-messages.ts';
+import { gatewayTickMs, helloRequestNumber, loginTicksMax } from '../gateway-connection.ts';
+import { toWireError } from '../wire-error.ts';
 
 type Accept = Parameters<ClientListener['serve']>[0];
 
