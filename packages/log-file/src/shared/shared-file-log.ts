@@ -144,17 +144,15 @@ export function createSharedFileLog(
       throw error;
     }
   }
-  return {
-    group: () => ({ open }),
-    async open(context) {
-      const handle = acquire(context);
-      // If opening fails, the handle is discarded together with its references.
-      return manageGroups(await handle.opening, () => release(handle));
-    },
-  };
+  return { group: () => ({ open }), open: (context) => manageGroups(acquire(context), release) };
 }
 
-function manageGroups(storage: SharedStorage, release: () => Promise<void>): OpenSharedLog {
+async function manageGroups(
+  handle: StorageHandle,
+  release: (handle: StorageHandle) => Promise<void>,
+): Promise<OpenSharedLog> {
+  // If opening fails, the handle is discarded together with its references.
+  const storage = await handle.opening;
   let closing: Promise<void> | undefined;
   return {
     get failure() {
@@ -166,6 +164,6 @@ function manageGroups(storage: SharedStorage, release: () => Promise<void>): Ope
       if (closing !== undefined) throw closedError();
       return storage.deleteGroup(group);
     },
-    close: () => (closing ??= release()),
+    close: () => (closing ??= release(handle)),
   };
 }

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { directoryNameOf, groupOf } from './directory-names.ts';
 
 const names = [
-  ...['orders', 'Orders', 'ORDERS', 'orders ', 'orders.', 'orders.deleting', '+orders', '-rf'],
-  ...['.', '..', '../log', '/etc', 'a/b', 'a\\b', '\0', '\0\0', 'orders\n', '\ufefforders'],
-  ...['caf\u00e9', 'cafe\u0301', 'x'.repeat(128), 'X'.repeat(128), '\u{10ffff}'.repeat(32)],
-];
+  ['orders', 'Orders', 'ORDERS', 'orders ', 'orders.', 'orders.deleting', '+orders', '-rf'],
+  ['.', '..', '../log', '/etc', 'a/b', 'a\\b', '\0', '\0\0', 'orders\n', '\ufefforders'],
+  ['caf\u00e9', 'cafe\u0301', 'x'.repeat(128), 'X'.repeat(128), '\u{10ffff}'.repeat(32)],
+].flat();
 
 test('every group gets a short, harmless directory name that maps back to it', () => {
   for (const name of names) {
