@@ -6,5 +6,6 @@ export {
   type BufferHolder,
   defaultBufferBytesMax,
 } from './buffer-budget.ts';
+export { GroupRouter } from './routing/group-router.ts';
 export { createLocalWatchers, localWatches } from './watches/local-watches.ts';
 export { WorkShare } from './work-share.ts';

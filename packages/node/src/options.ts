@@ -36,7 +36,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   random: true,
 };
 
-const optionNames: OptionNames<NodeOptions> = {
+export const nodeOptionNames: OptionNames<NodeOptions> = {
   machine: true,
   effects: true,
   id: true,
@@ -60,8 +60,8 @@ const optionNames: OptionNames<NodeOptions> = {
 };
 
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
-export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
-  checkOptionNames(options, optionNames);
+export function checkNodeOptions(options: Omit<NodeOptions, 'machine'>): readonly PeerAddress[] {
+  checkOptionNames(options, nodeOptionNames);
   const { dataDir, id, limits, listen } = options;
   checkId('id', id);
   const definition = hasMethod(options.machine, 'create')

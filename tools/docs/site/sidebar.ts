@@ -13,7 +13,7 @@ const sections = {
   'Getting started': 'overview tutorial comparison contents',
   Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
   'Building a service': `guide/machines guide/watches guide/effects guide/locks guide/queues
-    guide/large-state guide/testing
+    guide/large-state guide/many-groups guide/testing
     guide/redis-clients
     guide/redis-blocking
     guide/redis-scripts

@@ -81,6 +81,8 @@ export class Compactor {
    * Without this flag, an idle log's live records could be copied over and over.
    */
   #mayStart = false;
+  /** A deleted group may have left dead bytes in the segments below this one. */
+  #deletedBefore = 0;
   #isStopped = false;
 
   constructor(context: CompactorContext) {
@@ -89,6 +91,13 @@ export class Compactor {
 
   noteActivity(): void {
     this.#mayStart = true;
+  }
+
+  /** Lets compaction work through the existing segments once, even if the log now stays idle. */
+  onGroupDeleted(): void {
+    this.#deletedBefore = this.#context.state.current.sequence;
+    this.#mayStart = true;
+    this.startIfDue();
   }
 
   startIfDue(): void {
@@ -101,6 +110,8 @@ export class Compactor {
     this.#mayStart = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
+      const isEmptied = state.liveBytes.bytesIn(oldest.sequence) === 0;
+      if (isEmptied && oldest.sequence < this.#deletedBefore) this.#mayStart = true;
       this.startIfDue();
     });
   }
@@ -228,8 +239,8 @@ export class Compactor {
 
   /**
    * Appends the collected copies that are still valid. A copy must not be written after a newer
-   * record for its slot. Nor may it be written after a change of store ID, which makes the replica
-   * a new acceptor and discards its votes.
+   * record for its slot, or after the deletion of its replica. Nor may it be written after a change
+   * of store ID, which makes the replica a new acceptor and discards its votes.
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;
@@ -257,8 +268,8 @@ export class Compactor {
   }
 
   #mayCopy({ owner, record: { slot }, from, outcomesKey }: RecordCopy): boolean {
-    if (outcomesKey !== undefined) return owner.outcomes.has(outcomesKey);
-    if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {
+    if (outcomesKey !== undefined && !owner.isDeleted) return owner.outcomes.has(outcomesKey);
+    if (owner.hasPendingValue(slot) || owner.isChangingStoreId || owner.isDeleted) {
       this.#hasSkippedRecord = true;
       return false;
     }

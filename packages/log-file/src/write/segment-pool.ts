@@ -85,6 +85,8 @@ export class SegmentPool {
   /** True if the last preallocation failed. The file system may still report free space. */
   #hasAllocationFailed = false;
   #headroomBytes = 0;
+  /** While set, only the needed spares are kept. See `releaseExtraSpares`. */
+  #releasesThrough: number | undefined;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -161,6 +163,19 @@ export class SegmentPool {
     this.#headroomBytes = bytes;
   }
 
+  /**
+   * Returns the space of unneeded spares to the file system, and later that of the segments up to
+   * number `through`. Call it after deleting data that is not expected to come back.
+   */
+  releaseExtraSpares(through: number): void {
+    this.#releasesThrough = through;
+    this.adjustSpares();
+  }
+
+  get #keepsExtraSpares(): boolean {
+    return this.#releasesThrough === undefined;
+  }
+
   /** Starts to preallocate a spare if one is needed, or to delete a spare if space is low. */
   adjustSpares(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
@@ -217,12 +232,15 @@ export class SegmentPool {
   }
 
   /** Durably removes a segment from the log, by recycling or deleting its file. */
-  retire({ file, size: bytes }: Pick<Segment, 'file' | 'size'>, done: IoCallback): void {
+  retire(segment: Pick<Segment, 'file' | 'sequence' | 'size'>, done: IoCallback): void {
+    const { file, sequence, size: bytes } = segment;
+    if (sequence > (this.#releasesThrough ?? Infinity)) this.#releasesThrough = undefined;
     const { directory, disk } = this.#options;
     const isUrgent = this.isVolumeLowOnSpace;
-    const shouldRecycle = isUrgent
-      ? this.#needsSpare(this.spareBytes)
-      : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
+    const shouldRecycle =
+      isUrgent || !this.#keepsExtraSpares
+        ? this.#needsSpare(this.spareBytes)
+        : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isValidSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     const recycledBytes = spare === undefined ? 0 : bytes;
@@ -234,6 +252,7 @@ export class SegmentPool {
       // Space was freed, so the next preallocation may succeed.
       this.#hasAllocationFailed = false;
       this.#resumeAcquire();
+      if (spare !== undefined && !this.#keepsExtraSpares) this.adjustSpares();
       done(error);
     });
   }
@@ -277,10 +296,12 @@ export class SegmentPool {
   #shouldDeleteSpare(): boolean {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
-    if (spare === undefined || !this.isVolumeLowOnSpace) return false;
-    if (!this.#canDeleteSpare(segmentFreeBytes())) return false;
+    if (spare === undefined) return false;
     const otherSpareBytes = this.spareBytes - spare.bytes;
-    if (!this.#needsSpare(otherSpareBytes)) return true;
+    const isExtra = !this.#needsSpare(otherSpareBytes);
+    if (!this.isVolumeLowOnSpace) return isExtra && !this.#keepsExtraSpares;
+    if (!this.#canDeleteSpare(segmentFreeBytes())) return false;
+    if (isExtra) return true;
     const bytesFreeForSnapshots = disk.freeInodes === 0 ? 0 : disk.freeBytes;
     if (bytesFreeForSnapshots >= this.#headroomBytes) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
