@@ -20,6 +20,10 @@ export class SqliteStore {
   #failure: Error | undefined;
 
   constructor(file: string, schema: string) {
+    // A snapshot lacks the counters of AUTOINCREMENT, and a load would fire the triggers again.
+    const [unsupported] = /\b(AUTOINCREMENT|CREATE\s+TRIGGER)\b/i.exec(schema) ?? [];
+    if (unsupported !== undefined)
+      throw new Error(`${unsupported} would make the replicas differ; remove it from the schema`);
     this.#file = file;
     this.#schema = schema;
   }
@@ -103,7 +107,8 @@ export class SqliteStore {
   async load(rows: AsyncIterable<Row>): Promise<void> {
     // Start from a new file, because deleting gigabytes of rows would block the event loop.
     this.close();
-    for (const suffix of ['-wal', '-shm', '']) await rm(this.#file + suffix, { force: true });
+    // Delete the main file first. Without its WAL, it could hold half of a checkpoint.
+    for (const suffix of ['', '-wal', '-shm']) await rm(this.#file + suffix, { force: true });
     this.open();
     for await (const [table, ...columns] of rows)
       this.sql(`INSERT INTO "${table}" VALUES (${columns.map(() => '?').join()})`).run(columns);

@@ -202,10 +202,8 @@ export class RunningMachine implements StateMachine {
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
     await editState(this.#state, edit);
-    // The next save must commit the edit, because `save` may see only committed changes.
-    if (this.#definition.commit !== undefined)
-      this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
     this.#slot ||= 1; // Slot 0 would claim that the stored state is empty.
+    // The next save must commit the edit, because `save` may see only committed changes.
     this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
   }
 

@@ -64,6 +64,10 @@ async function* split(bytes: Uint8Array, size = 65_536, onChunk = (_offset: numb
   }
 }
 
+function* stream<T>(items: Iterable<T>): Generator<T> {
+  yield* items;
+}
+
 const invalidMachine = (text: string): Error => errorWith('RSL_INVALID_MACHINE', text);
 
 describe.each([
@@ -120,12 +124,12 @@ test('a save reads only as far ahead as its reader', async () => {
 });
 
 test('a save of small items yields to its reader often', () => {
-  const { machine } = table(0, { save: () => Array.from({ length: 2_560 }, () => 0).values() });
+  const { machine } = table(0, { save: () => stream(Array.from({ length: 2_560 }, () => 0)) });
   expect([...(machine.save(1) as Iterable<Uint8Array>)].length).toBeGreaterThan(10);
 });
 
 describe('a save that reads the live state is discarded', () => {
-  const save = ({ rows }: { rows: Row[] }) => rows.values();
+  const save = ({ rows }: { rows: Row[] }) => stream(rows);
   const unstable = invalidMachine('two calls of `save` at the same slot yielded different items');
 
   test.each([3, 300])('if a command changes its %i rows before they are read', async (count) => {
@@ -151,8 +155,13 @@ describe('a save that reads the live state is discarded', () => {
     await expect(readAll(image)).rejects.toEqual(unstable);
   });
 
-  test('unless it returns an array, which the library copies', async () => {
-    const overrides = { save: ({ rows }: { rows: Row[] }) => rows };
+  test.each<[string, (rows: Row[]) => Iterable<Row>]>([
+    ['an array', (rows) => rows],
+    ["an array's iterator", (rows) => rows.values()],
+    ["a map's iterator", (rows) => new Map(rows.entries()).values()],
+    ["a set's iterator", (rows) => new Set(rows).values()],
+  ])('unless it returns %s, which the library copies', async (_, itemsOf) => {
+    const overrides = { save: ({ rows }: { rows: Row[] }) => itemsOf(rows) };
     const { beginSave, solo } = table(300, overrides);
     const image = beginSave();
     await solo.commands.edit('later');

@@ -230,7 +230,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * `timeoutMs` limits only the wait for the group, and `signal` stops the whole call. Rejects with
    * the errors of a linearizable query, with those of `snapshots.saveNow`, and with:
    *
-   * - RSL_INVALID_OPTION if `directory` is within `dataDir`.
+   * - RSL_INVALID_OPTION if `directory` is within the `dataDir` of the node or of its host.
    * - RSL_WRONG_STORE if it holds another group's backups.
    * - RSL_STORAGE_LOCKED if another node is using it, and RSL_STORAGE_UNUSABLE if it is unusable.
    * - RSL_OVERLOADED if 16 calls are pending.

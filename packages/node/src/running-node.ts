@@ -44,6 +44,7 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   /** The `members` option. */
   readonly listedMembers: readonly PeerAddress[];
+  /** The directory in which backups are refused. On a host, that is the host's `dataDir`. */
   readonly dataDir: string | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;

@@ -51,6 +51,8 @@ export function startNode(options: NodeOptions): Promise<unknown> {
 export interface SharedParts {
   readonly runtime: Runtime;
   readonly network: Network;
+  /** The directory that holds the shared log and the directories of all groups. */
+  readonly dataDir: string;
 }
 
 /** Starts a node. Without `shared`, the node has its own port, and its own log in `dataDir`. */
@@ -92,7 +94,8 @@ export async function assembleNode(
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
   const { clock, effects } = options;
-  const node = new RunningNode({ ...parts, clock, effects, dataDir, listedMembers: members });
+  const rest = { clock, effects, dataDir: shared?.dataDir ?? dataDir, listedMembers: members };
+  const node = new RunningNode({ ...parts, ...rest });
   logMembershipProblems(replica, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);

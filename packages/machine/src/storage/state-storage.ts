@@ -106,7 +106,7 @@ export class StateStorage {
     if (this.uncommittedPosition !== undefined) this.commit(this.uncommittedPosition);
     const items = this.#callSave();
     // A collection may hold live objects, so encode it like a plain state, which copies them.
-    if (Array.isArray(items) || isMap(items) || types.isSet(items)) {
+    if (isCollection(items)) {
       const state: CustomState = { saved: [...(items as Iterable<unknown>)] };
       return this.#encode({ ...header, slot, state }, heap);
     }
@@ -167,7 +167,8 @@ export class StateStorage {
     } else {
       this.#isIncomplete = true;
       await this.#interruptSaves();
-      const incomplete = { slot, version, history: incompleteHistory };
+      // Slot 0 would claim that the stored state is empty, whatever its history.
+      const incomplete = { slot: Math.max(1, slot), version, history: incompleteHistory };
       this.commit(incomplete);
       const onProgress = (): void => this.commit(incomplete);
       await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);
@@ -217,6 +218,13 @@ export class StateStorage {
     await Promise.allSettled([...this.#openStreams].map((stream) => stream.interrupt()));
   }
 }
+
+/** True for a built-in collection or its iterator, neither of which is a point-in-time view. */
+const isCollection = (items: Items): boolean =>
+  Array.isArray(items) ||
+  isMap(items) ||
+  types.isSet(items) ||
+  /^\[object (Array|Map|Set) Iterator\]$/.test(Object.prototype.toString.call(items));
 
 /** Yields the saved items. Reads a chunk only when the items before it have been taken. */
 async function* readItems(

@@ -55,7 +55,7 @@ export async function startHost(options: HostOptions): Promise<RslHost> {
     const isStored = (group: string): boolean => storage.hasDirectory(group);
     const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
     if (router !== undefined) opened.unshift(router);
-    const shared = { runtime, network: { ...network, clients: router?.listen } };
+    const shared = { runtime, dataDir, network: { ...network, clients: router?.listen } };
     return new RunningHost({ settings, shared, log: log.group(), openLog, storage, close });
   } catch (error) {
     // A failure to close must not hide the reason why the start failed.

@@ -213,8 +213,8 @@ test("a host and a single node refuse each other's directories", async () => {
 
 test('a backup of one group becomes a new group', async () => {
   const hosts = await TestHosts.start(2);
-  await (await hosts.createGroup('bank', 5n)).snapshots.saveNow();
-  const backup = join(hosts.host(1).directoryOf('bank'), 'snapshots');
+  const backup = join(hosts.places.folder, 'backups');
+  await (await hosts.createGroup('bank', 5n)).backup(backup, patiently);
   await expect(hosts.host(1).restoreBackup({ group: 'bank', backup })).rejects.toThrow('already');
   const failing = hosts.host(1).restoreBackup({ group: 'copy', backup: join(backup, 'missing') });
   await expect(failing).rejects.toMatchObject({ option: 'backup' });
@@ -228,6 +228,17 @@ test('a backup of one group becomes a new group', async () => {
   }
   await hosts.node(1, 'copy').createGroup();
   expect(await hosts.connect('copy').queries.balance('alice', patiently)).toBe(5n);
+});
+
+test("a backup is refused anywhere in the host's directory", async () => {
+  const hosts = await TestHosts.start(1);
+  const node = await hosts.createGroup('bank', 5n);
+  await hosts.startNode(1, 'other');
+  for (const path of ['groups/other/snapshots', 'groups/backups', 'backups']) {
+    const backup = node.backup(join(hosts.places.dataDir(1), path), patiently);
+    await expect(backup).rejects.toMatchObject({ option: 'directory' });
+  }
+  expect(hosts.host(1).listGroups()).toEqual(['bank', 'other']);
 });
 
 test('checkUpgrade replays one group of a host, without its deleted predecessor', async () => {

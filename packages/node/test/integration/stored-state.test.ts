@@ -194,3 +194,26 @@ test('a state that a load left half replaced is never used, even without the sna
   rmSync(location);
   expect(await (await start()).queries.total(undefined, patiently)).toBe(2);
 });
+
+test('a state that a crash kept from being emptied does not pass for an empty one', async () => {
+  const group = await TestGroup.create(1);
+  const file = join(group.folder, 'state');
+  const start = (onLoad?: () => void) =>
+    startNode({ ...group.options(1, [1]), machine: counterIn(file, false, onLoad) });
+  const node = await start();
+  await node.createGroup();
+  await node.commands.add(5, patiently);
+  await node.close();
+  // The state has no history, so the node loads its only snapshot, that of the empty state.
+  const crashing = start(() => {
+    throw new Error('crashed');
+  });
+  await expect(crashing).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
+  rmSync(join(group.dataDir(1), 'snapshots'), { recursive: true });
+  // A replay of the log on top of that state would make the total 10.
+  const total = start().then(async (restarted) => {
+    onTestFinished(() => restarted.close());
+    return restarted.queries.total(undefined, patiently);
+  });
+  await expect(total).rejects.toMatchObject(wrongState);
+});
