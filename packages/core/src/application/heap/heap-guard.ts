@@ -15,6 +15,7 @@ import type { Heap, HeapUsage } from '../../ports/heap.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { HeapGauge } from './heap-gauge.ts';
 import { PeerHeaps } from './peer-heaps.ts';
+import { SharedHeap } from './shared-heap.ts';
 
 export interface HeapGuardOptions {
   readonly self: ReplicaId;
@@ -29,9 +30,8 @@ export interface HeapGuardOptions {
 }
 
 const checkIntervalMs = 250;
-/** Measuring is slow, so the periodic checks of a process's many replicas share measurements. */
+/** A periodic check may use another replica's measurement of up to this age. */
 const sharedUsageAgeMsMax = 25;
-const latestChecks = new WeakMap<Heap, { clock: Clock; atMs: number; usage: HeapUsage }>();
 /** The heap is also measured around one slot in each period of this length. */
 const slotSampleIntervalMs = 5;
 /** The other members get a report whenever the usage has changed by this share of its size. */
@@ -60,6 +60,8 @@ export class HeapGuard {
   readonly #options: HeapGuardOptions;
   readonly #gauge: HeapGauge;
   readonly #peers: PeerHeaps;
+  readonly #shared: SharedHeap;
+  #hasExecutedSinceTick = false;
   #stopTimer: (() => void) | undefined;
   #expansion = initialExpansion;
   #windowBytes = Infinity;
@@ -72,6 +74,7 @@ export class HeapGuard {
 
   constructor(options: HeapGuardOptions) {
     this.#options = options;
+    this.#shared = SharedHeap.of(options.heap);
     this.#gauge = new HeapGauge(options.heap, options.clock, () => {
       this.#peers.onCollected(options.progress.executedThrough, this.#gauge.liveBytes);
       this.#check();
@@ -89,11 +92,15 @@ export class HeapGuard {
   stop(): void {
     this.#stopTimer?.();
     this.#stopTimer = undefined;
+    this.#shared.busyReplicas.delete(this);
   }
 
   beforeSlot(bytes: number): void {
     const { clock, heap } = this.#options;
     this.#executedBytes += bytes;
+    if (!this.#hasExecutedSinceTick && this.#stopTimer !== undefined)
+      this.#shared.busyReplicas.add(this);
+    this.#hasExecutedSinceTick = true;
     const isDue = this.#isWindowUsed || clock.nowMs() - this.#sampledAtMs >= slotSampleIntervalMs;
     this.#usageBeforeSlot = isDue ? heap.measure() : undefined;
   }
@@ -123,16 +130,15 @@ export class HeapGuard {
     if (this.#stopTimer !== undefined) this.#applyLimits();
   }
 
-  /** Uses the measurement of another replica's check, if it is less than `ageMsMax` old. */
-  #check(ageMsMax = 0): void {
-    const { clock, heap } = this.#options;
-    const nowMs = clock.nowMs();
-    let latest = latestChecks.get(heap);
-    if (latest?.clock !== clock || nowMs - latest.atMs >= ageMsMax) {
-      latest = { clock, atMs: nowMs, usage: heap.measure() };
-      latestChecks.set(heap, latest);
-    }
-    this.#update(latest.usage, { isReportDue: true });
+  #onTick(): void {
+    if (!this.#hasExecutedSinceTick) this.#shared.busyReplicas.delete(this);
+    this.#hasExecutedSinceTick = false;
+    this.#check(sharedUsageAgeMsMax);
+  }
+
+  #check(usageAgeMsMax = 0): void {
+    const usage = this.#shared.measure(this.#options.clock, usageAgeMsMax);
+    this.#update(usage, { isReportDue: true });
   }
 
   #update(usage: HeapUsage, { isReportDue = false } = {}): void {
@@ -168,7 +174,9 @@ export class HeapGuard {
     const nowMs = clock.nowMs();
     const fullMembers = this.#peers.findFull(nowMs);
     if (this.#gauge.state === 'full') fullMembers.unshift(self);
-    const roomBytes = Math.min(this.#gauge.roomBytes, this.#peers.predictRoomBytes(nowMs));
+    const roomBytes =
+      this.#shared.roomFraction *
+      Math.min(this.#gauge.roomBytes, this.#peers.predictRoomBytes(nowMs));
     // The commands that are still accepted while a heap is full need no room.
     this.#windowBytes =
       fullMembers.length > 0 ? Infinity : Math.ceil((windowShare * roomBytes) / this.#expansion);
