@@ -32,6 +32,7 @@ const node = await startNode({
 
 async function stream({ socket }: IncomingMessage, response: ServerResponse) {
   const disconnect = new AbortController();
+  socket.setKeepAlive(true, 30_000); // Closes the socket if the browser vanishes.
   socket.once('close', () => disconnect.abort());
   response.writeHead(200, { 'content-type': 'text/event-stream', connection: 'close' });
   // While this loop waits for a slow browser, the watch keeps only the newest result.
@@ -61,8 +62,7 @@ async function handle(request: IncomingMessage, response: ServerResponse) {
   }
 }
 
-// TCP keep-alive detects a browser that has vanished without closing its connection.
-const server = createServer({ keepAlive: true, keepAliveInitialDelay: 30_000 }, handle);
+const server = createServer((request, response) => void handle(request, response));
 await once(server.listen(Number(PORT), '127.0.0.1'), 'listening');
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => void node.close());
 node.once('stopped', ({ error }) => {

@@ -159,6 +159,7 @@ export class StateLoader {
   #readEffects(tokens: readonly unknown[]): void {
     for (const token of tokens) {
       if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
+      // Copy the token, because decoding the next part may overwrite it.
       this.#effects.push(new Uint8Array(token));
     }
   }

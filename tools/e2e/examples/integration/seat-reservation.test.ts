@@ -1,4 +1,4 @@
-/** Tests examples/seat-reservation from the outside: over HTTP, with `connect`, and in a browser. */
+/** Tests examples/seat-reservation over HTTP, with `connect`, and in a browser. */
 import { randomInt, randomUUID } from 'node:crypto';
 import { connect, defineMachine } from '@rsl/node';
 import pWaitFor from 'p-wait-for';

@@ -42,7 +42,7 @@ const p99MsMax = 100;
 /** How long after the last write a missing result counts as undelivered. */
 const drainMs = 30_000;
 
-/** Writes at a fixed rate, and calls `onWarm` as the warm-up ends. Resolves after the last reply. */
+/** Writes at a fixed rate, and calls `onWarm` as the warm-up ends. Awaits all replies. */
 async function write(
   { commands }: RslClient<Counters>,
   { counters, perSecond, seconds, warmUp }: Load & Pick<Setup, 'counters'>,
@@ -100,7 +100,10 @@ async function measure(
 
   let beginning: Promise<unknown> | undefined;
   const { errors, writes, ...schedule } = await write(client, options, () => {
-    const calls = roles.flatMap(([, rpc]) => [rpc.beginUsage(), profile && rpc.beginProfile()]);
+    const calls = roles.map(async ([, rpc]) => {
+      if (profile !== undefined) await rpc.beginProfile();
+      await rpc.beginUsage();
+    });
     beginning = Promise.all(calls).catch((error: unknown) => error);
   });
   const failure = await beginning;
