@@ -76,10 +76,11 @@ describe('recording', () => {
     await solo.commands.tick(false);
   });
 
-  test('a snapshot holds the pending effects, and who recorded them', async () => {
-    const machine = mailerWith({ backlogMax: 300 });
+  // Small parts of a snapshot are decoded in a shared buffer, and large ones in place.
+  test.each([1, 3, 300])('a snapshot holds %i pending effects, and their source', async (count) => {
+    const machine = mailerWith({ backlogMax: count });
     const source = new Solo(machine.create());
-    for (let i = 0; i < 300; i += 1) await source.commands.send('x'.repeat(1_000));
+    for (let i = 0; i < count; i += 1) await source.commands.send('x'.repeat(1_000));
     const restored = new Solo(machine.create());
     await restored.commands.audit();
     await restored.restoreFrom(source);

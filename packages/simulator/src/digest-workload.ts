@@ -4,6 +4,7 @@
  * All chances are percentages.
  */
 import { RslError } from '@rsl/core';
+import { randomPublication } from './application/topic-machine.ts';
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
@@ -23,6 +24,8 @@ export interface DigestWorkloadOptions {
   readonly isFaultPhase: () => boolean;
   readonly groupVersion: () => number;
   readonly onThrowingCommand: (replica: number) => void;
+  /** Returns a number that is unique within the run, to identify a side effect. */
+  readonly nextLabel: () => number;
 }
 
 /** Creates a workload of ordinary calls, plus any special commands that the enabled faults need. */
@@ -44,6 +47,10 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
       await turn.propose(Buffer.alloc(bytesWithId - commandIdBytes));
     } else if (exclusiveCommand > 0 && random.chance(4 * exclusiveCommand)) {
       await proposeExclusive(turn);
+    } else if (random.chance(10)) {
+      const command = randomPublication(random, options.nextLabel);
+      if (random.chance(25)) await turn.proposeInSession(command, /* ttlMs */ 5_000);
+      else await turn.propose(command);
     } else await makeOrdinaryCall(turn);
   };
 }

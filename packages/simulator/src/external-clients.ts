@@ -4,6 +4,9 @@ import { withInternalOptions } from '@rsl/core/internal';
 import type { Classes } from '@rsl/machine';
 import { connect, type RslClient } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
+import { slotQuery } from './application/topic-machine.ts';
+import { WatchConsumer } from './application/watch-consumer.ts';
+import { check } from './checkers/check.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { expectClose } from './checkers/vanished-clients.ts';
 import { callDeadlineMs } from './client-turn.ts';
@@ -11,7 +14,7 @@ import { type FaultContext, faultIntervalMs } from './faults/fault-context.ts';
 import { groupName, type SimProcess } from './nodes/process.ts';
 import { shouldClientAct } from './random-config.ts';
 import { remoteCallOf, withCommandId } from './recording-state-machine.ts';
-import { Host } from './system/host.ts';
+import { Host, type HostProcess } from './system/host.ts';
 import type { SimNetwork } from './system/network.ts';
 
 /** The commands of remote clients, for a machine that encodes results as `defineMachine` does. */
@@ -39,6 +42,7 @@ export interface ExternalClientsOptions {
   readonly quiesceAfterMs: number;
   /** True for soak (very long) runs, which use longer session TTLs and a coarser timer tick. */
   readonly isSoak: boolean;
+  readonly hasWatches: boolean;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -48,6 +52,9 @@ type Client = RslClient['client'];
 const ttlsMs = [1_500, 5_000, 60_000] as const;
 const longTtlsMs = [30_000, 300_000] as const;
 const queryPercent = 15;
+/** The chance that a client with watches closes after a call in a fault phase. */
+const closePercent = 2;
+const remoteWatchErrorCodes = ['RSL_UNREACHABLE', 'RSL_QUERY_ABANDONED'];
 /** A client does not know which replica answered its query. */
 const unknownReplica = 0;
 
@@ -56,6 +63,7 @@ export class ExternalClients {
   readonly #acknowledgedCounts = new Map<number, number>();
   /** For each client, the functions that tell the checkers that a pending call has ended. */
   readonly #pendingCalls = new Map<number, Set<() => void>>();
+  readonly #watchConsumers = new Map<number, WatchConsumer>();
   /** The addresses that the clients were given. */
   #addresses: readonly string[] = [];
   /** While true, clients make no new calls, but still keep their sessions alive. */
@@ -99,7 +107,7 @@ export class ExternalClients {
   }
 
   #run(index: number, host: Host, random: SeededRandom): void {
-    const { isSoak, onFailure, quiesceAfterMs, workload } = this.#options;
+    const { faultContext, hasWatches, isSoak, onFailure, quiesceAfterMs, workload } = this.#options;
     const process = host.spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
     const connectTo = (addresses: readonly string[]): Client =>
@@ -118,16 +126,45 @@ export class ExternalClients {
     let connected: { readonly addresses: readonly string[]; readonly client: Client } | undefined;
     const loop = (): void => {
       const addresses = this.#addresses;
-      if (connected?.addresses !== addresses) {
-        connected?.client.close().catch(onFailure);
+      if (connected === undefined) {
         connected = { addresses, client: connectTo(addresses) };
+        if (hasWatches) this.#watch(index, connected.client, process, random);
       }
-      if (shouldClientAct(this, random))
-        this.#makeRandomCall(index, connected.client, random).catch(onFailure);
+      const { client } = connected;
+      const closesEarly = hasWatches && faultContext().isFaultPhase && random.chance(closePercent);
+      if (connected.addresses !== addresses || closesEarly) {
+        connected = undefined;
+        return void this.#close(index, client, process).then(loop).catch(onFailure);
+      }
+      if (shouldClientAct(this, random)) this.#makeRandomCall(index, client, random).catch(onFailure);
       process.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
     this.#pendingCalls.set(index, new Set());
     process.defer(loop);
+  }
+
+  #watch(index: number, client: Client, process: HostProcess, random: SeededRandom): void {
+    const consumer = new WatchConsumer({
+      place: `in external client ${index}`,
+      process,
+      open: (query, options) => client.watch(query, options),
+      mayFailWith: (code) => remoteWatchErrorCodes.includes(code),
+      // One may be running, one waiting to be sent and one in transit. The result follows the next.
+      lateConfirmationsMax: 4,
+      checkers: this.#options.checkers,
+      isPaused: () => this.isPaused || this.loadDivisor > 1,
+      random,
+    });
+    this.#watchConsumers.set(index, consumer);
+  }
+
+  async #close(index: number, client: Client, process: HostProcess): Promise<void> {
+    await Promise.all([this.#watchConsumers.get(index)?.expectClose(), client.close()]);
+    check(process.timerCount === 0, () => `external client ${index} left timers after its close`);
+  }
+
+  get watchConsumers(): readonly WatchConsumer[] {
+    return [...this.#watchConsumers.values()];
   }
 
   /** Restarts the clients with the current addresses, but only if they know no member's address. */
@@ -167,7 +204,7 @@ export class ExternalClients {
     const checkers = this.#options.checkers();
     const { reads } = checkers;
     const { highestAcknowledgedSlot } = reads;
-    const slot = await client.query({ name: 'slot' }, { timeoutMs }).catch(ignoreRslError);
+    const slot = await client.query(slotQuery, { timeoutMs }).catch(ignoreRslError);
     // A restored group may lack what its predecessor had acknowledged.
     if (slot === undefined || checkers !== this.#options.checkers()) return;
     const executedThrough = Number(slot); // The replica has executed at least this slot.

@@ -2,7 +2,7 @@
 import { crc32 as crc32OfText } from 'node:zlib';
 import type { Batch, BatchResults, SessionId, SlotContext, StateMachine } from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
-import { type Invocation, machineCodec } from '@rsl/machine';
+import { type ChangeFeed, type Invocation, machineCodec } from '@rsl/machine';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
@@ -62,6 +62,7 @@ export class RecordingStateMachine implements StateMachine {
   groupVersion = 1;
   readonly version: number;
   readonly release: StateMachine['release'];
+  readonly changes: ChangeFeed | undefined;
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
   declare readonly open?: NonNullable<StateMachine['open']>;
   #timeResetSlot = 0;
@@ -71,7 +72,7 @@ export class RecordingStateMachine implements StateMachine {
    * and opens at the slot that `previous` reached, the digest continues from there.
    */
   constructor(
-    machine: StateMachine,
+    machine: StateMachine & { readonly changes?: ChangeFeed },
     onExecuted: OnExecuted,
     onState: OnState = () => {},
     previous?: RecordingStateMachine,
@@ -81,6 +82,7 @@ export class RecordingStateMachine implements StateMachine {
     this.#onState = onState;
     this.version = machine.version ?? 1;
     this.release = machine.release;
+    this.changes = machine.changes;
     const open = machine.open?.bind(machine);
     if (open !== undefined) {
       const { digest = 0, slot = 0 } = previous ?? {};

@@ -3,10 +3,12 @@
  * clients that belong to it. A run has a second group if the operator restores or recovers the
  * first.
  */
-import type { ReplayMismatchError, RetiredError, RslError, StateMachine } from '@rsl/core';
+import type { ReplayMismatchError, Replica, RetiredError, RslError, StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
+import { NodeApplication } from './application/node-application.ts';
+import type { TopicObserver } from './application/topic-machine.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { CheckFailedError } from './checkers/check.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
@@ -23,7 +25,7 @@ import { Operator } from './operator/operator.ts';
 import { randomStorageOptions } from './random-config.ts';
 import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
 import type { SimulationPlan } from './simulation-plan.ts';
-import { Host } from './system/host.ts';
+import { Host, type HostProcess } from './system/host.ts';
 import type { SimNetwork } from './system/network.ts';
 import type { Timeline } from './timeline.ts';
 import type { Trace } from './trace.ts';
@@ -155,6 +157,7 @@ export class SimGroup {
         ...(lease === undefined ? {} : { lease }),
       },
       stateMachine: (version) => this.#createMachine(process, version),
+      application: (replica, running) => this.#startApplication(process, replica, running),
       on: this.#eventsOf(() => process),
     });
     this.checkers.snapshots.watch(process, (run) => this.checkers.runGuarded(run));
@@ -206,12 +209,39 @@ export class SimGroup {
     const onDeviation = (deviation: Deviation): void =>
       this.faults.divergence.onDeviation(id, deviation);
     const isEdited = this.faults.carelessDeploy.takeEdit(process);
+    const { effects, watches } = this.checkers;
+    const observer: TopicObserver = {
+      onValue: (query, value) => watches.onValue(query, value),
+      onRecorded: (label) => effects.onRecorded(label),
+      onCompleted: (label) => this.checkers.runGuarded(() => effects.onCompleted(label)),
+    };
     const machine: StateMachine =
       this.operator.deploys.createMachine(process) ??
-      new SimMachine({ id, version, onDeviation, isEdited });
+      new SimMachine({ id, version, onDeviation, isEdited, observer });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     this.checkers.outcomes.canMachineRefuse = machine.release !== undefined;
     return machine;
+  }
+
+  #startApplication(
+    { expectedErrorCodes, id, startCount, stateMachine: machine }: SimProcess,
+    replica: Replica,
+    process: HostProcess,
+  ): NodeApplication | undefined {
+    const { nextCommandId, plan } = this.environment;
+    if (!plan.hasBuiltInMachine || !(machine instanceof SimMachine)) return undefined;
+    return new NodeApplication({
+      replica,
+      machine,
+      process,
+      checkers: this.checkers,
+      random: this.#random.fork(`application ${id} ${startCount}`),
+      hasWatches: plan.hasWatches,
+      isFaultPhase: () => this.faults.context.isFaultPhase,
+      isPaused: () => this.clients.isPaused || this.clients.loadDivisor > 1,
+      isExpected: (code) => expectedErrorCodes.has(code),
+      nextCommandId,
+    });
   }
 
   #createWorkload(): Workload {
@@ -222,6 +252,7 @@ export class SimGroup {
       isFaultPhase: () => this.faults.context.isFaultPhase,
       groupVersion: () => this.checkers.versions.version,
       onThrowingCommand: (id) => this.faults.context.recordFault('throwingCommand', id),
+      nextLabel: this.environment.nextCommandId,
     });
   }
 

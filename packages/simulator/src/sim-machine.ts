@@ -2,10 +2,12 @@
  * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
  * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
  * an *instruction*, which makes the command throw, require a version, set a timer, or behave
- * differently on some replicas.
+ * differently on some replicas. An inner `TopicMachine` adds side effects and watch keys.
  */
 import type { Batch, BatchResults, ReplicaId, Slot, StateMachine } from '@rsl/core';
+import type { ChangeFeed } from '@rsl/machine';
 import {
+  callNameOf,
   ClassTable,
   MachineCodec,
   pushDecodeError,
@@ -13,6 +15,12 @@ import {
   resultKinds,
 } from '@rsl/machine/internal';
 import { DigestMachine } from '@rsl/testing';
+import {
+  type SavedTopics,
+  slotQuery,
+  TopicMachine,
+  type TopicObserver,
+} from './application/topic-machine.ts';
 import { check } from './checkers/check.ts';
 
 export type Instruction =
@@ -70,10 +78,13 @@ export interface SimMachineOptions {
   readonly onDeviation: (deviation: Deviation) => void;
   /** True if a careless edit of the code changes the outcomes of this slot. */
   readonly isEdited?: (slot: Slot) => boolean;
+  readonly observer?: TopicObserver;
 }
 
 export class SimMachine implements StateMachine {
   readonly version: number;
+  readonly topics: TopicMachine;
+  readonly changes: ChangeFeed;
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
   /** The replicated times at which the pending timers are due. */
@@ -85,6 +96,8 @@ export class SimMachine implements StateMachine {
   constructor(options: SimMachineOptions) {
     this.#options = options;
     this.version = options.version;
+    this.topics = new TopicMachine(options.observer);
+    this.changes = this.topics.instance.changes;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -103,7 +116,13 @@ export class SimMachine implements StateMachine {
     }
     this.#timersMs = this.#timersMs.filter((dueMs) => dueMs > batch.timeMs);
     this.#digest.execute(batch, discardedResults);
-    for (let i = 0; i < batch.count; i += 1) this.#executeCommand(batch, i, results);
+    this.#options.observer?.onValue(slotQuery, this.#digest.slot);
+    const topicOutcomes = this.topics.execute(batch);
+    for (let i = 0; i < batch.count; i += 1) {
+      const pushOutcome = topicOutcomes.get(i);
+      if (pushOutcome === undefined) this.#executeCommand(batch, i, results);
+      else pushOutcome(results);
+    }
   }
 
   #executeCommand(batch: Batch, offset: number, results: BatchResults): void {
@@ -159,7 +178,8 @@ export class SimMachine implements StateMachine {
     this.#timersMs = [];
   }
 
-  query(): Uint8Array {
+  query(bytes: Uint8Array): Uint8Array {
+    if (callNameOf(bytes) !== slotQuery.name) return this.topics.instance.query?.(bytes) as Uint8Array;
     return codec.encodeResult(resultKinds.value, this.#digest.slot);
   }
 
@@ -167,7 +187,7 @@ export class SimMachine implements StateMachine {
   *save(version: number): Iterable<Uint8Array> {
     const { digest, slot } = this.#digest;
     const state = { version, slot, digest, timersMs: this.#timersMs, deviation: this.deviation };
-    yield Buffer.from(JSON.stringify(state));
+    yield Buffer.from(JSON.stringify({ ...state, topics: this.topics.save() }));
   }
 
   async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
@@ -178,6 +198,8 @@ export class SimMachine implements StateMachine {
       const state = `a state saved at version ${saved.version} was loaded as version ${version}`;
       return `${state}; the machine supports up to version ${this.version}`;
     });
+    await this.topics.load(saved.topics);
+    this.#options.observer?.onValue(slotQuery, saved.slot);
     this.#digest.slot = saved.slot;
     this.#digest.digest = saved.digest;
     this.#timersMs = saved.timersMs;
@@ -191,6 +213,7 @@ interface SavedState {
   readonly digest: number;
   readonly timersMs: readonly number[];
   readonly deviation?: Deviation;
+  readonly topics: SavedTopics;
 }
 
 /** Returns how a state differs from the correct one, if an injected fault has made it differ. */

@@ -32,6 +32,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly workload?: Workload;
   /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
   readonly remoteWorkload?: RemoteWorkload;
+  /** Whether nodes and remote clients watch queries. Needs the default machine and workload. */
+  readonly watches?: boolean;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
   readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */
@@ -76,6 +78,7 @@ export interface SimulationOptions extends ResourceOptions {
 export interface SimulationPlan {
   readonly options: SimulationOptions;
   readonly hasBuiltInMachine: boolean;
+  readonly hasWatches: boolean;
   readonly resources: ResourcePlan;
   readonly faultProfile: FaultProfile;
   readonly replicas: number;
@@ -101,6 +104,8 @@ export function planSimulation(options: SimulationOptions, seed: SeededRandom): 
   // The labels passed to `fork` are arbitrary. They only seed independent random streams.
   const random = seed.fork('group');
   const hasBuiltInMachine = stateMachine === undefined && workload === undefined;
+  if (options.watches === true && !hasBuiltInMachine)
+    throw new InvalidOptionError('watches', 'needs the default state machine and workload');
   const resources = new ResourcePlan(options, hasBuiltInMachine, seed);
   const faultProfile = chooseFaultProfile(seed.fork('mix'), faults, {
     builtInMachine: hasBuiltInMachine,
@@ -117,6 +122,8 @@ export function planSimulation(options: SimulationOptions, seed: SeededRandom): 
   return {
     options,
     hasBuiltInMachine,
+    // A watch makes a follower execute each slot at once, so some runs must have none.
+    hasWatches: hasBuiltInMachine && (options.watches ?? seed.fork('watches').chance(50)),
     resources,
     faultProfile,
     replicas,

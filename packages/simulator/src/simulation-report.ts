@@ -47,6 +47,10 @@ export interface SimulationReport {
   readonly unknown: number;
   readonly notExecuted: number;
   readonly reads: number;
+  /** The number of results that watches yielded. */
+  readonly watchResults: number;
+  /** The number of side effects that were completed. */
+  readonly effects: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
   /** How many times a replica was found idle, with its heartbeats suspended. */

@@ -1,6 +1,7 @@
 /** Runs one seed: builds a group, alternates faults with recovery, and checks the outcome. */
 import { votersOf } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
+import { runDrainPhase } from './application/drain-phase.ts';
 import { check } from './checkers/check.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { checkStates } from './checkers/states.ts';
@@ -80,6 +81,7 @@ export class Simulation {
       faultContext: () => this.#group.faults.context,
       quiesceAfterMs: plan.timings.quiesceAfterMs,
       isSoak: plan.isSoak,
+      hasWatches: plan.hasWatches,
       nextCommandId: this.#environment.nextCommandId,
       random: this.#random.fork('outsiders'),
       onFailure: (error) => this.fail(error),
@@ -150,7 +152,10 @@ export class Simulation {
     this.#quiescentSamples += idlePhase.quiescentSamples;
     const soakPhase = new SoakPhase({ ...phase, soakMsMax, heal: () => faults.heal() });
     if (await soakPhase.run()) await recover();
-    if (plan.hasBuiltInMachine) await this.#setTimer(random);
+    if (plan.hasBuiltInMachine) {
+      await runDrainPhase(this.#group, this.#externalClients);
+      await this.#setTimer(random);
+    }
     await checkTimers({ processes: this.processes, clients, timeline, world: this.world });
   }
 
@@ -243,6 +248,8 @@ export class Simulation {
       unknown: sum(({ checkers }) => checkers.outcomes.unknownCount),
       notExecuted: sum(({ checkers }) => checkers.outcomes.notExecuted),
       reads: sum(({ checkers }) => checkers.reads.readCount),
+      watchResults: sum(({ checkers }) => checkers.watches.resultCount),
+      effects: sum(({ checkers }) => checkers.effects.completedCount),
       retried: sum(({ clients }) => clients.retriedCount),
       quiescentSamples: this.#quiescentSamples,
       membershipChanges: sum(({ operator }) => operator.membership.completedChanges),

@@ -236,6 +236,9 @@ export class Outbox {
   }
 }
 
+/** Returns the outbox of an instance that `Machine.create` has returned. */
+export const outboxOf = (instance: object): Outbox => Reflect.get(instance, 'outbox') as Outbox;
+
 const hasReached = ({ bytes, countMax, effects }: Backlog, factor: number): boolean =>
   effects.size >= factor * countMax || bytes >= factor * backlogBytesMax;
 

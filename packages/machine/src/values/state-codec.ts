@@ -159,7 +159,8 @@ export class StateLoader {
   #readEffects(tokens: readonly unknown[]): void {
     for (const token of tokens) {
       if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
-      this.#effects.push(token);
+      // Copy the token, because decoding the next part may overwrite it.
+      this.#effects.push(new Uint8Array(token));
     }
   }
 

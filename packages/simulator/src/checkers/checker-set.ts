@@ -4,6 +4,7 @@ import type { LogRecord } from '@rsl/core/protocol';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
 import { DecisionChecker } from './decisions.ts';
+import { EffectChecker } from './effects.ts';
 import { type CommandPosition, OutcomeChecker } from './outcomes.ts';
 import { PlacementChecker } from './placement.ts';
 import { ReadChecker } from './reads.ts';
@@ -12,6 +13,7 @@ import { SnapshotChecker } from './snapshots.ts';
 import { TimeChecker } from './time.ts';
 import { VersionChecker } from './versions.ts';
 import { WastedBytesChecker } from './wasted-bytes.ts';
+import { WatchChecker } from './watches.ts';
 import type { SimProcess } from '../nodes/process.ts';
 
 /** What the checkers must know about the state from which a restored or recovered group starts. */
@@ -30,6 +32,8 @@ export class CheckerSet {
   readonly outcomes = new OutcomeChecker();
   readonly exclusiveCommands = new PlacementChecker();
   readonly reads = new ReadChecker();
+  readonly watches = new WatchChecker();
+  readonly effects = new EffectChecker();
   readonly calls = new CallChecker();
   readonly decisions = new DecisionChecker();
   readonly time = new TimeChecker();

@@ -89,7 +89,8 @@ export class OutcomeChecker {
     // A command that the state machine refuses is reported as `not-executed`, but may still be in
     // `#executed`, because the simulator records a command before the state machine decodes it.
     const isInactive = code === 'RSL_VERSION_NOT_ACTIVE' && this.canMachineRefuse;
-    if ((isInactive || code === 'RSL_COMMAND_UNREADABLE') && this.#executed.has(commandId)) return;
+    const isRefused = code === 'RSL_COMMAND_UNREADABLE' || code === 'RSL_EFFECT_BACKLOG_FULL';
+    if ((isInactive || isRefused) && this.#executed.has(commandId)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);
       return check(isExecuted, () => `command ${commandId} threw, but was not executed`);

@@ -56,6 +56,14 @@ export interface SimProcessEvents {
   readonly guard: (run: () => void) => void;
 }
 
+/** Code that runs beside a node, in the node's process. */
+export interface Application {
+  /** Called when the node is about to close. A graceful close waits for the promise. */
+  drain(): Promise<void> | undefined;
+  /** Once the node has stopped, resolves when the application has noticed. */
+  readonly ended: Promise<void> | undefined;
+}
+
 /** The options of `startNode` that stay the same for a whole simulation. */
 export type FixedNodeOptions = Pick<
   NodeOptions,
@@ -78,6 +86,8 @@ export interface SimProcessOptions {
   readonly node: FixedNodeOptions;
   /** Creates the state machine for an application version. Called each time the process starts. */
   readonly stateMachine: (version: number) => StateMachine;
+  /** Called each time the node has started. */
+  readonly application?: (replica: Replica, running: HostProcess) => Application | undefined;
   readonly on: SimProcessEvents;
 }
 
@@ -106,6 +116,8 @@ export class SimProcess {
   isClosing = false;
   /** Undefined unless the node has finished starting and is still running. */
   node: RslNode<StateMachine> | undefined;
+  /** The application of the last node that finished starting. */
+  application: Application | undefined;
   /** The state machine created by the latest start. */
   stateMachine: StateMachine | undefined;
   /** Wraps `stateMachine`, and reports what it executes, saves and loads. */
@@ -304,7 +316,13 @@ export class SimProcess {
   async close({ transfer = false }: CloseOptions = {}): Promise<void> {
     const running = this.#running;
     this.isClosing ||= this.node !== undefined;
-    await this.call((node) => node.close({ transfer }));
+    await this.call(async (node) => {
+      const { application } = this;
+      const draining = application?.drain();
+      if (draining !== undefined && transfer) await draining;
+      await node.close({ transfer });
+      await application?.ended;
+    });
     if (running !== this.#running) return;
     // The files of a hung disk stay open until the process exits.
     const isHung = (this.replica?.ended.reason as RslError)?.code === 'RSL_STORAGE_STALLED';
@@ -318,12 +336,13 @@ export class SimProcess {
    * sockets outside the data directory belong to the application, such as the lock of a backup.
    */
   #checkNothingIsOpen(after: string): void {
-    const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
+    const { kernelObjects = [], threadWakers = [], timerCount = 0 } = this.#running ?? {};
     const sockets = [...kernelObjects]
       .filter(({ path }) => path === undefined || path.startsWith(dataDir))
       .map(() => 'a socket');
     const files = this.openPaths.filter((path) => path.startsWith(dataDir));
     const open = [...files, ...sockets, ...[...threadWakers].map(() => 'a thread')];
+    if (timerCount > 0) open.push(`${timerCount} timers`);
     if (open.length > 0) this.options.on.unexpectedError(`${after} left open: ${open.join(', ')}`);
   }
 
@@ -332,6 +351,7 @@ export class SimProcess {
     node.on('error', () => {});
     if (running.isKilled) return;
     this.node = node;
+    this.application = this.options.application?.(node.replica, running);
     this.options.on.started?.();
     node.on('leading', () => !running.isKilled && (this.isLeader = true));
     node.on('leading', () => (this.electionCount += 1));
@@ -370,9 +390,10 @@ export class SimProcess {
     return {
       ...silentLogger,
       warn: (fields, message) => {
-        const { alarm, code, err } = fields as Readonly<Record<string, unknown>>;
+        const { alarm, code, err, event } = fields as Readonly<Record<string, unknown>>;
         if (running.isKilled) return;
         if (code === 'RSL_RETIRED') return onStopped(err);
+        if (event === 'unmarked-change') return on.unexpectedError(message);
         if (alarm !== 'diverged') return;
         if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(message);
       },

@@ -125,6 +125,8 @@ export class DisasterRecovery {
     const takesOverIps = this.#random.chance(60);
     const highestWallMs = Math.max(...old.allProcesses.map((p) => p.hostClock.highestWallMs));
     group.checkers.inherit(source.state, old.checkers.versions.highestSupported);
+    group.checkers.watches.inherit(old.checkers.watches);
+    group.checkers.effects.inherit(old.checkers.effects);
     for (const [i, process] of group.allProcesses.entries()) {
       const predecessor = old.allProcesses[i] as SimProcess;
       const [oldIp, newIp] = [predecessor.host.ip, process.host.ip];

@@ -182,6 +182,8 @@ export class ProcessClock implements Clock {
   #isKilled = false;
   #pausedUntilMs = 0;
   #lastReadMs = 0;
+  /** The number of timers from `everyMs` that have not been canceled. */
+  timerCount = 0;
 
   constructor(world: SimWorld, machine: HostClock = new HostClock(world)) {
     this.#world = world;
@@ -217,7 +219,9 @@ export class ProcessClock implements Clock {
     };
     const scheduleNext = (): void => this.schedule(periodMs / this.#machine.rate, fire);
     scheduleNext();
+    this.timerCount += 1;
     return () => {
+      if (isActive) this.timerCount -= 1;
       isActive = false;
     };
   }

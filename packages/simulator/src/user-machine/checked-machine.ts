@@ -13,6 +13,7 @@ import {
   type StepRecord,
   type InstanceUnderTest,
 } from './machine-checker.ts';
+import { MarkChecker } from './mark-checker.ts';
 import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 
@@ -25,6 +26,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly isPrevious: boolean;
   readonly version: number;
   readonly release: Release;
+  readonly marks: MarkChecker;
   readonly #checker: MachineChecker;
   readonly #onFinding: (finding: unknown) => void;
   isRestored = false;
@@ -42,6 +44,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     onFinding: (finding: unknown) => void,
   ) {
     this.instance = checker.createInstance({ isPrevious });
+    this.marks = new MarkChecker(this.instance);
     this.isPrevious = isPrevious;
     this.replica = replica;
     this.version = this.instance.version ?? 1;
@@ -108,7 +111,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
 
   execute(batch: Batch, results: BatchResults): void {
     this.#stateVersion = batch.version;
-    for (const { bytes, errorCode } of this.#runAndCheckStep(stepOfBatch(batch), batch.live)) {
+    for (const { bytes, errorCode } of this.#runAndCheckStep(stepOfBatch(batch))) {
       if (errorCode !== undefined) results.recordError(errorCode);
       results.push(bytes);
     }
@@ -136,17 +139,17 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     call: (machine: MachineInstance, context: SlotContext) => void,
   ): void {
     const context = contextOf(slot);
-    const run: Step['run'] = (machine, live) => call(machine, { ...context, live });
-    this.#runAndCheckStep({ context, commands: [], hook, run }, slot.live);
+    const run: Step['run'] = (machine) => call(machine, context);
+    this.#runAndCheckStep({ context, commands: [], hook, run });
   }
 
-  #runAndCheckStep(step: Step, live: boolean): Result[] {
+  #runAndCheckStep(step: Step): Result[] {
     const { slot } = step.context;
     this.#stepsInSlot = slot === this.#slot ? this.#stepsInSlot + 1 : 1;
     this.#slot = slot;
     const key = `${slot} ${this.#stepsInSlot}`;
     const [record, results] = this.#reportErrors(() =>
-      this.#checker.runAndCheckStep(this, key, step, live),
+      this.#checker.runAndCheckStep(this, key, step),
     );
     this.#lastStep = record;
     return results;

@@ -89,7 +89,6 @@ export class CommandSource {
 
 const createEmptyBatch = (context: Step['context']): Batch => ({
   ...context,
-  live: false,
   count: 0,
   bytes: new Uint8Array(0),
   start: () => 0,

@@ -10,6 +10,7 @@ import { RslError, type Slot } from '@rsl/core';
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
  * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
+ * - `watch`: the result of a query with `watchKeys` changed without a call of `markChanged`.
  * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
  * - `upgrade`: the machine cannot replace the `previous` one, or behaves differently from it.
  * - `test`: the `command`, `query` or `invariant` option is itself wrong.
@@ -22,6 +23,7 @@ export type MachineFailureKind =
   | 'nondeterminism'
   | 'snapshot'
   | 'query'
+  | 'watch'
   | 'timer'
   | 'upgrade'
   | 'test'

@@ -8,12 +8,14 @@ import type { MachineInstance, MachineWarning } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import { Finding, show, showError } from './failure.ts';
 import { generateQuery } from './generators.ts';
+import type { MarkChecker } from './mark-checker.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
 import { SavedState, snapshotFailureFinding } from './saved-state.ts';
 import {
   checkResult,
   decodeCall,
   exceptionFinding,
+  isCall,
   type Result,
   runStep,
   showEncodedCall,
@@ -24,6 +26,7 @@ import {
 /** An instance of the machine under test. A replica gets a new instance at every start. */
 export interface InstanceUnderTest {
   readonly instance: MachineInstance;
+  readonly marks: MarkChecker;
   readonly replica: number;
   /** True if the state comes from a snapshot. */
   readonly isRestored: boolean;
@@ -96,20 +99,16 @@ export class MachineChecker {
     }
   }
 
-  /**
-   * Runs and checks a step on one replica. `live` is false during log replay. Returns the step's
-   * record and results.
-   */
+  /** Runs and checks a step on one replica. Returns the step's record and results. */
   runAndCheckStep(
     subject: InstanceUnderTest,
     key: string,
     step: Step,
-    live: boolean,
   ): [StepRecord, Result[]] {
     const record = this.#records.get(key) ?? { step, settings: subject.settings };
     const isFirstRun = record.results === undefined;
     this.#records.set(key, record);
-    const results = runStep(step, subject.instance, live);
+    const results = runStep(step, subject.instance);
     this.#compareResults(subject, record, results);
     // Check the state only at the end of a slot, because queries and snapshots see it only then.
     if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirstRun);
@@ -131,6 +130,8 @@ export class MachineChecker {
     this.#checkInvariant(subject, when, isFirstRun ? saved : undefined);
     if (isFirstRun) this.#recordQuery(subject, record, saved);
     else this.#repeatQuery(subject, record);
+    subject.marks.check(when, (call) => runQuery(subject.instance, call));
+    if (record.query !== undefined) subject.marks.watch(record.query.call, record.query.answer.value);
   }
 
   #compareResults(
@@ -143,6 +144,7 @@ export class MachineChecker {
     const first = (record.results ??= observe(subject, results));
     for (const [i, { bytes }] of results.entries()) {
       const call = record.step.commands[i] as Uint8Array;
+      if (!isCall(call)) continue;
       if (isFirstRun) checkResult(instance, call, bytes);
       else
         this.#compareCallResult(
@@ -298,28 +300,27 @@ export class MachineChecker {
 
   /**
    * Tests whether the machine is deterministic when no snapshot is involved. Replays all steps
-   * through `last` on two new instances, one with `context.live` set and one without, and returns
-   * true if they behave identically.
+   * through `last` on two new instances, and returns true if they behave identically.
    */
   #isRepeatable({ isPrevious }: InstanceUnderTest, last: StepRecord): boolean {
-    const replay = (live: boolean): number => {
+    const replay = (): number => {
       const instance = this.createInstance({ isPrevious });
       const output = new SavedState();
       let settings: GroupSettings | undefined;
       for (const record of this.#records.values()) {
         if (record.settings !== undefined && record.settings !== settings)
           instance.release.onGroupSettings((settings = record.settings));
-        for (const { bytes } of runStep(record.step, instance, live)) output.add(bytes);
+        for (const { bytes } of runStep(record.step, instance)) output.add(bytes);
         if (record.query !== undefined && !isPrevious)
           output.add(runQuery(instance, record.query.call));
         if (record === last) break;
       }
-      if (last.step.hook !== 'endSlot') instance.endSlot?.({ ...last.step.context, live });
+      if (last.step.hook !== 'endSlot') instance.endSlot?.(last.step.context);
       output.add(Buffer.from(`${readWakeTime(instance)} ${SavedState.of(instance).checksum}`));
       return output.checksum;
     };
     try {
-      return replay(/* live */ true) === replay(/* live */ false);
+      return replay() === replay();
     } catch {
       return false; // The first run did not throw, so this replay behaved differently.
     }
@@ -328,8 +329,10 @@ export class MachineChecker {
   /** Yields the name of every executed command, and the code of its error if it failed. */
   *outcomes(instance: MachineInstance): Generator<[name: string, errorCode: string | undefined]> {
     for (const { step, results } of this.#records.values())
-      for (const [i, { errorCode }] of results?.value.entries() ?? [])
-        yield [decodeCall(instance, step.commands[i] as Uint8Array).name, errorCode];
+      for (const [i, { errorCode }] of results?.value.entries() ?? []) {
+        const command = step.commands[i] as Uint8Array;
+        if (isCall(command)) yield [decodeCall(instance, command).name, errorCode];
+      }
   }
 
   /** Describes the most recent commands and hooks up to slot `through`, one per line. */
@@ -340,6 +343,7 @@ export class MachineChecker {
       if (slot > through) continue;
       if (lines.length >= shownCommandsMax) break;
       const calls = step.commands.map((call, i) => {
+        if (!isCall(call)) return '(side effects completed)';
         const result = results?.value[i];
         const text = showEncodedCall(instance, call);
         return result === undefined ? text : `${text} → ${showResult(instance, result.bytes)}`;
@@ -355,7 +359,7 @@ const determinismAdvice =
   'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
   'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
   'or random source other than context.now and context.random, an order that comes from outside ' +
-  'the state, uses of context.live, and a command or query generator that changes the state.';
+  'the state, and a command or query generator that changes the state.';
 
 const snapshotAdvice =
   'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +

@@ -1,7 +1,7 @@
-/** The serialized form of a machine's state, which the simulator uses to compare states. */
+/** The serialized form of a machine's state and pending side effects, for comparing replicas. */
 import { crc32 } from 'node:zlib';
 import type { MachineInstance } from '@rsl/machine';
-import { ClassTable, propertyPath, StateLoader } from '@rsl/machine/internal';
+import { ClassTable, decodeEffect, payloadOf, propertyPath, StateLoader } from '@rsl/machine/internal';
 import { Finding, show, showError } from './failure.ts';
 
 /** For a state larger than this, only the checksum and size are kept. */
@@ -37,7 +37,10 @@ export class SavedState {
   describeDifference(other: SavedState, [label, otherLabel]: readonly [string, string]): string {
     if (this.#chunks === undefined || other.#chunks === undefined)
       return 'the states differ (they are too large to show where)';
-    const found = findDifference(decode(this.#chunks), decode(other.#chunks));
+    const [own, others] = [decode(this.#chunks), decode(other.#chunks)];
+    const found =
+      findDifference(['state', own.state, others.state]) ??
+      findDifference(['pendingEffects', own.effects, others.effects]);
     if (found === undefined)
       return 'the values are equal, but one state reuses an object where the other has a copy';
     const [path, value, otherValue] = found;
@@ -59,17 +62,23 @@ export class PlainObjectClassTable extends ClassTable {
   }
 }
 
-function decode(chunks: readonly Uint8Array[]): unknown {
-  const loader = new StateLoader(new PlainObjectClassTable());
+function decode(chunks: readonly Uint8Array[]): { state: unknown; effects: unknown[] } {
+  const classes = new PlainObjectClassTable();
+  const loader = new StateLoader(classes);
   for (const chunk of chunks) loader.add(chunk);
-  return loader.end().state;
+  const { effects = [], state } = loader.end();
+  const readEffect = (bytes: Uint8Array): unknown => {
+    const effect = decodeEffect(bytes);
+    return { name: effect.name, payload: payloadOf(effect, classes), slot: effect.slot };
+  };
+  return { state, effects: effects.map(readEffect) };
 }
 
 type Comparison = readonly [path: string, value: unknown, otherValue: unknown];
 
 /** Returns the least deeply nested difference. */
-function findDifference(state: unknown, otherState: unknown): Comparison | undefined {
-  const queue: Comparison[] = [['state', state, otherState]];
+function findDifference(roots: Comparison): Comparison | undefined {
+  const queue = [roots];
   const visited = new Set<unknown>();
   for (const comparison of queue) {
     const [path, value, other] = comparison;

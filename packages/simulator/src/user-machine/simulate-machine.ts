@@ -1,8 +1,9 @@
 /** Runs a machine from `defineMachine` in a `Simulation`, one seed after the other. */
 import { defaultLimits, InvalidOptionError, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
+import { encodeCompletion, outboxOf } from '@rsl/machine/internal';
 import { SeededRandom } from '@rsl/testing';
-import type { Workload } from '../client-turn.ts';
+import type { ClientTurn, Workload } from '../client-turn.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
 import { CheckFailedError } from '../checkers/check.ts';
@@ -242,9 +243,14 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
 
 function createWorkload(source: CommandSource): Workload {
   return async (turn) => {
-    const { random } = turn;
     const machine = turn.stateMachine as CheckedMachine;
     await source.prepare(machine);
+    await Promise.all([completeEffects(turn, machine), proposeCommands(turn, source, machine)]);
+  };
+}
+
+async function proposeCommands(turn: ClientTurn, source: CommandSource, machine: CheckedMachine): Promise<void> {
+  const { random } = turn;
     const roll = random.nextInt(100);
     const length = roll < 60 ? 1 : 2 + random.nextInt(6);
     const commands = Array.from({ length }, () => source.next(random, machine) ?? []).flat();
@@ -254,5 +260,16 @@ function createWorkload(source: CommandSource): Workload {
     if (roll < 30) await turn.proposeInSession(first, random.pick([1_000, 1_000, 5_000]));
     else if (roll < 60) await turn.propose(first);
     else await turn.proposeMany(commands);
-  };
+}
+
+/** The chance that an effect stays pending for another turn, as if its function had failed. */
+const effectFailurePercent = 25;
+/** Keeps a completion far below the size limit of a command. */
+const completedEffectsMax = 4_096;
+
+/** Completes pending side effects as a leader would, but without running any function. */
+async function completeEffects(turn: ClientTurn, { instance }: CheckedMachine): Promise<void> {
+  const pending = [...outboxOf(instance).pending.keys()].slice(0, completedEffectsMax);
+  const keys = pending.filter(() => !turn.random.chance(effectFailurePercent));
+  if (keys.length > 0) await turn.proposeMany([encodeCompletion(keys)]);
 }

@@ -11,29 +11,26 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
-import { MachineCodec, NondeterminismError, StateChangedError } from '@rsl/machine/internal';
+import { isCompletion, MachineCodec, NondeterminismError, StateChangedError } from '@rsl/machine/internal';
 import { Finding, show, showCall, showError } from './failure.ts';
 import { PlainObjectClassTable } from './saved-state.ts';
 
 export interface Step {
-  readonly context: Omit<SlotContext, 'live'>;
+  readonly context: SlotContext;
   /** The encoded commands. */
   readonly commands: readonly Uint8Array[];
   /** The hook that the step calls, if it executes no commands. */
   readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
-  /**
-   * Runs the step. May be called again later, on any instance of the machine. `live` is false while
-   * a replica replays its log at startup.
-   */
-  readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
+  /** Runs the step. May be called again later, on any instance of the machine. */
+  readonly run: (instance: MachineInstance, results: BatchResults) => void;
 }
 
 /**
  * Copies a slot's context. The copy's `requestSnapshot` does nothing, because the step may be
  * replayed later.
  */
-export const contextOf = ({ slot, timeMs, version }: SlotContext): Step['context'] => {
-  return { slot, timeMs, version, requestSnapshot: () => {} };
+export const contextOf = ({ live, slot, timeMs, version }: SlotContext): SlotContext => {
+  return { live, slot, timeMs, version, requestSnapshot: () => {} };
 };
 
 /**
@@ -46,7 +43,7 @@ export function stepOfBatch(batch: Batch): Step {
   const starts = Array.from({ length: count }, (_, i) => batch.start(i));
   const ends = starts.map((_, i) => batch.end(i));
   const sessions = starts.map((_, i) => batch.session(i));
-  const copy: Omit<Batch, 'live'> = {
+  const copy: Batch = {
     ...context,
     bytes,
     count,
@@ -57,7 +54,7 @@ export function stepOfBatch(batch: Batch): Step {
   return {
     context,
     commands: starts.map((start, i) => bytes.subarray(start, ends[i])),
-    run: (instance, live, results) => instance.execute({ ...copy, live }, results),
+    run: (instance, results) => instance.execute(copy, results),
   };
 }
 
@@ -72,7 +69,7 @@ export interface Result {
  * `Finding`: an error that the simulation reports to the user. Passes on RSL_INCOMPATIBLE, which is
  * the correct way for outdated code to stop.
  */
-export function runStep(step: Step, instance: MachineInstance, live: boolean): Result[] {
+export function runStep(step: Step, instance: MachineInstance): Result[] {
   const results: Result[] = [];
   let errorCode: string | undefined;
   let finding: Finding | undefined;
@@ -90,7 +87,7 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
     },
   };
   try {
-    step.run(instance, live, collector);
+    step.run(instance, collector);
   } catch (exception) {
     if (isRslError(exception, 'RSL_INCOMPATIBLE')) throw exception;
     const { slot } = step.context;
@@ -101,6 +98,8 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
   if (finding !== undefined) throw finding;
   return results;
 }
+
+const refusalCodes: readonly string[] = ['RSL_VERSION_NOT_ACTIVE', 'RSL_EFFECT_BACKLOG_FULL'];
 
 const commandAdvice =
   'To reject a command, throw an ApplicationError before changing the state. Any other exception ' +
@@ -140,6 +139,9 @@ export function decodeCall({ codec }: MachineInstance, bytes: Uint8Array): Invoc
 export const showEncodedCall = (instance: MachineInstance, bytes: Uint8Array): string =>
   showCall(decodeCall(instance, bytes));
 
+/** Returns false for the library's own command, which completes side effects and has no result. */
+export const isCall = (command: Uint8Array): boolean => !isCompletion(command, 0, command.length);
+
 export function showResult({ codec }: MachineInstance, bytes: Uint8Array): string {
   try {
     return show(codec.decodeResult(bytes));
@@ -152,13 +154,14 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
 
 /**
  * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
- * RslError, and counts as a valid result. So does the refusal of a command that is not active.
+ * RslError, and counts as a valid result. So does the refusal of a command that is not active, or
+ * whose backlog of side effects is full.
  */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
   } catch (cause) {
-    if (!(cause instanceof RslError) || cause.code === 'RSL_VERSION_NOT_ACTIVE') return;
+    if (!(cause instanceof RslError) || refusalCodes.includes(cause.code)) return;
     const source = showEncodedCall(instance, call);
     const message = `The result of ${source} cannot be sent to its caller: ${cause.message}`;
     throw new Finding('exception', message, { cause });

@@ -1,0 +1,61 @@
+/**
+ * Starts the watches and side effects of a node. `startNode` does this only for a machine from
+ * `defineMachine`, and the simulator gives it a byte-level state machine.
+ */
+import { createLocalWatchers } from '@rsl/client/internal';
+import { type RslError, silentLogger } from '@rsl/core';
+import { machineCodec } from '@rsl/machine';
+import type { Application } from '../nodes/process.ts';
+import type { SimMachine } from '../sim-machine.ts';
+import { EffectHandlers, type EffectHandlersOptions } from './effect-handlers.ts';
+import { WatchConsumer } from './watch-consumer.ts';
+
+export interface NodeApplicationOptions extends Omit<EffectHandlersOptions, 'machine'> {
+  readonly machine: SimMachine;
+  readonly hasWatches: boolean;
+  readonly isPaused: () => boolean;
+  /** Returns true if an injected fault explains an error with this code. */
+  readonly isExpected: (code: string) => boolean;
+}
+
+export class NodeApplication implements Application {
+  readonly consumer: WatchConsumer | undefined;
+  readonly #effects: EffectHandlers;
+  #watchesEnded: Promise<void> | undefined;
+
+  constructor(options: NodeApplicationOptions) {
+    const { checkers, hasWatches, isExpected, isPaused, machine, process, random, replica } =
+      options;
+    this.#effects = new EffectHandlers({ ...options, machine: machine.topics });
+    if (!hasWatches) return;
+    const watchers = createLocalWatchers(
+      replica,
+      { query: (bytes) => machine.query(bytes), changes: machine.changes, codec: machineCodec() },
+      { clock: process, logger: silentLogger },
+    );
+    const hasFailed = (): boolean =>
+      replica.ended.aborted && (replica.ended.reason as RslError).code !== 'RSL_CLOSED';
+    this.consumer = new WatchConsumer({
+      place: `on replica ${replica.id}`,
+      process,
+      open: (query, callOptions) => watchers.open(query, callOptions),
+      mayFailWith: (code) =>
+        code === 'RSL_CLOSED' ? hasFailed() : code === 'RSL_DIVERGED' && isExpected(code),
+      lateConfirmationsMax: 1, // The replica runs one confirmation at a time.
+      checkers: () => checkers,
+      isPaused,
+      random,
+    });
+    replica.ended.addEventListener('abort', () => {
+      this.#watchesEnded = this.consumer?.expectClose();
+    });
+  }
+
+  drain(): Promise<void> | undefined {
+    return this.#effects.runner.drain();
+  }
+
+  get ended(): Promise<void> | undefined {
+    return this.#watchesEnded;
+  }
+}
