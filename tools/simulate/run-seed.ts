@@ -22,6 +22,7 @@ export interface SeedCase {
   readonly coverSnapshots?: boolean;
   readonly boundaryLimits?: boolean;
   readonly finiteBandwidth?: boolean;
+  readonly watches?: boolean;
   readonly faults?: Partial<FaultProfile>;
 }
 
@@ -46,11 +47,11 @@ export interface SeedResult {
 /**
  * Every third seed runs the server's state machine. Soak runs do not: keys are rotated, so after
  * hours there would be so many that saving them would dominate the run time. Neither do runs
- * that ask for scarce resources, whose bursts are not Redis commands.
+ * that ask for scarce resources, whose bursts are not Redis commands, or for watches.
  */
 function machineOf(seedCase: SeedCase): 'digest' | 'key-value' {
-  const { seed, machine, soakMsMax = 0, boundaryLimits, finiteBandwidth } = seedCase;
-  const needsDigest = soakMsMax > 0 || boundaryLimits === true || finiteBandwidth === true;
+  const { seed, machine, soakMsMax = 0, boundaryLimits, finiteBandwidth, watches } = seedCase;
+  const needsDigest = soakMsMax > 0 || [boundaryLimits, finiteBandwidth, watches].includes(true);
   return machine ?? (seed % 3 === 0 && !needsDigest ? 'key-value' : 'digest');
 }
 

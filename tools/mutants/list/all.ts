@@ -7,6 +7,7 @@ import { readMutants } from './reads.ts';
 import { reconfigurationMutants } from './reconfiguration.ts';
 import { storageMutants } from './storage.ts';
 import { versionMutants } from './versions.ts';
+import { watchAndEffectMutants } from './watches-and-effects.ts';
 
 export const mutants: readonly Mutant[] = [
   ...executionMutants,
@@ -16,4 +17,5 @@ export const mutants: readonly Mutant[] = [
   ...reconfigurationMutants,
   ...storageMutants,
   ...versionMutants,
+  ...watchAndEffectMutants,
 ];

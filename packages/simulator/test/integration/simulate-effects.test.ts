@@ -1,0 +1,55 @@
+/** Watches and side effects, in the simulator's own machine and in `simulateMachine`. */
+import { defineMachine, effect } from '@rsl/machine';
+import { simulateMachine, Simulation } from '@rsl/simulator';
+import { expect, test } from 'vitest';
+import { failureOf } from '../buggy-machines.ts';
+
+test('watches yield results, and effects complete, under faults', async () => {
+  const faults = { crash: 2, isolate: 2, pause: 2, restart: 2, restore: 0, majorityLoss: 0 } as const;
+  const shortRun = { durationMs: 1, faultPhaseMs: 5_000, replicas: 3, safetyOnly: false };
+  const report = await new Simulation({ seed: 4, ...shortRun, faults, watches: true }).run();
+  expect(Math.min(report.watchResults, report.effects)).toBeGreaterThan(0);
+});
+
+const shopWith = ({ marksChanges = true, addressOf = (item: number) => `buyer ${item}` } = {}) =>
+  defineMachine({
+    state: () => ({ sold: [0, 0, 0] }),
+    effects: { confirm: effect<{ to: string }>({ backlogMax: 5 }) },
+    commands: {
+      buy({ sold }, item: number, { effects, markChanged }) {
+        sold[item] = (sold[item] ?? 0) + 1;
+        if (marksChanges) markChanged(item);
+        effects.confirm({ to: addressOf(item) });
+      },
+    },
+    queries: { sold: ({ sold }, item: number) => sold[item] },
+    watchKeys: { sold: (item) => item },
+  });
+
+const simulateShop = (machine: ReturnType<typeof shopWith>) =>
+  simulateMachine(machine, {
+    seeds: 1,
+    command: (random) => ({ name: 'buy', args: random.nextInt(3) }),
+    query: (random) => ({ name: 'sold', args: random.nextInt(3) }),
+  });
+
+test('a machine with effects and watch keys passes, and its backlog fills and drains', async () => {
+  const { commands, restores, warnings } = await simulateShop(shopWith());
+  expect(commands.buy.succeeded).toBeGreaterThan(20);
+  expect(Math.min(commands.buy.rejected, restores)).toBeGreaterThan(0);
+  expect(warnings).toEqual([]);
+});
+
+test('finds a change that marks no key', async () => {
+  const { kind, message } = await failureOf(simulateShop(shopWith({ marksChanges: false })));
+  expect(kind).toBe('watch');
+  expect(message).toMatch(/^The result of sold\((\d)\) changed from \d+ to .* keys \[ \1 \] was/);
+});
+
+test('finds an effect whose payload differs between replicas', async () => {
+  let count = 0;
+  const addressOf = (): string => `buyer ${(count += 1)}`;
+  const { kind, message } = await failureOf(simulateShop(shopWith({ addressOf })));
+  expect(kind).toBe('nondeterminism');
+  expect(message).toMatch(/pendingEffects\[0\]\.payload\.to is 'buyer \d+' on replica \d, but/);
+});

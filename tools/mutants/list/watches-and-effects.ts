@@ -1,0 +1,26 @@
+/** Mutants of the rules for watches and side effects. */
+import type { Mutant } from '../mutant.ts';
+
+export const watchAndEffectMutants: readonly Mutant[] = [
+  {
+    name: 'Q5: starts a watch without a linearizable barrier',
+    file: 'packages/client/src/watches/watch-hub.ts',
+    find: "replica.barrier('linearizable',",
+    replace: "replica.barrier('local',",
+    killer: 'packages/client/test/watches.test.ts',
+  },
+  {
+    name: 'P13: starts an effect without a linearizable barrier',
+    file: 'packages/machine/src/effects/effect-runner.ts',
+    find: "replica.barrier('linearizable')",
+    replace: "replica.barrier('local')",
+    killer: 'packages/machine/test/effects.test.ts',
+  },
+  {
+    name: 'P13: completes an effect before its function has resolved',
+    file: 'packages/machine/src/effects/effect-runner.ts',
+    find: 'await run();',
+    replace: 'run().catch(() => {});',
+    killer: 'packages/machine/test/effects.test.ts',
+  },
+];
