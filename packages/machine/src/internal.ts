@@ -3,7 +3,13 @@ export { callsByName, createCallProxy } from './calls.ts';
 export { NondeterminismError } from './checks/determinism.ts';
 export { StateChangedError } from './checks/machine-checks.ts';
 export { pushException, pushDecodeError } from './command-errors.ts';
-export { Completion, decodeEffect, encodeCompletion, isCompletion, payloadOf } from './effects/effect-codec.ts';
+export {
+  Completion,
+  decodeEffect,
+  encodeCompletion,
+  isCompletion,
+  payloadOf,
+} from './effects/effect-codec.ts';
 export { checkEffectHandlers } from './effects/effect-runner.ts';
 export { outboxOf } from './effects/outbox.ts';
 export { callNameOf, MachineCodec, resultKinds } from './machine-codec.ts';

@@ -136,7 +136,8 @@ export class ExternalClients {
         connected = undefined;
         return void this.#close(index, client, process).then(loop).catch(onFailure);
       }
-      if (shouldClientAct(this, random)) this.#makeRandomCall(index, client, random).catch(onFailure);
+      if (shouldClientAct(this, random))
+        this.#makeRandomCall(index, client, random).catch(onFailure);
       process.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
     this.#pendingCalls.set(index, new Set());

@@ -179,7 +179,8 @@ export class SimMachine implements StateMachine {
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    if (callNameOf(bytes) !== slotQuery.name) return this.topics.instance.query?.(bytes) as Uint8Array;
+    if (callNameOf(bytes) !== slotQuery.name)
+      return this.topics.instance.query?.(bytes) as Uint8Array;
     return codec.encodeResult(resultKinds.value, this.#digest.slot);
   }
 

@@ -100,11 +100,7 @@ export class MachineChecker {
   }
 
   /** Runs and checks a step on one replica. Returns the step's record and results. */
-  runAndCheckStep(
-    subject: InstanceUnderTest,
-    key: string,
-    step: Step,
-  ): [StepRecord, Result[]] {
+  runAndCheckStep(subject: InstanceUnderTest, key: string, step: Step): [StepRecord, Result[]] {
     const record = this.#records.get(key) ?? { step, settings: subject.settings };
     const isFirstRun = record.results === undefined;
     this.#records.set(key, record);
@@ -131,7 +127,8 @@ export class MachineChecker {
     if (isFirstRun) this.#recordQuery(subject, record, saved);
     else this.#repeatQuery(subject, record);
     subject.marks.check(when, (call) => runQuery(subject.instance, call));
-    if (record.query !== undefined) subject.marks.watch(record.query.call, record.query.answer.value);
+    if (record.query !== undefined)
+      subject.marks.watch(record.query.call, record.query.answer.value);
   }
 
   #compareResults(

@@ -1,7 +1,13 @@
 /** The serialized form of a machine's state and pending side effects, for comparing replicas. */
 import { crc32 } from 'node:zlib';
 import type { MachineInstance } from '@rsl/machine';
-import { ClassTable, decodeEffect, payloadOf, propertyPath, StateLoader } from '@rsl/machine/internal';
+import {
+  ClassTable,
+  decodeEffect,
+  payloadOf,
+  propertyPath,
+  StateLoader,
+} from '@rsl/machine/internal';
 import { Finding, show, showError } from './failure.ts';
 
 /** For a state larger than this, only the checksum and size are kept. */

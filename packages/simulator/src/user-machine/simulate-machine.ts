@@ -249,17 +249,21 @@ function createWorkload(source: CommandSource): Workload {
   };
 }
 
-async function proposeCommands(turn: ClientTurn, source: CommandSource, machine: CheckedMachine): Promise<void> {
+async function proposeCommands(
+  turn: ClientTurn,
+  source: CommandSource,
+  machine: CheckedMachine,
+): Promise<void> {
   const { random } = turn;
-    const roll = random.nextInt(100);
-    const length = roll < 60 ? 1 : 2 + random.nextInt(6);
-    const commands = Array.from({ length }, () => source.next(random, machine) ?? []).flat();
-    const [first] = commands;
-    if (first === undefined) return;
-    // Use short TTLs, so that some sessions expire.
-    if (roll < 30) await turn.proposeInSession(first, random.pick([1_000, 1_000, 5_000]));
-    else if (roll < 60) await turn.propose(first);
-    else await turn.proposeMany(commands);
+  const roll = random.nextInt(100);
+  const length = roll < 60 ? 1 : 2 + random.nextInt(6);
+  const commands = Array.from({ length }, () => source.next(random, machine) ?? []).flat();
+  const [first] = commands;
+  if (first === undefined) return;
+  // Use short TTLs, so that some sessions expire.
+  if (roll < 30) await turn.proposeInSession(first, random.pick([1_000, 1_000, 5_000]));
+  else if (roll < 60) await turn.propose(first);
+  else await turn.proposeMany(commands);
 }
 
 /** The chance that an effect stays pending for another turn, as if its function had failed. */

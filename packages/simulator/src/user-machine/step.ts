@@ -11,7 +11,12 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
-import { isCompletion, MachineCodec, NondeterminismError, StateChangedError } from '@rsl/machine/internal';
+import {
+  isCompletion,
+  MachineCodec,
+  NondeterminismError,
+  StateChangedError,
+} from '@rsl/machine/internal';
 import { Finding, show, showCall, showError } from './failure.ts';
 import { PlainObjectClassTable } from './saved-state.ts';
 

@@ -1,15 +1,8 @@
-/** Watches and side effects, in the simulator's own machine and in `simulateMachine`. */
+/** `simulateMachine` with a machine that has side effects and watch keys. */
 import { defineMachine, effect } from '@rsl/machine';
-import { simulateMachine, Simulation } from '@rsl/simulator';
+import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 import { failureOf } from '../buggy-machines.ts';
-
-test('watches yield results, and effects complete, under faults', async () => {
-  const faults = { crash: 2, isolate: 2, pause: 2, restart: 2, restore: 0, majorityLoss: 0 } as const;
-  const shortRun = { durationMs: 1, faultPhaseMs: 5_000, replicas: 3, safetyOnly: false };
-  const report = await new Simulation({ seed: 4, ...shortRun, faults, watches: true }).run();
-  expect(Math.min(report.watchResults, report.effects)).toBeGreaterThan(0);
-});
 
 const shopWith = ({ marksChanges = true, addressOf = (item: number) => `buyer ${item}` } = {}) =>
   defineMachine({

@@ -9,11 +9,15 @@ test('seeds 1 to 8 pass and produce the golden traces', async () => {
   // The hash is the same on every machine and in every build, since contracts must not affect
   // behaviour. If a change to a node or the simulator alters it, update it in the same commit.
   let hash = 0;
+  let [watchResults, effects] = [0, 0];
   for (let seed = 1; seed <= 8; seed += 1) {
     const report = await new Simulation({ seed, ...shortRun }).run();
     if (!report.safetyOnly) expect(report.acknowledged).toBeGreaterThanOrEqual(10);
     hash = crc32(report.traceHash, hash);
+    watchResults += report.watchResults;
+    effects += report.effects;
   }
+  expect(Math.min(watchResults, effects)).toBeGreaterThan(0);
   expect(hash.toString(16).padStart(8, '0')).toBe('c5e00d16');
 });
 
