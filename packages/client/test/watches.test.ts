@@ -194,6 +194,18 @@ test('a client that reaches a stale replica yields none of its results', async (
   expect(consumer.values).toEqual([1]);
 });
 
+test('a watch leaves the only pending read to its confirmations and to queries', async () => {
+  const group = await new WatchedGroup({ limits: { pendingReadsMax: 1 } }).start();
+  const follower = await group.cluster.follower();
+  const consumer = new Consumer(group.watchOn(follower).get('a', { timeoutMs: 1_000 }));
+  await consumer.reach(0);
+  await wait(5_200);
+  expect(consumer.end).toBeUndefined();
+  await follower.barrier('linearizable');
+  await group.commandsOn(follower).set(['a', 1]);
+  await consumer.reach(1);
+});
+
 test('a client is refused an unknown query, and watches beyond its limit', async () => {
   const { watch } = await setUp('a client');
   const unknown = Reflect.get(watch, 'missing') as typeof watch.get;

@@ -188,8 +188,11 @@ export class WatchHub {
   /** Waiting in a barrier also makes a follower execute each slot as soon as it is decided. */
   #awaitNextSlot(): void {
     if (this.#isAwaitingSlot || this.#entries.size === 0) return;
-    this.#isAwaitingSlot = true;
     const { replica } = this.#options;
+    // The barrier counts as a pending read. If it were the only one allowed, it would block every
+    // query and confirmation. Results are then evaluated only after each confirmation.
+    if (replica.limits.pendingReadsMax === 1) return;
+    this.#isAwaitingSlot = true;
     const level = { atLeast: replica.executedThrough + 1 };
     const resume = (): void => {
       this.#isAwaitingSlot = false;

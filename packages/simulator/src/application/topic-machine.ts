@@ -88,7 +88,13 @@ export class TopicMachine {
     for (let i = 0; i < batch.count; i += 1) if (isTopicCommand(batch, i)) offsets.push(i);
     if (offsets.length === 0) return outcomes;
     const inner: Batch = {
-      ...{ bytes, live, requestSnapshot, slot, timeMs, version: 1, count: offsets.length },
+      bytes,
+      live,
+      requestSnapshot,
+      slot,
+      timeMs,
+      version: 1,
+      count: offsets.length,
       start: (i) => batch.start(offsets[i] as number) + marker.length,
       end: (i) => batch.end(offsets[i] as number),
       session: (i) => batch.session(offsets[i] as number),
