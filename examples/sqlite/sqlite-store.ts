@@ -2,14 +2,15 @@
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ApplicationError, type StoredPosition } from '@rsl/node';
+import { ApplicationError, type EffectStore, type StoredPosition } from '@rsl/node';
 import Database from 'better-sqlite3';
 
 /** An item of a snapshot: the name of a table, and the columns of one row. */
 export type Row = [table: string, ...columns: unknown[]];
 
 const listTables = `SELECT name FROM sqlite_schema
-  WHERE type = 'table' AND name != 'position' AND name NOT GLOB 'sqlite_*' ORDER BY name`;
+  WHERE type = 'table' AND name NOT IN ('position', 'effects') AND name NOT GLOB 'sqlite_*'
+  ORDER BY name`;
 
 export class SqliteStore {
   readonly #file: string;
@@ -34,6 +35,7 @@ export class SqliteStore {
     // Foreign keys are not enforced, because `load` may insert a row before the one it refers to.
     this.#db.exec(`PRAGMA foreign_keys = OFF; BEGIN;
       CREATE TABLE IF NOT EXISTS position (id INTEGER PRIMARY KEY, slot, version, history);
+      CREATE TABLE IF NOT EXISTS effects (key TEXT PRIMARY KEY, value BLOB);
       ${this.#schema}; COMMIT; BEGIN`);
     const position = this.sql<StoredPosition>('SELECT slot, version, history FROM position').get();
     return position ?? { slot: 0, version: 1 };
@@ -72,6 +74,19 @@ export class SqliteStore {
     } finally {
       if (this.#db?.inTransaction === true) this.sql('RELEASE command').run();
     }
+  }
+
+  /** Holds the pending side effects. `save` omits them, as the library puts them in snapshots. */
+  readonly effects: EffectStore = {
+    values: () => this.sql<Uint8Array>('SELECT value FROM effects').pluck().all(),
+    set: (key, value) => this.#write('REPLACE INTO effects VALUES (?, ?)', key, value),
+    delete: (key) => this.#write('DELETE FROM effects WHERE key = ?', key),
+    clear: () => this.#write('DELETE FROM effects'),
+  };
+
+  #write(source: string, ...values: unknown[]): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    this.sql(source).run(...values);
   }
 
   commit({ history, slot, version }: StoredPosition): void {
