@@ -1,5 +1,5 @@
 /** Accounts and transfers in SQL tables, which may be larger than memory. */
-import { ApplicationError, defineMachine } from '@rsl/node';
+import { ApplicationError, defineMachine, effect } from '@rsl/node';
 import { type Row, SqliteStore } from './sqlite-store.ts';
 
 const schema = `
@@ -24,10 +24,12 @@ function addToBalance(db: SqliteStore, id: number, amount: number): void {
 export const accountsIn = (file: string) =>
   defineMachine({
     state: () => ({ db: new SqliteStore(file, schema) }),
+    effects: { welcome: effect<string>() },
     commands: {
-      add: ({ db }, account: Account) =>
+      add: ({ db }, account: Account, { effects }) =>
         db.atomically(() => {
           db.sql('INSERT INTO accounts VALUES (:id, :name, :balance)').run(account);
+          effects.welcome(account.name);
         }),
       transfer: ({ db }, { from, to, amount }: Transfer) =>
         db.atomically(() => {
@@ -54,6 +56,7 @@ export const accountsIn = (file: string) =>
     },
     open: ({ db }) => db.open(),
     commit: ({ db }, position) => db.commit(position),
+    effectStore: ({ db }) => db.effects,
     save: ({ db }) => db.save(),
     load: ({ db }, rows: AsyncIterable<Row>) => db.load(rows),
     close: ({ db }) => db.close(),

@@ -18,6 +18,7 @@ const node = await startNode({
   members: JSON.parse(members) as MemberAddresses,
   dataDir,
   snapshots: { keep: 1 },
+  effects: { welcome: (name) => console.log(`welcome, ${name}`) },
 });
 node.on('leading', ({ ballot }) => ballots.add(JSON.stringify(ballot)));
 

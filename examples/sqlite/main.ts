@@ -1,5 +1,6 @@
 /** Runs SQL on three nodes, adds a fourth that has no data, and restores a backup. */
 import assert from 'node:assert/strict';
+import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,11 +12,21 @@ const folder = await mkdtemp(join(tmpdir(), 'rsl-sqlite-'));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 const patiently = { timeoutMs: 60_000 };
 
+// The mail service is down until the backup has been restored, so these side effects stay pending.
+const mail = { isUp: false, events: new EventEmitter() };
+const effects = {
+  async welcome(name: string, { signal }: { signal: AbortSignal }) {
+    if (!mail.isUp) await once(signal, 'abort');
+    else mail.events.emit(name);
+  },
+};
+
 function start(name: string, id: number, members: MemberAddresses) {
   const dataDir = join(folder, name);
   const machine = accountsIn(join(dataDir, 'accounts.sqlite'));
   // The defaults suit production. These values truncate the log after only a few commands.
-  return startNode({ machine, id, members, dataDir, snapshots: { keep: 1, retainSlots: 0 } });
+  const snapshots = { keep: 1, retainSlots: 0 };
+  return startNode({ machine, id, members, dataDir, effects, snapshots });
 }
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
@@ -57,12 +68,14 @@ await fourth.close();
 const restarted = await start('fourth', 4, { ...members, ...added });
 const repayments = [{ name: 'Anna', amount: 5 }];
 assert.deepEqual(await restarted.queries.latestPayments(2, patiently), repayments);
+assert.equal(restarted.status().effects[0]?.pending, 2);
 await Promise.all([first, second, third, restarted].map((node) => node.close()));
 
 // The backup starts a new group, which lacks the later transfer.
 await restoreBackup({ backup: backup.location, dataDir: join(folder, 'restored') });
 const restored = await start('restored', 1, { 1: await freeAddress() });
-await restored.createGroup();
+mail.isUp = true;
+await Promise.all([once(mail.events, 'Anna'), once(mail.events, 'Ben'), restored.createGroup()]);
 assert.deepEqual(await restored.queries.balances(0, patiently), balances);
 assert.deepEqual(await restored.queries.latestPayments(1, patiently), payments);
 console.log('a new member and a restored group have the same balances');

@@ -1,0 +1,48 @@
+/** `simulateMachine` with a machine that has side effects and watch keys. */
+import { defineMachine, effect } from '@rsl/machine';
+import { simulateMachine } from '@rsl/simulator';
+import { expect, test } from 'vitest';
+import { failureOf } from '../buggy-machines.ts';
+
+const shopWith = ({ marksChanges = true, addressOf = (item: number) => `buyer ${item}` } = {}) =>
+  defineMachine({
+    state: () => ({ sold: [0, 0, 0] }),
+    effects: { confirm: effect<{ to: string }>({ backlogMax: 5 }) },
+    commands: {
+      buy({ sold }, item: number, { effects, markChanged }) {
+        sold[item] = (sold[item] ?? 0) + 1;
+        if (marksChanges) markChanged(item);
+        effects.confirm({ to: addressOf(item) });
+      },
+    },
+    queries: { sold: ({ sold }, item: number) => sold[item] },
+    watchKeys: { sold: (item) => item },
+  });
+
+const simulateShop = (machine: ReturnType<typeof shopWith>) =>
+  simulateMachine(machine, {
+    seeds: 1,
+    command: (random) => ({ name: 'buy', args: random.nextInt(3) }),
+    query: (random) => ({ name: 'sold', args: random.nextInt(3) }),
+  });
+
+test('a machine with effects and watch keys passes, and its backlog fills and drains', async () => {
+  const { commands, restores, warnings } = await simulateShop(shopWith());
+  expect(commands.buy.succeeded).toBeGreaterThan(20);
+  expect(Math.min(commands.buy.rejected, restores)).toBeGreaterThan(0);
+  expect(warnings).toEqual([]);
+});
+
+test('finds a change that marks no key', async () => {
+  const { kind, message } = await failureOf(simulateShop(shopWith({ marksChanges: false })));
+  expect(kind).toBe('watch');
+  expect(message).toMatch(/^The result of sold\((\d)\) changed from \d+ to .* keys \[ \1 \] was/);
+});
+
+test('finds an effect whose payload differs between replicas', async () => {
+  let count = 0;
+  const addressOf = (): string => `buyer ${(count += 1)}`;
+  const { kind, message } = await failureOf(simulateShop(shopWith({ addressOf })));
+  expect(kind).toBe('nondeterminism');
+  expect(message).toMatch(/pendingEffects\[0\]\.payload\.to is 'buyer \d+' on replica \d, but/);
+});
