@@ -261,6 +261,20 @@ describe('a load', () => {
   });
 });
 
+test('a commit that fails does not only advise skipping the slot', () => {
+  const commit = (): void => {
+    throw new Error('disk full');
+  };
+  const machine = defineMachine({
+    state: () => ({}),
+    commands: {},
+    commit,
+    save: () => [],
+    async load() {},
+  });
+  expect(() => new Solo(machine.create()).execute()).toThrow('remove it and restart this replica');
+});
+
 test('a save first commits an offline edit, or a time reset in a skipped slot', async () => {
   const { commits, machine, solo } = table(0);
   await machine.editOffline(({ rows }) => rows.push({ id: 0, text: '' }));

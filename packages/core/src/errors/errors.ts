@@ -224,7 +224,8 @@ export class StateMachineFailedError extends RslError {
   constructor(slot: number, cause: unknown, source?: string) {
     const where = source === undefined ? `slot ${slot}` : `slot ${slot}, in ${source}`;
     const message =
-      `the state machine failed at ${where}: ${messageOf(cause)}. This recurs on every ` +
+      `the state machine failed at ${where}: ${messageOf(cause)}. If the cause is local, such ` +
+      'as a full disk, remove it and restart this replica. Otherwise this recurs on every ' +
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
       `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';

@@ -22,7 +22,9 @@ async function setUp() {
       onException: 'stop',
       open: (): StoredPosition => ({ slot: 0, version: 1 }),
       commit() {},
-      save: ({ total }) => [total].values(),
+      *save({ total }) {
+        yield total;
+      },
       async load(state, totals: AsyncIterable<number>) {
         for await (const total of totals) state.total = total;
       },
