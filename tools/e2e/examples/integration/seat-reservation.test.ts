@@ -1,5 +1,6 @@
 /** Tests examples/seat-reservation over HTTP, with `connect`, and in a browser. */
 import { randomInt, randomUUID } from 'node:crypto';
+import { withInternalOptions } from '@rsl/core/internal';
 import { connect, defineMachine } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { expect, onTestFinished, test } from 'vitest';
@@ -130,6 +131,19 @@ async function* readEvents({ url }: SeatServer): AsyncGenerator<Seats> {
   }
 }
 
+/**
+ * The client never mistakes a slow server for one that hangs, which could make it abandon a watch
+ * on a busy machine. It notices a killed server by the closed connection.
+ */
+function connectClient(servers: readonly SeatServer[], connectTo: 'any' | 'leader') {
+  const addresses = servers.map(({ address }) => address);
+  const timeouts = { responseTimeoutMsMin: neverMs, responseTimeoutMsMax: neverMs };
+  const timings = withInternalOptions(timeouts);
+  const client = connect({ machine: theater, addresses, connectTo, timings });
+  onTestFinished(() => client.close());
+  return client;
+}
+
 /** Watches through each server's events, reconnecting like a browser, and through two clients. */
 function startWatchers(servers: readonly SeatServer[], background: Background): Watcher[] {
   async function* reconnecting(server: SeatServer): AsyncGenerator<Seats> {
@@ -139,10 +153,7 @@ function startWatchers(servers: readonly SeatServer[], background: Background): 
     }
   }
   const watches = (['leader', 'any'] as const).map((connectTo) => {
-    const addresses = servers.map(({ address }) => address);
-    const client = connect({ machine: theater, addresses, connectTo });
-    onTestFinished(() => client.close());
-    return client.watch.seats(undefined, { timeoutMs: neverMs });
+    return connectClient(servers, connectTo).watch.seats(undefined, { timeoutMs: neverMs });
   });
   return [...servers.map(reconnecting), ...watches].map((results) => {
     const watcher = new Watcher();
@@ -157,8 +168,7 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   const settings = { HOLD_MS: '1000', MAIL_URL: await mail.listen() };
   const servers = await startSeatServers(3, settings, onTestFinished);
   const background = new Background(servers);
-  const client = connect({ machine: theater, addresses: servers.map(({ address }) => address) });
-  onTestFinished(() => client.close());
+  const client = connectClient(servers, 'leader');
   const status = () => client.status({ timeoutMs: neverMs });
   const watchers = startWatchers(servers, background);
   const customers = new Customers(servers, background);

@@ -1,5 +1,5 @@
 /** The child processes of `rsl-bench watches`: the nodes, and the process with all watchers. */
-import { connect, defineMachine, startNode, type Watch } from '@rsl/node';
+import { connect, defineMachine, type RslClient, startNode, type Watch } from '@rsl/node';
 import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
 import { profilerFunctions } from '../../processes/profiler.ts';
 import { nowMs } from '../../tracing/clock.ts';
@@ -73,26 +73,29 @@ export function watcherFunctions({ connections, connectTo, counters, members, qu
     }
   }
 
+  async function startWatch(client: RslClient<Counters>, index: number): Promise<void> {
+    const counter = Math.floor(index / watchesPerCounter);
+    const view = queries === 'equal' ? 0 : index % watchesPerCounter;
+    const watch = client.watch.value({ counter, view }, callOptions);
+    const receipts = { counter, values: [], timesMs: [] };
+    watches.push(receipts);
+    await watch.next();
+    follow(watch, receipts).catch((error: unknown) => errors.push(String(error)));
+  }
+
   return {
     ...usageFunctions(),
-    /** Resolves once every watch has its first result. */
+    /** Opens one connection after another. Resolves once every watch has its first result. */
     async start(): Promise<void> {
       const all = Object.values(members);
-      const clients = Array.from({ length: connections }, (_, i) => {
-        const addresses = connectTo === 'any' ? [all[i % all.length] as string] : all;
-        return connect<Counters>({ addresses, connectTo });
-      });
-      const starts = Array.from({ length: counters * watchesPerCounter }, async (_, i) => {
-        const counter = Math.floor(i / watchesPerCounter);
-        const view = queries === 'equal' ? 0 : i % watchesPerCounter;
-        const client = clients[i % connections] as (typeof clients)[number];
-        const watch = client.watch.value({ counter, view }, callOptions);
-        const receipts = { counter, values: [], timesMs: [] };
-        watches.push(receipts);
-        await watch.next();
-        follow(watch, receipts).catch((error: unknown) => errors.push(String(error)));
-      });
-      await Promise.all(starts);
+      for (let first = 0; first < connections; first += 1) {
+        const addresses = connectTo === 'any' ? [all[first % all.length] as string] : all;
+        const client = connect<Counters>({ addresses, connectTo });
+        const starts = [];
+        for (let i = first; i < counters * watchesPerCounter; i += connections)
+          starts.push(startWatch(client, i));
+        await Promise.all(starts);
+      }
     },
     haveReached: (finalValues: readonly number[]): boolean =>
       watches.every(({ counter, values }) => (values.at(-1) ?? 0) === finalValues[counter]),
