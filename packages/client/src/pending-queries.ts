@@ -45,7 +45,7 @@ export interface SentBatch {
 }
 
 /** The suspects are resent in about this many requests, so up to this many are each sent alone. */
-const suspectRequestsMax = 64;
+export const suspectRequestsMax = 64;
 
 /** A replica can restart unnoticed, so a suspect also fails after this many losses of one run. */
 export const lossesMax = 4;

@@ -56,6 +56,25 @@ test('a watch survives any number of crashes if it gets a result in between', as
   expect(outcomes).toEqual(new Array(5).fill('x: ok'));
 });
 
+test('a watch that crashes two replicas does not take the other watches with it', async () => {
+  const { answer, lose, outcomes } = await createFixture(['x', 'bad', 'y']);
+  for (let crashes = 0; crashes < 2; crashes += 1) {
+    await lose('crash');
+    await answer();
+  }
+  await answer();
+  expect(outcomes).toEqual(['x: ok', 'b: RSL_QUERY_ABANDONED', 'x: ok', 'y: ok']);
+});
+
+test('a running watch survives two crashes in quick succession', async () => {
+  const { answer, lose, outcomes } = await createFixture(['x']);
+  await answer();
+  await lose('crash');
+  await lose('crash');
+  await answer();
+  expect(outcomes).toEqual(['x: ok', 'x: ok']);
+});
+
 test('announced closes fail no watch', async () => {
   const { answer, lose, outcomes } = await createFixture(['x']);
   for (let i = 0; i < 5; i += 1) await lose('close');

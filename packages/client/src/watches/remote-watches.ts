@@ -3,15 +3,16 @@
  * again after a reconnect. The new replica starts each with a linearizable result, which cannot be
  * older than any result from another replica.
  *
- * A query can crash or hang the replica that runs it. A watch therefore fails, instead of reaching
- * all replicas, if a second replica goes away before it has answered; compare pending-queries.ts.
+ * A query can crash or hang the replica that runs it. As in pending-queries.ts, a watch that
+ * awaited its first result when a replica went away is a *suspect*, and fails if that happens
+ * again. Suspects are resent a few at a time, so that the others do not fail with the one at fault.
  */
 import { RslError, type Slot } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
 import { copyBytes } from '@rsl/bytes';
 import type { WatchChanges, WatchRequest } from '../client-messages.ts';
 import type { ClientLimits } from '../client-options.ts';
-import { abandonedError, lossesMax } from '../pending-queries.ts';
+import { abandonedError, lossesMax, suspectRequestsMax } from '../pending-queries.ts';
 import { tooLargeError } from '../pending-requests.ts';
 import { encodeQueries, readResponse } from '../query-batch.ts';
 import { tooManyWatchesError } from './connection-watches.ts';
@@ -33,6 +34,11 @@ export class RemoteWatches {
   readonly #limits: ClientLimits;
   readonly #subscriptions = new Map<number, Subscription>();
   readonly #unsent = new Set<Subscription>();
+  readonly #unsentSuspects = new Set<Subscription>();
+  /** The watches that were sent on this connection, and have no result from it yet. */
+  readonly #unanswered = new Set<Subscription>();
+  #unansweredSuspectCount = 0;
+  #suspectsPerRequest = 1;
   /** The IDs of canceled watches that the replica still has. */
   #removed: number[] = [];
   #lastId = 0;
@@ -63,7 +69,18 @@ export class RemoteWatches {
 
   #remove(subscription: Subscription): void {
     if (!this.#subscriptions.delete(subscription.id)) return;
-    if (!this.#unsent.delete(subscription)) this.#removed.push(subscription.id);
+    this.#markAnswered(subscription);
+    if (!this.#queueOf(subscription).delete(subscription)) this.#removed.push(subscription.id);
+  }
+
+  #queueOf({ suspicion }: Subscription): Set<Subscription> {
+    return suspicion === undefined ? this.#unsent : this.#unsentSuspects;
+  }
+
+  #markAnswered(subscription: Subscription): void {
+    if (!this.#unanswered.delete(subscription) || subscription.suspicion === undefined) return;
+    this.#unansweredSuspectCount -= 1;
+    subscription.suspicion = undefined;
   }
 
   #fail(subscription: Subscription, error: RslError): void {
@@ -77,16 +94,20 @@ export class RemoteWatches {
 
   /** `lostRun` identifies the run of a replica that may have crashed or may hang. */
   onDisconnected(reason: string, lostRun: number | undefined): void {
-    let error: RslError | undefined;
-    for (const subscription of this.#subscriptions.values()) {
-      const wasSent = !this.#unsent.has(subscription);
-      this.#unsent.add(subscription);
-      if (!wasSent || lostRun === undefined) continue;
-      const suspicion = (subscription.suspicion ??= { run: lostRun, losses: 0 });
+    const repeated: Subscription[] = [];
+    for (const subscription of lostRun === undefined ? [] : this.#unanswered) {
+      const suspicion = (subscription.suspicion ??= { run: lostRun as number, losses: 0 });
       suspicion.losses += 1;
-      if (suspicion.run !== lostRun || suspicion.losses >= lossesMax)
-        this.#fail(subscription, (error ??= abandonedError(reason)));
+      if (suspicion.run !== lostRun || suspicion.losses >= lossesMax) repeated.push(subscription);
     }
+    this.#unanswered.clear();
+    this.#unansweredSuspectCount = 0;
+    for (const subscription of this.#subscriptions.values())
+      this.#queueOf(subscription).add(subscription);
+    this.#suspectsPerRequest = Math.ceil(this.#unsentSuspects.size / suspectRequestsMax);
+    let error: RslError | undefined;
+    for (const subscription of repeated)
+      this.#fail(subscription, (error ??= abandonedError(reason)));
     this.#removed = [];
     this.#mustAcknowledge = false;
   }
@@ -97,14 +118,11 @@ export class RemoteWatches {
    */
   sendQueued(send: (request: WatchRequest) => boolean, hasLeader: boolean): void {
     let countMax = this.#limits.frameCommandsMax;
-    while (
-      this.#mustAcknowledge ||
-      this.#removed.length > 0 ||
-      (hasLeader && this.#unsent.size > 0)
-    ) {
+    while (this.#mustAcknowledge || this.#removed.length > 0 || (hasLeader && this.#canAdd)) {
       // Removals go first, because they make room under the replica's limit.
       const removed = this.#removed.slice(0, countMax);
-      const added = hasLeader && removed.length === 0 ? this.#firstUnsent(countMax) : [];
+      const mayAdd = hasLeader && removed.length === 0 && this.#canAdd;
+      const added = mayAdd ? this.#firstUnsent(countMax) : [];
       const bytes = added.length === 0 ? emptyBytes : encodeQueries(added.map((s) => s.query));
       try {
         if (!send({ kind: 'watch', removed, added: added.map(({ id }) => id), bytes })) return;
@@ -118,17 +136,28 @@ export class RemoteWatches {
       }
       this.#mustAcknowledge = false;
       this.#removed.splice(0, removed.length);
-      for (const subscription of added) this.#unsent.delete(subscription);
+      for (const subscription of added) {
+        this.#queueOf(subscription).delete(subscription);
+        this.#unanswered.add(subscription);
+        if (subscription.suspicion !== undefined) this.#unansweredSuspectCount += 1;
+      }
     }
+  }
+
+  get #canAdd(): boolean {
+    if (this.#unsent.size > 0) return true;
+    return this.#unsentSuspects.size > 0 && this.#unansweredSuspectCount === 0;
   }
 
   #firstUnsent(countMax: number): Subscription[] {
     const first: Subscription[] = [];
     let bytes = 0;
-    for (const subscription of this.#unsent) {
+    const areSuspects = this.#unsent.size === 0;
+    const count = areSuspects ? Math.min(countMax, this.#suspectsPerRequest) : countMax;
+    for (const subscription of areSuspects ? this.#unsentSuspects : this.#unsent) {
       bytes += subscription.query.length;
       const isFull = first.length > 0 && bytes > this.#limits.frameCommandBytesMax;
-      if (isFull || first.length === countMax) break;
+      if (isFull || first.length === count) break;
       first.push(subscription);
     }
     return first;
@@ -145,7 +174,7 @@ export class RemoteWatches {
     for (let i = 0; i < count; i += 1) {
       const subscription = this.#subscriptions.get(ids[i] as number);
       if (subscription === undefined) continue;
-      subscription.suspicion = undefined;
+      this.#markAnswered(subscription);
       subscription.groupId ??= groupId;
       const failure = subscription.groupId === groupId ? failures.get(i) : restoredError();
       if (failure !== undefined) this.#fail(subscription, failure);
