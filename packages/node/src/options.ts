@@ -60,7 +60,9 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
 };
 
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
-export function checkNodeOptions(options: Omit<NodeOptions, 'machine'>): readonly PeerAddress[] {
+export function checkNodeOptions(
+  options: Omit<NodeOptions, 'machine'> & { readonly machine?: unknown },
+): readonly PeerAddress[] {
   checkOptionNames(options, nodeOptionNames);
   const { dataDir, id, limits, listen } = options;
   checkId('id', id);

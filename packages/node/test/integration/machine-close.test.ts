@@ -32,7 +32,8 @@ async function setUp() {
       ...overrides,
     });
   async function start<M extends rsl.NodeMachine>(machine: M, options: object = {}) {
-    const node = await rsl.startNode({ ...group.options(1, [1]), ...options, machine });
+    const all = { ...group.options(1, [1]), ...options, machine };
+    const node = await rsl.startNode(all as rsl.NodeOptions<M>);
     onTestFinished(() => node.close().catch(() => {}));
     if (node.status().configuration === 0) await node.createGroup();
     return node;
