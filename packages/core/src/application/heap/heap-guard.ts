@@ -83,9 +83,7 @@ export class HeapGuard {
   }
 
   start(): void {
-    this.#stopTimer = this.#options.clock.everyMs(checkIntervalMs, () =>
-      this.#check(sharedUsageAgeMsMax),
-    );
+    this.#stopTimer = this.#options.clock.everyMs(checkIntervalMs, () => this.#onTick());
     this.#check();
   }
 
