@@ -61,7 +61,7 @@ test('a node that cannot reach a quorum makes no backup', async () => {
   const { directory, group } = await setUp([1, 2]);
   await group.stop(2);
   await expect(group.node(1).backup(directory, { timeoutMs: 50 })).rejects.toMatchObject({
-    code: 'RSL_TIMEOUT',
+    code: 'RSL_NOT_LEADER',
   });
   expect(fs.existsSync(directory)).toBe(false);
 });
