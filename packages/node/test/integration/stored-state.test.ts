@@ -166,7 +166,7 @@ describe.each([
   });
 });
 
-test('a state that a load left half replaced is never used, even without the snapshot', async () => {
+test('a half-loaded state is never used, even if its snapshot is lost', async () => {
   const group = await TestGroup.create(1);
   const file = join(group.folder, 'state');
   async function start(onLoad?: () => void) {
