@@ -8,7 +8,7 @@ import { restoreBackup } from '../../src/index.ts';
 import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 
 async function setUp(ids = [1]) {
-  const group = await TestGroup.create(4);
+  const group = await TestGroup.create(ids.length);
   const node = await group.startWithAccount(ids);
   const directory = join(group.folder, 'backups', 'daily');
   const deposit = () => node.commands.deposit({ id: 'alice', amount: 1n }, patiently);
@@ -47,9 +47,9 @@ test("a follower's backup restores every command that the leader has acknowledge
 
   await group.stop(1, 2, 3);
   await restoreBackup({ backup: directory, dataDir: group.dataDir(4) });
-  const restored = await group.start(4, [4]);
+  const restored = await group.start(1, [1], { dataDir: group.dataDir(4) });
   await restored.createGroup();
-  expect(await group.balanceOn(4)).toBe(7n);
+  expect(await group.balanceOn(1)).toBe(7n);
   // The new group can be backed up before its first command, but not among the old backups.
   await expect(restored.backup(directory, patiently)).rejects.toMatchObject({
     code: 'RSL_WRONG_STORE',
