@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import {
   type CloseOptions,
   type ElectionOptions,
+  isRslError,
   type Limits,
   type Logger,
   type Replica,
@@ -316,16 +317,20 @@ export class SimProcess {
   async close({ transfer = false }: CloseOptions = {}): Promise<void> {
     const running = this.#running;
     this.isClosing ||= this.node !== undefined;
+    let isHung = false;
     await this.call(async (node) => {
       const { application } = this;
       const draining = application?.drain();
       if (draining !== undefined && transfer) await draining;
-      await node.close({ transfer });
+      await node.close({ transfer }).catch((error: unknown) => {
+        isHung = isRslError(error, 'RSL_STORAGE_STALLED') && this.isExpected(error);
+        if (!isHung) throw error;
+      });
       await application?.ended;
     });
     if (running !== this.#running) return;
     // The files of a hung disk stay open until the process exits.
-    const isHung = (this.replica?.ended.reason as RslError)?.code === 'RSL_STORAGE_STALLED';
+    isHung ||= (this.replica?.ended.reason as RslError)?.code === 'RSL_STORAGE_STALLED';
     if (!isHung) this.#checkNothingIsOpen('close');
     this.#exit({ wasClosed: !isHung });
     this.options.on.exited();

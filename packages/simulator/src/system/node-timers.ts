@@ -1,7 +1,7 @@
 /** Node's timers, on the clock of a simulated process. */
 import type { HostProcess } from './host.ts';
 
-/** The result of `setTimeout`, `setInterval` and `setImmediate`. */
+/** The result of `setTimeout` and `setImmediate`. */
 export class SimTimer {
   readonly #process: HostProcess;
   readonly #delayMs: number;
@@ -35,6 +35,26 @@ export class SimTimer {
 
   unref(): this {
     return this;
+  }
+}
+
+/** The result of `setInterval`. Its process counts it until it is closed. */
+export class SimInterval extends SimTimer {
+  #owner: HostProcess | undefined;
+
+  constructor(process: HostProcess, periodMs: number, run: () => void) {
+    super(process, periodMs, () => {
+      this.refresh();
+      run();
+    });
+    this.#owner = process;
+    process.timerCount += 1;
+  }
+
+  override close(): void {
+    super.close();
+    if (this.#owner !== undefined) this.#owner.timerCount -= 1;
+    this.#owner = undefined;
   }
 }
 

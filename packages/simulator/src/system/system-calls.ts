@@ -18,7 +18,7 @@ import zlib from 'node:zlib';
 import { currentProcess, type HostProcess } from './host.ts';
 import { fileCalls, isSimulatedFile, onThreadPool, SimFileHandle } from './node-fs.ts';
 import { createMessageChannel, type SimMessagePort, SimWriterThread } from './node-threads.ts';
-import { SimTimer, sleep } from './node-timers.ts';
+import { SimInterval, SimTimer, sleep } from './node-timers.ts';
 import { type ConnectOptions, SimServer, SimSocket } from './sockets.ts';
 
 type AnyFunction = (...args: unknown[]) => unknown;
@@ -102,13 +102,8 @@ const fixedReplacements: readonly Replacements[] = [
         new SimTimer(process, Math.max(1, delayMs || 0), () => run(...args)),
       setImmediate: (process, run: AnyFunction, ...args: unknown[]) =>
         new SimTimer(process, 0, () => run(...args)),
-      setInterval(process, run: AnyFunction, periodMs: number) {
-        const timer: SimTimer = new SimTimer(process, Math.max(1, periodMs), () => {
-          timer.refresh();
-          run();
-        });
-        return timer;
-      },
+      setInterval: (process, run: AnyFunction, periodMs: number) =>
+        new SimInterval(process, Math.max(1, periodMs), run),
     },
   },
   {
