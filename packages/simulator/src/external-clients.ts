@@ -161,6 +161,7 @@ export class ExternalClients {
 
   async #close(index: number, client: Client, process: HostProcess): Promise<void> {
     await Promise.all([this.#watchConsumers.get(index)?.expectClose(), client.close()]);
+    // The transport's timers do not count, because a socket may still be closing.
     check(process.timerCount === 0, () => `external client ${index} left timers after its close`);
   }
 

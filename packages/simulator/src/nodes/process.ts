@@ -341,7 +341,8 @@ export class SimProcess {
    * sockets outside the data directory belong to the application, such as the lock of a backup.
    */
   #checkNothingIsOpen(after: string): void {
-    const { kernelObjects = [], threadWakers = [], timerCount = 0 } = this.#running ?? {};
+    const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
+    const timerCount = (this.#running?.timerCount ?? 0) + (this.#running?.intervalCount ?? 0);
     const sockets = [...kernelObjects]
       .filter(({ path }) => path === undefined || path.startsWith(dataDir))
       .map(() => 'a socket');

@@ -60,6 +60,8 @@ export class HostProcess extends ProcessClock {
   readonly kernelObjects = new Set<KernelObject>();
   /** Wakes each of the process's sleeping threads. */
   readonly threadWakers = new Set<() => void>();
+  /** The number of timers from `setInterval` that have not been cleared. */
+  intervalCount = 0;
   /** True while a thread other than the main one runs, so that slow calls block no callbacks. */
   isOnOtherThread = false;
 

@@ -48,12 +48,12 @@ export class SimInterval extends SimTimer {
       run();
     });
     this.#owner = process;
-    process.timerCount += 1;
+    process.intervalCount += 1;
   }
 
   override close(): void {
     super.close();
-    if (this.#owner !== undefined) this.#owner.timerCount -= 1;
+    if (this.#owner !== undefined) this.#owner.intervalCount -= 1;
     this.#owner = undefined;
   }
 }

@@ -182,7 +182,7 @@ export class ProcessClock implements Clock {
   #isKilled = false;
   #pausedUntilMs = 0;
   #lastReadMs = 0;
-  /** The number of periodic timers that have not been canceled. */
+  /** The number of timers from `everyMs` that have not been canceled. */
   timerCount = 0;
 
   constructor(world: SimWorld, machine: HostClock = new HostClock(world)) {
