@@ -129,7 +129,7 @@ export class WatchConsumer {
     const query = random.pick(watchedQueries);
     const timeoutMs = random.pick([100, 1_000, 10_000]);
     const controller = new AbortController();
-    const description = `a watch of ${query.name}(${String(query.args ?? '')}) ${place}`;
+    const description = `a watch of ${query.name}(${JSON.stringify(query.args) ?? ''}) ${place}`;
     const watch: OpenWatch = {
       progress: checkers().watches.begin(description, query),
       results: open(query, { signal: controller.signal, timeoutMs }),
