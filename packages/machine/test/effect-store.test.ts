@@ -32,8 +32,8 @@ test('a restart executes nothing again, and still runs the pending effects', asy
     const { ids } = group.cluster;
     for (const id of ids) await group.cluster.stop(id);
     for (const id of ids) {
-      const replica = await group.cluster.start(id);
-      group.machine(id).runEffects(replica, { handlers, clock, logger: silentLogger });
+      await group.cluster.start(id);
+      group.machine(id).runEffects(group.replica(id), { handlers, clock, logger: silentLogger });
     }
     await group.cluster.leader();
   };

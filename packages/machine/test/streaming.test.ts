@@ -7,7 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { errorWith, Solo } from './fixture.ts';
 
 type Row = { id: number; text: string };
-type Overrides = Partial<Pick<MachineDefinition<{ rows: Row[] }, {}, {}, {}>, 'save' | 'load'>>;
+type Overrides = Partial<
+  Pick<MachineDefinition<{ rows: Row[] }, {}, {}, {}>, 'load' | 'open' | 'save'>
+>;
 
 /** A table of `count` rows of about 1 KiB. `counts.views` is the number of open views. */
 function table(count: number, overrides: Overrides = {}, { checks = false, isAsync = false } = {}) {
@@ -115,8 +117,8 @@ describe.each([
   });
 });
 
-test('a save reads only as far ahead as its reader', async () => {
-  const { beginSave, counts } = table(5_000);
+test('a save from disk reads only as far ahead as its reader', async () => {
+  const { beginSave, counts } = table(5_000, { open: () => ({ slot: 0, version: 1 }) });
   const image = beginSave();
   for (let i = 0; i < 5; i += 1) await image.next();
   expect(counts.reads).toBeLessThan(500);
@@ -148,8 +150,8 @@ describe('a save that reads the live state is discarded', () => {
     await expect(readAll(image)).rejects.toEqual(unstable);
   });
 
-  test('with the checks, even if only its last row changes', async () => {
-    const { beginSave, machine } = table(300, { save }, { checks: true });
+  test.each([false, true])('even if only its last row changes (checks: %s)', async (checks) => {
+    const { beginSave, machine } = table(300, { save }, { checks });
     const image = beginSave();
     (machine.state.rows[299] as Row).text = 'later';
     await expect(readAll(image)).rejects.toEqual(unstable);

@@ -26,6 +26,8 @@ const chunkBytes = 64 * 1024;
 const chunkItemsMax = 256;
 /** Without the development checks, only this much of a snapshot is compared with the witness. */
 const comparedBytesMax = 16 * 1024 * 1024;
+/** A state in memory is compared from its very start, but only so far, since that blocks. */
+const earlyChunksMax = 256;
 const noBytes = new Uint8Array(0);
 
 export const isAsync = (items: Items): items is AsyncIterable<unknown> =>
@@ -97,6 +99,8 @@ export interface ItemStreamOptions {
   readonly classes: ClassTable;
   /** True if the development checks are on. The whole snapshot is then compared. */
   readonly isChecked: boolean;
+  /** True if the machine has no `open`. Its `save` is then likely to loop over the live state. */
+  readonly isInMemory: boolean;
   /** The streams that have yet to release their iterators. A stream adds and removes itself. */
   readonly openStreams: Set<ItemStream>;
 }
@@ -133,14 +137,13 @@ export class ItemStream {
 
   /** The replica requests the first chunk synchronously, so no command runs before `header`. */
   *#run(reader: ItemReader): Steps<void> {
-    const { header, isChecked, items, saveAgain } = this.#options;
+    const { header, isChecked, isInMemory, items, saveAgain } = this.#options;
     // Encode the first item before anything can change it.
     const first = isAsync(items) ? noBytes : yield* reader.readChunk();
     const witness = this.#open(saveAgain());
     if (!isAsync(items)) {
-      yield* witness.readChunk();
-      do yield* witness.readChunk();
-      while (isChecked && !witness.isDone);
+      const chunksMax = isChecked ? Infinity : isInMemory ? earlyChunksMax : 2;
+      for (let i = 0; i < chunksMax && !witness.isHashComplete; i += 1) yield* witness.readChunk();
     }
     yield* header;
     yield first;

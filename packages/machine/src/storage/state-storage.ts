@@ -116,6 +116,7 @@ export class StateStorage {
       saveAgain: () => this.#callSave(),
       classes: this.#classes,
       isChecked: this.#isChecked,
+      isInMemory: this.#definition.open === undefined,
       openStreams: this.#openStreams,
     }).chunks;
   }
@@ -138,13 +139,15 @@ export class StateStorage {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
     if (this.#closing !== undefined) throw closedError();
     const iterator = chunks[Symbol.asyncIterator]();
-    const loading = this.#load(iterator).finally(() => iterator.return?.());
+    const loading = this.#load(iterator);
     this.#lastLoad = loading.catch(() => {});
     try {
       return await loading;
     } catch (error) {
       if (!(error instanceof UnknownClassError)) throw error;
       throw missingCodeError('the snapshot', `class ${error.className}`);
+    } finally {
+      await iterator.return?.();
     }
   }
 
