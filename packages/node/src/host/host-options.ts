@@ -91,6 +91,9 @@ export function combineOptions(host: HostSettings, options: HostedNodeOptions): 
   const pendingBytesMax = Math.max(8 * MiB, 4 * commandBytesMax);
   const snapshots = withDefaults('snapshots', defaultSnapshots, options.snapshots);
   const store = withDefaults('snapshots.store', {}, snapshots.store);
+  const timings = defaultTimingsFor(options.timings);
+  // Every group reports the same delay of the event loop, so warn only if it risks an election.
+  const turnMs = Math.ceil(timings.electionTimeoutMsMin / 2);
   return {
     ...options,
     id,
@@ -101,7 +104,8 @@ export function combineOptions(host: HostSettings, options: HostedNodeOptions): 
     // The default logger names the group by itself.
     ...(host.logger && { logger: withGroupField(resolveLogger(host.logger), group) }),
     limits: withDefaults('limits', { ...defaultBuffers, pendingBytesMax }, limits),
-    timings: withDefaults('timings', defaultTimingsFor(options.timings), options.timings),
+    timings: withDefaults('timings', timings, options.timings),
+    slow: withDefaults('slow', { turnMs }, options.slow),
     snapshots: {
       ...snapshots,
       store: withInternalOptions<FileSnapshotsOptions>({ ...store, locksDirectory: false }),
@@ -141,7 +145,7 @@ function checkHostedOptions(host: HostSettings, options: HostedNodeOptions): voi
  * An idle group stops its timers and heartbeats. The other timings are long, because many busy
  * groups can hold up the event loop. Each default yields to the timings that are given.
  */
-function defaultTimingsFor(given: NodeOptions['timings']): NonNullable<NodeOptions['timings']> {
+function defaultTimingsFor(given: NodeOptions['timings']) {
   const electionTimeoutMsMin =
     given?.electionTimeoutMsMin ?? Math.max(2_000, 6 * (given?.heartbeatMs ?? 0));
   const heartbeatMs = given?.heartbeatMs ?? Math.min(100, Math.ceil(electionTimeoutMsMin / 6));
