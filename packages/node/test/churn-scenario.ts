@@ -7,8 +7,8 @@ import type { ChurnOptions, ChurnResult } from './churning-process.ts';
 import { TestGroup } from './test-group.ts';
 
 const program = fileURLToPath(new URL('churning-process.ts', import.meta.url));
-/** Covers the code that V8 compiles during the run, and tables that have a fixed limit. */
-const heapGrowthBytesMax = 6 * 1024 * 1024;
+/** Covers V8's type feedback, and tables that have a fixed limit. One node takes about 170 KB. */
+const heapGrowthBytesMax = 8 * 1024 * 1024;
 
 export async function runChurnScenario(groupCount: number, segmentBytes: number): Promise<void> {
   const places = await TestGroup.create(3);

@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import timers from 'node:timers/promises';
+import v8 from 'node:v8';
 import { connect, type HostOptions, silentLogger, startHost } from '../src/index.ts';
 import { bank } from './bank.ts';
 
@@ -15,6 +16,7 @@ export interface ChurnOptions {
 }
 
 export interface Usage {
+  /** Excludes the code that V8 compiles during the run. */
   readonly heapBytes: number;
   readonly bufferBytes: number;
   readonly rssBytes: number;
@@ -80,7 +82,7 @@ function measure(): Usage {
   );
   const stats = paths.map((path) => fs.statSync(path, { throwIfNoEntry: false }));
   return {
-    heapBytes: heapUsed,
+    heapBytes: heapUsed - v8.getHeapCodeStatistics().code_and_metadata_size,
     bufferBytes: arrayBuffers,
     rssBytes: rss,
     descriptors: fs.readdirSync('/dev/fd').length,
