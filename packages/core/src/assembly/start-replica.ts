@@ -114,6 +114,20 @@ async function startReplicaOn<C, R>(
   });
 }
 
+/** Calls `closeLast` once nothing reads the state any more, even if a layer fails to close. */
+async function closeApplication(
+  layers: ApplicationLayers | undefined,
+  state: LocalApplication['state'] | undefined,
+  closeLast: () => Promise<void>,
+): Promise<void> {
+  try {
+    await layers?.close();
+  } finally {
+    await state?.releaseImages();
+    await closeLast();
+  }
+}
+
 /** Creates the application and its layers, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
@@ -127,16 +141,11 @@ async function assemble<C, R>(
   const { membership, outcomes, recordedDivergence, skips, store } = host.log;
   let applicationLayers: ApplicationLayers | undefined;
   let state: LocalApplication['state'] | undefined;
-  const closeApplication = async (): Promise<void> => {
-    try {
-      await applicationLayers?.close();
-    } finally {
-      await state?.releaseImages();
-      await closeMachine(stateMachine, logger);
-    }
-  };
   // Close the machine while the log is still locked, so that the next replica finds it closed.
-  const steps = [closeApplication, () => host.close()];
+  const steps = [
+    () => closeApplication(applicationLayers, state, () => closeMachine(stateMachine, logger)),
+    () => host.close(),
+  ];
   const close = (failure: RslError | undefined): Promise<void> =>
     closeResources(steps, { clock, logger, failure, watchLog: host.watchLog });
   try {

@@ -132,13 +132,15 @@ export class StateStorage {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
     if (this.#closing !== undefined) throw closedError();
     const iterator = chunks[Symbol.asyncIterator]();
-    const loading = this.#load(iterator).finally(() => iterator.return?.());
+    const loading = this.#load(iterator);
     this.#lastLoad = loading.catch(() => {});
     try {
       return await loading;
     } catch (error) {
       if (!(error instanceof UnknownClassError)) throw error;
       throw missingCodeError('the snapshot', `class ${error.className}`);
+    } finally {
+      await iterator.return?.();
     }
   }
 
