@@ -50,6 +50,31 @@ test('a restart executes nothing again, and still runs the pending effects', asy
   expect(sent).toEqual(['a', 'b', 'c']);
 });
 
+test('a release cannot drop stored effects by removing `effects` and `effectStore`', async () => {
+  const disks = [createDisk(), createDisk(), createDisk()] as const;
+  const group = new MachineGroup(storedMailerOn(createDisk()));
+  for (const [i, disk] of disks.entries()) group.releases.set(i + 1, storedMailerOn(disk));
+  await group.bootstrap();
+  await group.commands().send('a');
+  await group.states();
+  await group.cluster.stop(1);
+  const [disk] = disks;
+  const withoutEffects = {
+    state: () => ({ data: structuredClone(disk.data) }),
+    commands: { send() {}, askForReceipt() {} },
+    endSlot() {},
+    timeReset() {},
+    open: () => disk.position,
+    commit() {},
+    save: () => [],
+    async load() {},
+  };
+  group.releases.set(1, defineMachine(withoutEffects));
+  await expect(group.cluster.start(1)).rejects.toThrow('this code lacks `effectStore`');
+  group.releases.set(1, defineMachine({ ...withoutEffects, effectStore: () => disk.data.effects }));
+  await expect(group.cluster.start(1)).rejects.toThrow('lacks the effect send, of which 1 are');
+});
+
 test('a load replaces the stored effects, so a crash right after it loses none', async () => {
   const [source, target] = [await open(), await open()];
   for (const text of ['a', 'b']) await source.solo.commands.send(text);

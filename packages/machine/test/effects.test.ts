@@ -88,6 +88,7 @@ describe('recording', () => {
     expect(restored.machine.effectBacklogs?.()).toEqual(source.machine.effectBacklogs?.());
     expect(restored.save().equals(source.save())).toBe(true);
     await expect(restored.commands.send('x')).rejects.toThrow('too many effects of the kind send');
+    await expect(restored.commands.send('x')).rejects.toThrow("its context's `commands`");
   });
 
   test('a snapshot with one small effect can be loaded', async () => {

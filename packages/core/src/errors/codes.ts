@@ -54,7 +54,8 @@ const descriptions = {
     meaning: 'Too many side effects are pending, so the commands that record them are refused.',
     action:
       "Retry with backoff. Look in the leader's log for why the effects fail, or raise the " +
-      "effect's `concurrencyMax` or `backlogMax`.",
+      "effect's `concurrencyMax` or `backlogMax`. In an effect's function, use the `commands` of " +
+      'its context, which a full backlog admits.',
   },
   RSL_HEAP_FULL: {
     outcome: 'not-executed',

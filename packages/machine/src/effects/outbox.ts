@@ -264,5 +264,7 @@ export const backlogFullError = (name: string): RslError =>
   new RslError(
     'RSL_EFFECT_BACKLOG_FULL',
     `too many effects of the kind ${name.slice(0, 100)} are pending, so the command did not run; ` +
-      "retry with backoff, and look in the leader's log for why they fail or are slow",
+      "retry with backoff, and look in the leader's log for why they fail or are slow. An " +
+      "effect's function must use its context's `commands`, not the node's, or the backlog may " +
+      'never drain',
   );

@@ -34,6 +34,7 @@ export const stateHooks = [
 export const upgradeGuide = 'see docs/guide/upgrades.md';
 const fieldPrefix = 'field ';
 const customSave = 'hook save';
+const effectStore = 'hook effectStore';
 
 /** Returns the entries of one kind, such as `class`, without that prefix. */
 const namesOf = (entries: readonly string[], kind: string): string[] =>
@@ -77,6 +78,7 @@ export class DefinitionManifest {
     return [
       ...stateHooks.filter((name) => definition[name] !== undefined).map((name) => `hook ${name}`),
       ...(definition.save === undefined ? [] : [customSave]),
+      ...(definition.effectStore === undefined ? [] : [effectStore]),
       ...migrations.map((n) => `migration ${n}`),
     ];
   }
@@ -88,6 +90,10 @@ export class DefinitionManifest {
     const missing = required.find((entry) => !own.includes(entry));
     if (missing === customSave || (own.includes(customSave) && !required.includes(customSave)))
       throw incompatible('this code adds or removes `save` and `load`', 'a release cannot do that');
+    if (missing === effectStore) {
+      const problem = 'this code lacks `effectStore`, and would lose any effects that are stored';
+      throw incompatible(problem, 'restore it, even if the machine has no `effects` any more');
+    }
     if (missing?.startsWith('hook') === true) {
       const advice = 'restore it. To retire it, raise `version`, and return early from then on';
       throw incompatible(`the group runs the ${missing}, which this code lacks`, advice);
