@@ -20,6 +20,7 @@ import type {
 } from '@rsl/core';
 import type { EffectRunner, Invocation, MachineInstance } from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames } from '@rsl/core/internal';
 import type { ClientServer, Users } from '@rsl/client';
 import { localWatches } from '@rsl/client/internal';
 import type { Snapshots } from '@rsl/snapshot';
@@ -60,6 +61,14 @@ export function reloadUsers(users: Users | undefined, contents: string | Uint8Ar
   if (users === undefined)
     throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
   users.reload(contents);
+}
+
+/** The replica checks them too, but only after the parts around it have begun to close. */
+export function checkCloseOptions(options: CloseOptions): void {
+  checkOptionNames(options, { transfer: true });
+  const { transfer = true } = options;
+  if (typeof transfer !== 'boolean')
+    throw new InvalidOptionError('transfer', `expected true or false, got ${typeof transfer}`);
 }
 
 export class RunningNode extends NodeEventEmitter {
@@ -172,9 +181,10 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.metrics(options);
   }
 
-  async close(options?: CloseOptions): Promise<void> {
+  async close(options: CloseOptions = {}): Promise<void> {
+    checkCloseOptions(options);
     const draining = this.#effectRunner?.drain();
-    if (draining !== undefined && options?.transfer !== false) await draining;
+    if (draining !== undefined && options.transfer !== false) await draining;
     // Start closing the client server first, so that clients resend commands to another node.
     await Promise.all([this.clients?.close(), this.replica.close(options), this.#backups.close()]);
   }

@@ -8,7 +8,7 @@ import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { NodeMachine, RslNode } from '../api.ts';
 import { combineTlsControls } from '../network.ts';
-import { reloadUsers, type RunningNode } from '../running-node.ts';
+import { checkCloseOptions, reloadUsers, type RunningNode } from '../running-node.ts';
 import { assembleNode, type SharedParts } from '../start-node.ts';
 import type { HostedNodeOptions, HostedRestoreOptions, HostEvents, RslHost } from './api.ts';
 import type { GroupStorage } from './group-storage.ts';
@@ -144,7 +144,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
   }
 
   async close(options: CloseOptions = {}): Promise<void> {
-    checkOptionNames(options, { transfer: true });
+    checkCloseOptions(options);
     this.#closing ??= this.#close(options);
     return this.#closing;
   }

@@ -91,6 +91,17 @@ test('a restore keeps a pending effect and its ID, and ends the watches of clien
   expect(await firstReceiptOf(client.watch.receipts(undefined, patiently))).toBe(`hello ${id}`);
 });
 
+test('a `close` with a wrong option leaves effects, clients and backups working', async () => {
+  const group = await TestGroup.create(1);
+  const node = await start(group);
+  for (const options of [{ force: true }, { transfer: 'no' }] as never[])
+    await expect(node.close(options)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+  await node.backup(join(group.folder, 'backup'), patiently);
+  const { commands, watch } = connectTo(group);
+  await commands.send('hello', patiently);
+  expect(await firstReceiptOf(watch.receipts(undefined, patiently))).toMatch(/^hello/);
+});
+
 test('a start is refused if its code lacks an effect that is pending', async () => {
   const group = await TestGroup.create(1);
   const node = await start(group, { effects: { send: () => Promise.reject(new Error('down')) } });
