@@ -19,6 +19,7 @@ function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a
     self,
     state: 'follower',
     atMs: 0,
+    effects: [],
     health: healthOf('healthy'),
     timeouts: { electionMs: 300, voteMs: 400, roundTripMs: 1, writeMs: 99 },
     leader: 1,
