@@ -255,6 +255,17 @@ describe('running', () => {
     expect([pendingOf(group.machine(leader)), attempts.length]).toEqual([2, 2]);
   });
 
+  test('a leader whose code lacks a pending effect says so', async () => {
+    const { commands, group, leader } = await startGroup({}, never);
+    await commands.send('a');
+    const older = new Solo(defineMachine({ state: () => ({}), commands: {} }).create());
+    await older.restoreFrom(new Solo(group.machine(leader)));
+    const warnings: object[] = [];
+    const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) };
+    older.machine.runEffects(group.replica(leader), { handlers: {}, clock, logger });
+    expect(warnings).toEqual([{ event: 'effect-unknown', effect: 'send' }]);
+  });
+
   test('a client cannot complete an effect, and streams omit completions', async () => {
     const { commands, drained, group, leader } = await startGroup({});
     const stream = group.replica(leader).executed();

@@ -171,12 +171,22 @@ export class LeaderEffectRunner implements EffectRunner {
 
   #enqueue(effect: PendingEffect): void {
     const kind = this.#kinds.get(effect.name);
-    if (kind === undefined) return;
+    if (kind === undefined) return this.#warnOfUnknown(effect.name);
     (kind.queues[0] ??= new Fifo()).add({ effect, attempts: 0, dueAtMs: this.#clock.nowMs() });
     if (this.#stopTicks !== undefined && kind.queues[0].size > 1) return;
     this.#stopTicks ??= this.#clock.everyMs(tickMs, this.#update);
     // Leave the slot that is executing.
     this.#clock.defer(this.#update);
+  }
+
+  /** A start refuses such code, but a snapshot from a peer can bring the effect later. */
+  #warnOfUnknown(effect: string): void {
+    if (!this.#logLimit.tryLog(effect, this.#clock.nowMs())) return;
+    this.#logger.warn(
+      { event: 'effect-unknown', effect },
+      "a pending side effect cannot run, because the leader's code lacks it; deploy a release " +
+        'that has it, or transfer the leadership',
+    );
   }
 
   /** Does whatever is due, and keeps the timer running for as long as there is work. */
