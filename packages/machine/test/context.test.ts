@@ -15,8 +15,8 @@ const dice = defineMachine({
       return numbers;
     },
     describe(_state, _args, context) {
-      const { random, ...rest } = { ...context };
-      return { ...rest, random: typeof random, requestSnapshot: typeof rest.requestSnapshot };
+      const { markChanged, random, requestSnapshot, ...rest } = { ...context };
+      return { ...rest, functions: [markChanged, random, requestSnapshot].map((f) => typeof f) };
     },
     spoilNow: (_state, _args, { now }) => now.setTime(0),
   },
@@ -82,11 +82,13 @@ test("the context can be spread, and one command cannot change another's time", 
   const [, context] = solo.execute({ name: 'spoilNow' }, { name: 'describe' });
   const now = new Date(solo.timeMs);
   expect(context).toEqual({
-    ...solo.context,
+    slot: solo.slot,
+    timeMs: solo.timeMs,
+    version: 1,
     now,
     offset: 1,
-    random: 'function',
-    requestSnapshot: 'function',
+    effects: {},
+    functions: ['function', 'function', 'function'],
   });
 });
 

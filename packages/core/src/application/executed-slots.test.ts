@@ -1,5 +1,6 @@
 /** Tests the retention of executed slots and the streams that wait for them. */
 import { expect, test } from 'vitest';
+import { RslError } from '../errors/errors.ts';
 import { noOp, type Value } from '../paxos/value.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { streamExecutedSlots } from './executed-stream.ts';
@@ -79,10 +80,10 @@ test('rejects waiters beyond streamsMax', async () => {
   await first;
 });
 
-test('discards all slots on close and then throws RSL_CLOSED', () => {
+test('discards all slots after a failure and then throws RSL_CLOSED', () => {
   const retained = createSlots();
   add(retained, 1);
-  retained.close(undefined);
+  retained.close(new RslError('RSL_INTERNAL', 'a failure'));
   expect(retained.bytes).toBe(0);
   expect(() => retained.at(1)).toThrowError(
     expect.objectContaining({ code: 'RSL_CLOSED' }) as Error,

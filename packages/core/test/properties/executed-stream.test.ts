@@ -93,11 +93,11 @@ class StreamTester {
     }
   }
 
-  /** Closes the source and checks that every open stream fails with `RSL_CLOSED`. */
+  /** Closes the source and checks that every open stream ends without an error. */
   async end(): Promise<void> {
     this.#runner.executedSlots.close(undefined);
     for (const { stream } of this.#streams) {
-      await expect(stream.next()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+      expect(await stream.next()).toEqual({ done: true, value: undefined });
     }
   }
 
