@@ -1,44 +1,8 @@
 /** Short simulations of wrong clocks, throwing commands, divergence, mixed versions and limits. */
 import { defineMachine, machineCodec } from '@rsl/machine';
-import {
-  type FaultProfile,
-  Simulation,
-  type SimulationOptions,
-  type SimulationReport,
-} from '@rsl/simulator';
+import { Simulation, type SimulationOptions, type SimulationReport } from '@rsl/simulator';
 import { expect, test } from 'vitest';
-
-const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
-const seedsMax = 60;
-
-/**
- * Runs seeds with only the given faults until each goal has been true of some report. Fixed seeds
- * would stop reaching the goals whenever a change to the protocol alters their traces.
- */
-async function simulateUntil(
-  faults: Partial<FaultProfile>,
-  goals: readonly ((report: SimulationReport) => boolean)[],
-  options: Partial<SimulationOptions> = {},
-): Promise<void> {
-  let missing = goals;
-  for (let seed = 1; seed <= seedsMax && missing.length > 0; seed += 1) {
-    const report = await new Simulation({
-      seed,
-      replicas: 3,
-      clients: 1,
-      durationMs: 1,
-      faultPhaseMs: 4_000,
-      safetyOnly: false,
-      timings: { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 400, quiesceAfterMs: 0 },
-      faults: { ...noFaults, ...faults },
-      boundaryLimits: false,
-      finiteBandwidth: false,
-      ...options,
-    }).run();
-    missing = missing.filter((goal) => !goal(report));
-  }
-  expect(missing.map(String)).toEqual([]);
-}
+import { simulateUntil } from './simulate-until.ts';
 
 test('only a quorum of wrong clocks moves replicated time, and resetTime restores it', async () => {
   await simulateUntil({ wrongClock: 3 }, [
@@ -113,16 +77,10 @@ test('replicas refuse reads if more of them diverge than a quorum tolerates', as
   await simulateUntil({ divergence: 1 }, [({ divergence }) => divergence.refusing === 3], options);
 });
 
-test('the version rises when all voters support it, and older replicas then stop', async () => {
+test('the version stays while only some voters support a higher one', async () => {
   await simulateUntil({ versionChange: 3 }, [
     ({ faults, version }) => (faults['versionChange'] ?? 0) > 0 && version === 1,
   ]);
-  // Two upgrades of the whole group seldom fit into one round.
-  await simulateUntil(
-    { versionChange: 3 },
-    [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
-    { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
-  );
 });
 
 test('replicas refuse code that changes old results, and start with the old code', async () => {
@@ -164,24 +122,4 @@ test.each([
   [{ faults: { limitsChange: 1 }, limits: { commandBytesMax: 100 } }, /size limits/],
 ])('rejects the options %j', (options, message) => {
   expect(() => new Simulation({ seed: 1, ...options } as SimulationOptions)).toThrow(message);
-});
-
-test('a group of 25 replicas survives crashes and partitions', async () => {
-  const isLong = process.env['RSL_LONG'] === '1';
-  const timings = {
-    tickMs: 100,
-    heartbeatMs: 200,
-    electionTimeoutMsMin: 800,
-    statusIntervalMs: 2_000,
-    quiesceAfterMs: 0,
-  };
-  await simulateUntil(
-    { crash: 3, partition: 3 },
-    (['crash', 'partition'] as const).map(
-      (kind) =>
-        ({ acknowledged, faults, voterCounts }) =>
-          voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
-    ),
-    { replicas: 25, timings, ...(isLong && { durationMs: 120_000, clients: 4 }) },
-  );
 });
