@@ -328,7 +328,9 @@ export type CommandCalls<C, V> = {
  * - RSL_OVERLOADED if there are too many watches, and RSL_CLOSED if its node fails.
  */
 export interface Watch<Result> extends AsyncIterableIterator<Result> {
+  /** Waits for a result that differs from the last one. */
   next(): Promise<IteratorResult<Result, undefined>>;
+  /** Ends the watch at once, even while `next` is waiting. */
   return(): Promise<IteratorResult<Result, undefined>>;
 }
 

@@ -377,6 +377,7 @@ export function commandUnreadableError(cause?: unknown): RslError {
   return new RslError('RSL_COMMAND_UNREADABLE', message, cause === undefined ? {} : { cause });
 }
 
+/** Returns RSL_COMMAND_TOO_LARGE for a command of `bytes`. `limit` names the limit `bytesMax`. */
 export function commandTooLargeError(
   bytes: number,
   bytesMax: number,

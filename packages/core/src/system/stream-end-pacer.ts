@@ -12,6 +12,7 @@ const reopenDelayMs = 20;
  */
 const keptAliveDelaysMax = 100;
 
+/** Paces the ends of all streams or watches of one replica or client. */
 export class StreamEndPacer {
   readonly #clock: Clock;
   /** The current pause, which all streams share. */

@@ -18,7 +18,9 @@ import type { Outbox } from './outbox.ts';
 /** The part of a replica that is needed to run effects. */
 export interface EffectReplica
   extends Pick<Replica, 'barrier' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
+  /** Proposes the commands that an effect's function calls. */
   readonly propose: Replica<Invocation, unknown>['propose'];
+  /** Adds a listener, as `Replica.on` does. */
   on(event: 'leading' | 'following', listener: () => void): unknown;
 }
 

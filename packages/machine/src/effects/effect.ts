@@ -58,9 +58,13 @@ export type EffectHandlers<E, C = unknown> = {
  * library writes to it just before `commit`, so the writes commit together with the slot.
  */
 export interface EffectStore {
+  /** Returns all stored values, in any order. Called after `open`. */
   values(): Iterable<Uint8Array>;
+  /** Stores a value, replacing any with the same key. */
   set(key: string, value: Uint8Array): unknown;
+  /** Removes a value, if there is one. */
   delete(key: string): unknown;
+  /** Removes all values. */
   clear(): unknown;
 }
 
