@@ -17,6 +17,8 @@ const node = await startNode({
   id: Number(id),
   members: JSON.parse(members) as MemberAddresses,
   dataDir,
+  // The checkpoint after a long save can block SQLite for seconds. Heartbeats must not wait for it.
+  isolation: 'thread',
   snapshots: { keep: 1 },
   effects: { welcome: (name) => console.log(`welcome, ${name}`) },
 });

@@ -26,7 +26,8 @@ function start(name: string, id: number, members: MemberAddresses) {
   const machine = accountsIn(join(dataDir, 'accounts.sqlite'));
   // The defaults suit production. These values truncate the log after only a few commands.
   const snapshots = { keep: 1, retainSlots: 0 };
-  return startNode({ machine, id, members, dataDir, effects, snapshots });
+  // The protocol gets its own thread, so that a slow statement or checkpoint causes no election.
+  return startNode({ machine, id, members, dataDir, effects, snapshots, isolation: 'thread' });
 }
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
