@@ -2,30 +2,40 @@
 import { test } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';
 
-test('the version rises when all voters support it, and older replicas then stop', async () => {
-  // Two upgrades of the whole group seldom fit into one round.
-  await simulateUntil(
-    { versionChange: 3 },
-    [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
-    { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
-  );
-});
+const hangTimeoutMs = 1_800_000;
 
-test('a group of 25 replicas survives crashes and partitions', async () => {
-  const timings = {
-    tickMs: 100,
-    heartbeatMs: 200,
-    electionTimeoutMsMin: 800,
-    statusIntervalMs: 2_000,
-    quiesceAfterMs: 0,
-  };
-  await simulateUntil(
-    { crash: 3, partition: 3 },
-    (['crash', 'partition'] as const).map(
-      (kind) =>
-        ({ acknowledged, faults, voterCounts }) =>
-          voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
-    ),
-    { replicas: 25, timings, durationMs: 120_000, clients: 4 },
-  );
-});
+test(
+  'the version rises when all voters support it, and older replicas then stop',
+  async () => {
+    // Two upgrades of the whole group seldom fit into one round.
+    await simulateUntil(
+      { versionChange: 3 },
+      [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
+      { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
+    );
+  },
+  hangTimeoutMs,
+);
+
+test(
+  'a group of 25 replicas survives crashes and partitions',
+  async () => {
+    const timings = {
+      tickMs: 100,
+      heartbeatMs: 200,
+      electionTimeoutMsMin: 800,
+      statusIntervalMs: 2_000,
+      quiesceAfterMs: 0,
+    };
+    await simulateUntil(
+      { crash: 3, partition: 3 },
+      (['crash', 'partition'] as const).map(
+        (kind) =>
+          ({ acknowledged, faults, voterCounts }) =>
+            voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
+      ),
+      { replicas: 25, timings, durationMs: 120_000, clients: 4 },
+    );
+  },
+  hangTimeoutMs,
+);
