@@ -324,6 +324,7 @@ export type CommandCalls<C, V> = {
  * - RSL_ABORTED if `signal` aborts.
  * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus one second, no quorum has confirmed
  *   that the last result is current. A client tries other nodes during that time.
+ * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
  * - RSL_QUERY_ABANDONED if two nodes go away before they answer it, or after a restore.
  * - RSL_OVERLOADED if there are too many watches, and RSL_CLOSED if its node fails.
  */

@@ -77,9 +77,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
   readonly machine: M;
   /**
-   * One function for each of the machine's `effects`, as in `{ async sendEmail(email, { id }) {}
-   * }`. Required if it has any. The leader calls the function until it resolves, so an effect runs
-   * at least once, and may run again after a failure; see docs/guide/effects.md.
+   * One function for each side effect that the machine declares; none may be missing. For example:
+   * `{ async sendEmail(email, { id }) {} }`. The leader calls the function until it resolves, so an
+   * effect runs at least once, and may run again after a failure; see docs/guide/effects.md.
    */
   readonly effects?: NoInfer<EffectsOf<M>>;
   /** The ID of this node, 1 to 65,535. Must be unique within the group. */
