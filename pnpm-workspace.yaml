@@ -43,6 +43,7 @@ catalog:
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
   '@socket.io/redis-adapter': 8.3.0
+  '@socket.io/redis-streams-adapter': 0.3.1
   '@stryker-mutator/core': 9.6.1
   '@stryker-mutator/vitest-runner': 9.6.1
   '@types/cli-progress': 3.11.6
@@ -57,6 +58,7 @@ catalog:
   axe-core: 4.14.1
   birpc: 4.2.0
   bull: 4.16.5
+  bullmq: 6.9.0
   cli-progress: 3.12.0
   cluster-key-slot: 1.1.2
   commander: 14.0.3
