@@ -6,6 +6,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
   failover: ['failover.ts', 'writes resume without data loss when the leader fails'],
   'client-failover': ['client-failover.ts', 'Sentinel and Cluster clients find another server'],
+  bullmq: ['bullmq/faults.ts', 'no acknowledged BullMQ job is lost when the leader fails'],
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
   restart: ['rolling-restart.ts', 'a rolling restart fails no command and barely pauses writes'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
