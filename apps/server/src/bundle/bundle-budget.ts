@@ -72,7 +72,10 @@ export class BundleBudget {
 
   /** Like `checkStart`, for the next command of a transaction that has started. */
   checkNext(work: Work, { memoryLimits, usedBytes }: Keyspace): void {
-    if (work.growthBytes > Math.max(0, memoryLimits.hardLimitBytes - usedBytes))
+    if (
+      work.growthBytes + work.drainingGrowthBytes >
+      Math.max(0, memoryLimits.hardLimitBytes - usedBytes)
+    )
       this.#refuse(work, outOfMemory, 'memory');
     const steps = this.steps - this.#stepsBefore + work.steps;
     const replyBytes = this.replyBytes - this.#replyBytesBefore + work.replyBytes;

@@ -97,7 +97,10 @@ const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
 /** Throws LimitError if the command needs the current time, but is in a read that lacks it. */
-export function checkTimeIsCurrent({ kind, name }: StateCommand, { scripts }: Keyspace): void {
+export function checkTimeIsCurrent(
+  { kind, name }: Pick<StateCommand, 'kind' | 'name'>,
+  { scripts }: Pick<Keyspace, 'scripts'>,
+): void {
   if (kind !== 'timed-read' || scripts.unloggedRead?.tryUseTime() !== false) return;
   throw new LimitError(
     `ERR '${name}' needs the current time, which a query does not have; propose it instead`,
@@ -124,7 +127,10 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
 }
 
 /** Returns the error for an unknown subcommand, or for a wrong number of arguments to it. */
-export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
+export function findSubcommandError(
+  command: Pick<CommandSpec, 'name' | 'subcommandArities'>,
+  args: Args,
+): string | undefined {
   const { name, subcommandArities } = command;
   if (subcommandArities === undefined) return undefined;
   const quotedLengthMax = 128;

@@ -12,6 +12,7 @@ import { statelessCommands } from './pure.ts';
 import { createScriptCommands } from './scripts.ts';
 import { setCommands } from './sets.ts';
 import { sortedSetCommands } from './sorted-sets.ts';
+import { streamCommands } from './streams.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
@@ -26,6 +27,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...hashCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...streamCommands,
   ...createScriptCommands((name) => stateCommandByName.get(name)),
 ];
 

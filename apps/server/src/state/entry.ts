@@ -8,13 +8,14 @@ import {
   memoryModel,
   withHeapOverhead,
 } from './memory-model.ts';
+import { Stream } from './streams/stream.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** A value whose items have unique names: the fields of a hash, or the members of a set. */
 export type Collection = HashValue | SetValue | SortedSet;
 
 /** The value of a key. Strings hold binary data as latin1, one character per byte. */
-export type Value = string | List | Collection;
+export type Value = string | List | Collection | Stream;
 
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
 
@@ -23,7 +24,7 @@ export type ReadonlyList = Pick<List, 'at' | 'length'>;
  */
 export interface ReadonlyEntry {
   readonly key: string;
-  readonly value: string | ReadonlyList | Collection;
+  readonly value: string | ReadonlyList | Collection | Stream;
   readonly version: number;
   readonly expireAtMs: number;
   readonly itemTextBytes: number;
@@ -186,6 +187,14 @@ export class Entry implements ReadonlyEntry {
     return true;
   }
 
+  /** Replaces the stream. A rollback needs no record of this, because streams are immutable. */
+  setStream(stream: Stream): void {
+    const log = recordingLogOf(this);
+    const freedBytes = (this.value as Stream).bytes - stream.bytes;
+    if (log !== undefined && freedBytes > 0) log.retainedBytes += freedBytes;
+    this.value = stream;
+  }
+
   /** Takes the value and metadata of `saved`, except for its expiry and its positions. */
   revertTo(saved: Entry): void {
     this.value = saved.value;
@@ -232,10 +241,11 @@ const recordingLogOf = ({ undoLog }: Entry): UndoLog | undefined =>
 
 function itemOverheadBytesOf(value: Exclude<Value, string>): number {
   if (value instanceof List) return value.length * memoryModel.listItemBytes;
+  if (value instanceof Stream) return value.bytes;
   return value.size * itemBytesByType[value.type];
 }
 
 function copyValue(value: Value): Value {
   if (value instanceof List) return value.copy();
-  return typeof value === 'string' ? value : value.cloneForWriting();
+  return typeof value === 'string' || value instanceof Stream ? value : value.cloneForWriting();
 }

@@ -37,6 +37,7 @@ export type EventClass =
   | 'set'
   | 'hash'
   | 'zset'
+  | 'stream'
   | 'expired'
   | 'new';
 
@@ -90,6 +91,8 @@ export class Keyspace {
   #bytesMaxWithUndoLog = Infinity;
   /** The keys to report to `keyObserver` when the current script or transaction commits. */
   readonly #uncommittedKeys = new Map<IndexKey, string>();
+  /** The entries that the current script or transaction has changed without a new version. */
+  readonly #unwatchedChanges = new Set<Entry>();
 
   get size(): number {
     return this.#table.size;
@@ -138,6 +141,7 @@ export class Keyspace {
     } finally {
       // Clearing allocates, even if there is nothing to clear.
       if (this.#uncommittedKeys.size > 0) this.#uncommittedKeys.clear();
+      if (this.#unwatchedChanges.size > 0) this.#unwatchedChanges.clear();
       if (scripts.compiled.size > 0) scripts.compiled.clear();
     }
   }
@@ -187,8 +191,8 @@ export class Keyspace {
   }
 
   /**
-   * Creates the key, or replaces its value and keeps its expiry. `value` must be a string, or an
-   * empty list, hash, set or sorted set.
+   * Creates the key, or replaces its value and keeps its expiry. `value` must be a string, a
+   * stream, or an empty list, hash, set or sorted set.
    */
   put(key: string, value: Value): Entry {
     const current = this.#index.get(key);
@@ -242,9 +246,15 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
-    if (typeof entry.value === 'string' || this.keyObserver?.hasWaiters !== true) return;
-    if (this.undoLog.isRecording) this.#uncommittedKeys.set(indexKeyOf(entry.key), entry.key);
-    else this.keyObserver.onChanged(entry.key);
+    if (typeof entry.value !== 'string') this.#reportChange(entry.key);
+  }
+
+  /** Like `markChanged`, for a change that WATCH ignores. */
+  markChangedUnwatched(entry: Entry): void {
+    this.changes++;
+    this.updateUsedBytes(entry);
+    if (this.undoLog.isRecording) this.#unwatchedChanges.add(entry);
+    this.#reportChange(entry.key);
   }
 
   /** Emits a keyspace notification. The events and their order must be the same as in Redis. */
@@ -358,6 +368,12 @@ export class Keyspace {
     return view;
   }
 
+  #reportChange(key: string): void {
+    if (this.keyObserver?.hasWaiters !== true) return;
+    if (this.undoLog.isRecording) this.#uncommittedKeys.set(indexKeyOf(key), key);
+    else this.keyObserver.onChanged(key);
+  }
+
   #expire(entry: Entry): void {
     this.remove(entry);
     this.pubsub.notify('expired', 'expired', entry.key);
@@ -382,7 +398,7 @@ export class Keyspace {
 
   /** Whether the current script or transaction has neither created nor changed the entry. */
   #isUnchanged(entry: Entry): boolean {
-    return entry.version <= this.#changesAtBegin;
+    return entry.version <= this.#changesAtBegin && !this.#unwatchedChanges.has(entry);
   }
 
   /**

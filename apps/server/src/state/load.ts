@@ -8,6 +8,8 @@ import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
+import { Stream } from './streams/stream.ts';
+import { StreamDecoder } from './streams/stream-records.ts';
 
 /** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -63,6 +65,8 @@ class Loader {
   /** The entry being read. If it is a collection, `#remainingItems` items are still to come. */
   #entry = new Entry('', '', firstGeneration);
   #remainingItems = 0;
+  /** Defined while the items of a stream are being read. */
+  #streamDecoder: StreamDecoder | undefined;
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
 
@@ -121,6 +125,8 @@ class Loader {
     const value =
       kind === snapshotEntryKinds.string ? this.#cursor.readString() : createCollection(kind);
     this.#remainingItems = kind === snapshotEntryKinds.string ? 0 : this.#cursor.readVarint();
+    this.#streamDecoder =
+      value instanceof Stream ? new StreamDecoder(this.#remainingItems) : undefined;
     this.#entry = new Entry(key, value, firstGeneration);
     this.#entry.version = version;
     this.#keyspace.restore(this.#entry, expireAtMs);
@@ -130,7 +136,8 @@ class Loader {
     const entry = this.#entry;
     const { value } = entry;
     const text = this.#cursor.readString();
-    if (value instanceof List) entry.pushItem('right', text);
+    if (this.#streamDecoder !== undefined) entry.value = this.#streamDecoder.add(text) ?? value;
+    else if (value instanceof List) entry.pushItem('right', text);
     else if (value instanceof HashValue) entry.setField(text, this.#cursor.readString());
     else if (value instanceof SortedSet) {
       const score = Number(this.#cursor.readString());
@@ -162,6 +169,8 @@ function createCollection(kind: number): Value {
       return new SetValue();
     case snapshotEntryKinds.zset:
       return new SortedSet();
+    case snapshotEntryKinds.stream:
+      return Stream.empty;
     default:
       throw new MalformedError(`unknown value kind ${kind} in snapshot`);
   }

@@ -10,6 +10,9 @@ const stringHeaderBytes = 24;
 const mapEntryBytes = 112;
 /** An item of a hash, set or sorted set: a string header, a Map entry and array space. */
 const tableItemBytes = stringHeaderBytes + mapEntryBytes + 48;
+/** A node in one of a stream's trees, with a boxed total. */
+const streamNodeBytes = 88;
+const streamIdBytes = 32;
 
 export const memoryModel = {
   /**
@@ -17,7 +20,7 @@ export const memoryModel = {
    * expiry heap; and the string headers of the key and the value.
    */
   keyBytes: 192 + mapEntryBytes + 2 * stringHeaderBytes,
-  /** An empty list, hash, set or sorted set. */
+  /** An empty list, hash, set, sorted set or stream. */
   collectionBytes: 768,
   /** A string header and four 8-byte array slots, because the array may be only a quarter full. */
   listItemBytes: 32 + stringHeaderBytes,
@@ -25,6 +28,14 @@ export const memoryModel = {
   hashFieldBytes: tableItemBytes + stringHeaderBytes,
   /** A table item, a tree node (72 bytes), and an object with a boxed score (56 bytes). */
   sortedSetMemberBytes: tableItemBytes + 72 + 56,
+  /** A string header and one array slot. */
+  streamEntryBytes: stringHeaderBytes + 8,
+  /** A block of a stream's entries: a tree node, an object, an ID and an empty array. */
+  streamBlockBytes: streamNodeBytes + 80 + streamIdBytes + 64,
+  /** Two tree nodes, an ID, and an object with two boxed numbers. */
+  pendingEntryBytes: 2 * streamNodeBytes + streamIdBytes + 112,
+  /** A tree node, an ID, the header of a name, and an object with two boxed numbers. */
+  groupOrConsumerBytes: streamNodeBytes + streamIdBytes + stringHeaderBytes + 120,
 } as const;
 
 export const itemBytesByType = {

@@ -4,6 +4,8 @@ import type { Entry, Value } from './entry.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
 import { List } from './list.ts';
+import { Stream } from './streams/stream.ts';
+import { encodeStream, recordCountOf } from './streams/stream-records.ts';
 
 export const snapshotEntryKinds = {
   end: 0,
@@ -12,6 +14,7 @@ export const snapshotEntryKinds = {
   hash: 3,
   set: 4,
   zset: 7,
+  stream: 8,
   removedKeys: 10,
 } as const;
 
@@ -28,7 +31,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     limits   a count, then that many pairs of member ID and memory limit in bytes
  *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
  *     value    a string; or an item count and the items (field and value for a hash, member and
- *              decimal score for a sorted set)
+ *              decimal score for a sorted set, a record of `encodeStream` for a stream)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
@@ -56,6 +59,7 @@ function* encodeBlocks(
     for (const entry of view.entries()) {
       writeEntryHeader(entry, writer);
       if (typeof entry.value === 'string') writer.text(entry.value);
+      else if (entry.value instanceof Stream) yield* writeStream(entry.value, writer);
       else yield* writeItems(entry.value, writer);
       if (writer.isFull) yield writer.take();
     }
@@ -84,7 +88,7 @@ function writeEntryHeader({ key, value, version, expireAtMs }: Entry, writer: Bl
 }
 
 function* writeItems(
-  value: Exclude<Value, string>,
+  value: Exclude<Value, string | Stream>,
   writer: BlockWriter,
 ): Generator<Uint8Array, void, undefined> {
   const count = value instanceof List ? value.length : value.size;
@@ -97,6 +101,14 @@ function* writeItems(
       if (value.type === 'hash') writer.text(value.valueAt(i));
       else if (value.type === 'zset') writer.text(String(value.valueAt(i).score));
     }
+  }
+}
+
+function* writeStream(stream: Stream, writer: BlockWriter): Generator<Uint8Array, void, undefined> {
+  writer.number(recordCountOf(stream));
+  for (const record of encodeStream(stream)) {
+    if (writer.isFull) yield writer.take();
+    writer.text(record);
   }
 }
 

@@ -6,7 +6,7 @@ export const stateLimits = {
    * items.
    */
   keysMax: 100_000_000,
-  /** The maximum number of items in one list, hash, set or sorted set. */
+  /** The maximum number of items in one list, hash, set, sorted set or stream. */
   itemsMax: 16_000_000,
   /** The maximum string length. APPEND could otherwise grow a string without bound. */
   stringBytesMax: 32 * 1024 * 1024,

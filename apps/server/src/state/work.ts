@@ -62,6 +62,11 @@ export class Work {
   replyBytes = 0;
   /** The most that the keyspace can grow, in bytes as counted by `memoryModel`. */
   growthBytes = 0;
+  /**
+   * Further growth, by commands that consumers need in order to empty a stream. It is allowed while
+   * memory is full, up to the hard limit.
+   */
+  drainingGrowthBytes = 0;
   /** The steps spent on computing the estimate. Refused work is charged only these steps. */
   estimationSteps = 0;
   /** The number of commands whose estimate has shown that they will fail. */
@@ -83,7 +88,7 @@ export class Work {
    */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.estimationSteps = 0;
-    this.failureCount = 0;
+    this.failureCount = this.drainingGrowthBytes = 0;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }

@@ -9,6 +9,7 @@ import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Cursor, MalformedError, varintLength, writeVarint } from '../../encoding.ts';
 import { syntaxError } from '../../state/error-messages.ts';
+import { Stream } from '../../state/streams/stream.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { computeExpireAtMs } from '../parsing/expiry-time.ts';
@@ -33,6 +34,7 @@ const payloadIndex = 2; // RESTORE key ttl payload
 const stepsPerString = 5;
 /** The estimated overhead per string, for its length prefix or the digits of a sorted-set score. */
 const extraBytesPerString = 16;
+const streamHeaderBytesMax = 80;
 
 export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {
   const entry = keyspace.find(args.text(0));
@@ -42,6 +44,8 @@ export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {
   // Count two more strings to allow for the payload's header and checksum.
   work.replyBytes += entry.itemTextBytes + (count + 2) * extraBytesPerString;
   work.addString(entry.value);
+  // A stream's records are smaller than its estimated memory.
+  if (entry.value instanceof Stream) work.replyBytes += entry.value.bytes + streamHeaderBytesMax;
 }
 
 export function dump(keyspace: Keyspace, args: Args, reply: ReplySink): void {

@@ -1,13 +1,16 @@
 /**
  * Converts a value of any type to and from a flat array of strings. A hash alternates fields and
- * values, and a sorted set alternates members and scores.
+ * values, and a sorted set alternates members and scores. A stream has its own records.
  */
+import { MalformedError } from '../../encoding.ts';
 import { HashValue, SetValue } from '../../state/collections/item-table.ts';
 import { SortedSet } from '../../state/collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from '../../state/entry.ts';
 import { List } from '../../state/list.ts';
 import { memoryModel } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
+import { Stream } from '../../state/streams/stream.ts';
+import { encodeStream, recordCountOf, StreamDecoder } from '../../state/streams/stream-records.ts';
 import { CommandError } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
 
@@ -60,6 +63,11 @@ const collectionTypes = new Map(
   }),
 );
 
+/** The costs of a stream's records are those of the costliest kind, a pending entry. */
+const streamRecord = { stringsPerItem: 1, itemBytes: memoryModel.pendingEntryBytes, itemSteps: 15 };
+const costsOf = (type: string): Partial<Record<keyof typeof streamRecord, number>> =>
+  type === 'stream' ? streamRecord : (collectionTypes.get(type) ?? {});
+
 const stringValueSteps = 3;
 const textBytesPerStep = 32;
 
@@ -73,12 +81,14 @@ export function stringCountOf(entry: ReadonlyEntry): number {
   const { value } = entry;
   if (typeof value === 'string') return 1;
   if ('length' in value) return value.length;
+  if (value instanceof Stream) return recordCountOf(value);
   return typeOf(entry) === 'set' ? value.size : 2 * value.size;
 }
 
 export function stringsOf({ value }: ReadonlyEntry): string[] {
   if (typeof value === 'string') return [value];
   if ('length' in value) return Array.from({ length: value.length }, (_, i) => value.at(i));
+  if (value instanceof Stream) return [...encodeStream(value)];
   const strings: string[] = [];
   if (value.type === 'zset') {
     for (const { member, score } of value.range(0, value.size)) strings.push(member, String(score));
@@ -97,17 +107,23 @@ export function estimateCreationSteps(
   stringCount: number,
   textBytes: number,
 ): number {
-  const { itemSteps = stringValueSteps, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
+  const { itemSteps = stringValueSteps, stringsPerItem = 1 } = costsOf(type);
   return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / textBytesPerStep);
 }
 
 /** The memory that the items take, apart from their text. */
 export function overheadBytesOf(type: string, stringCount: number): number {
-  const { itemBytes = 0, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
+  const { itemBytes = 0, stringsPerItem = 1 } = costsOf(type);
   return Math.ceil(stringCount / stringsPerItem) * itemBytes;
 }
 
 const entryWithoutKey = (value: Value): Entry => new Entry('', value, 0);
+
+/** Builds an entry for `Keyspace.adopt` with a copy of the value. A stream needs no copying. */
+export const copyEntry = (source: ReadonlyEntry): Entry =>
+  source.value instanceof Stream
+    ? entryWithoutKey(source.value)
+    : createEntry(typeOf(source), stringsOf(source));
 
 /** Builds an entry for `Keyspace.adopt`. Throws CommandError if `strings` is invalid for `type`. */
 export function createEntry(type: string, strings: readonly string[]): Entry {
@@ -116,6 +132,7 @@ export function createEntry(type: string, strings: readonly string[]): Entry {
     // Copy the text into one piece, because V8 may store a string built by APPEND as fragments.
     return entryWithoutKey(Buffer.from(text, 'latin1').toString('latin1'));
   }
+  if (type === 'stream') return entryWithoutKey(createStream(strings));
   const collection = collectionTypes.get(type);
   if (collection === undefined) throw new CommandError(badDataMessage);
   const entry = entryWithoutKey(collection.create());
@@ -125,4 +142,13 @@ export function createEntry(type: string, strings: readonly string[]): Entry {
   // The counts differ if an item is repeated or incomplete.
   if (stringCountOf(entry) !== strings.length) throw new CommandError(badDataMessage);
   return entry;
+}
+
+function createStream(records: readonly string[]): Stream {
+  try {
+    const decoder = new StreamDecoder(records.length);
+    return records.map((record) => decoder.add(record)).at(-1) as Stream;
+  } catch (error) {
+    throw error instanceof MalformedError ? new CommandError(badDataMessage) : error;
+  }
 }

@@ -74,5 +74,6 @@ function encodingOf(entry: ReadonlyEntry): string {
     return value.length <= embeddedStringBytesMax ? 'embstr' : 'raw';
   }
   const type = typeOf(entry);
+  if (type === 'stream') return type;
   return type === 'list' ? 'quicklist' : type === 'zset' ? 'skiplist' : 'hashtable';
 }

@@ -6,7 +6,7 @@ import { syntaxError } from '../../state/error-messages.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkRoomForKeys, requireInteger } from '../values.ts';
-import { estimateCreationSteps, createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
+import { copyEntry, estimateCreationSteps, stringCountOf, typeOf } from './items.ts';
 
 const sameKeyError = 'ERR source and destination objects are the same';
 
@@ -36,6 +36,7 @@ export function estimateCopy(keyspace: Keyspace, args: Args, work: Work): void {
   if (source === undefined) return;
   const { estimatedBytes, itemTextBytes } = source;
   work.growthBytes += estimatedBytes;
+  if (typeOf(source) === 'stream') return; // The copy shares the immutable value.
   work.itemSteps += estimateCreationSteps(typeOf(source), stringCountOf(source), itemTextBytes);
   work.itemSteps += Math.floor(estimatedBytes / bytesPerStep);
 }
@@ -53,7 +54,7 @@ export function copy(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const isTaken = keyspace.find(to) !== undefined;
   if (source === undefined || (isTaken && !replaces)) return reply.integer(0);
   if (!isTaken) checkRoomForKeys(keyspace, 1);
-  keyspace.adoptAsNewKey(to, createEntry(typeOf(source), stringsOf(source)), source.expireAtMs);
+  keyspace.adoptAsNewKey(to, copyEntry(source), source.expireAtMs);
   keyspace.notify('generic', 'copy_to', to);
   reply.integer(1);
 }

@@ -80,7 +80,7 @@ function parseRequest(keyspace: Keyspace, args: Args, kind: 'read' | 'write'): S
 
 function completeRequest(request: SortRequest): SortRequest {
   const type = request.source && typeOf(request.source);
-  if (type === 'string' || type === 'hash') throw new CommandError(wrongType);
+  if (type === 'string' || type === 'hash' || type === 'stream') throw new CommandError(wrongType);
   if (request.count < 0) request.count = Infinity;
   if (request.getPatterns.length === 0) request.getPatterns.push('#');
   if (type !== 'set' || request.shouldSort) return request;

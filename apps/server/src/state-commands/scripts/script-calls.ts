@@ -135,13 +135,14 @@ export class ScriptCalls implements ScriptHost {
   #checkMemory(): void {
     const keyspace = this.#keyspace;
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
-    if (work.growthBytes === 0) return;
+    const growthBytes = work.growthBytes + work.drainingGrowthBytes;
+    if (growthBytes === 0) return;
     const { memoryLimits, usedBytes } = keyspace;
     // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.
     const mayOvershoot =
       this.#hasWritten || keyspace.hasUncommittedChanges || this.#scriptFlags.includes('allow-oom');
-    const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
-    if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
+    const isFull = work.growthBytes > 0 && usedBytes > memoryLimits.bytesMax && !mayOvershoot;
+    if (isFull || usedBytes + growthBytes > memoryLimits.hardLimitBytes)
       throw new LimitError(outOfMemory, 'memory');
   }
 }

@@ -13,6 +13,7 @@ export const eventClassFlags = {
   set: bitOf('s'),
   hash: bitOf('h'),
   zset: bitOf('z'),
+  stream: bitOf('t'),
   expired: bitOf('x'),
   new: bitOf('n'),
 } as const;
