@@ -12,7 +12,15 @@ export const types = [
   'small-hash',
   'small-set',
   'zset',
+  'stream',
   'missing',
+];
+
+/** Returns the commands that create the key `stream`, with a group `g` that has pending entries. */
+export const streamCreators = (values: readonly string[]): (readonly string[])[] => [
+  ...[long, ...values, long].map((value, i) => ['XADD', 'stream', `${i + 1}`, 'field', value]),
+  ['XGROUP', 'CREATE', 'stream', 'g', '0'],
+  ['XREADGROUP', 'GROUP', 'g', 'c', 'COUNT', `${1 + (values.length >> 1)}`, 'STREAMS', 'stream', '>'],
 ];
 
 /** The arguments of each command's costliest forms. `$` stands for a key of each type in turn. */
@@ -173,4 +181,23 @@ export const samples: Readonly<Record<string, string>> = {
   zunion: '2 zset $ WITHSCORES',
   zunionstore: 'a 2 zset $',
   sismember: '$ item-0',
+  xadd: `$ * a ${long} | $ MAXLEN ~ 9 * a 1 | $ MINID 5 * ${items.join(' ')} | $ 0-1 a b`,
+  xtrim: '$ MAXLEN 9 | $ MINID ~ 120 | $ MAXLEN 0',
+  xdel: '$ 1 2 101 | $ 3 x',
+  xlen: '$',
+  xrange: '$ - + | $ (1 + COUNT 3 | $ x +',
+  xrevrange: '$ + -',
+  xread: 'STREAMS $ stream 0 0 | COUNT 1 BLOCK 1 STREAMS $ 0',
+  xreadgroup:
+    'GROUP g a STREAMS $ > | GROUP g c STREAMS $ stream stream > 0 0 | ' +
+    `GROUP g ${long} COUNT 9 NOACK STREAMS $ >`,
+  xgroup:
+    `DESTROY $ g | CREATE $ ${long} 0 MKSTREAM | SETID $ g 0 | CREATECONSUMER $ g ${long} | ` +
+    'DELCONSUMER $ g c | HELP',
+  xack: '$ g 1 2 3 999',
+  xpending: '$ g | $ g - + 999 | $ g IDLE 0 - + 999 c',
+  xclaim: `$ g a 0 1 1 2 | $ g ${long} 0 1 99 100 FORCE JUSTID LASTID 120`,
+  xautoclaim: '$ g a 0 0 COUNT 999 | $ g c 0 9 JUSTID',
+  xsetid: '$ 9999999999999 ENTRIESADDED 9999 MAXDELETEDID 5',
+  xinfo: 'STREAM $ | STREAM $ FULL COUNT 0 | GROUPS $ | CONSUMERS $ g | HELP',
 };

@@ -167,7 +167,7 @@ export const streamCommands: readonly StateCommand[] = [
     version: 1,
     arity: -2,
     keys: [0, 0, 0],
-    differenceFromRedis: '`radix-tree-nodes` is always one more than `radix-tree-keys`.',
+    differenceFromRedis: '`radix-tree-keys` and `radix-tree-nodes` are approximate.',
     flags: ['readonly'],
     summary: 'Describes a stream, its consumer groups or the consumers of a group.',
     ...handlersFromRun(describe),

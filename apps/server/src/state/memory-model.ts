@@ -30,8 +30,8 @@ export const memoryModel = {
   sortedSetMemberBytes: tableItemBytes + 72 + 56,
   /** A string header and one array slot. */
   streamEntryBytes: stringHeaderBytes + 8,
-  /** A block of a stream's entries: a tree node, an object, an ID and an empty array. */
-  streamBlockBytes: streamNodeBytes + 80 + streamIdBytes + 64,
+  /** A block of a stream's entries: a tree node, an object, two IDs and an empty array. */
+  streamBlockBytes: streamNodeBytes + 88 + 2 * streamIdBytes + 64,
   /** Two tree nodes, an ID, and an object with two boxed numbers. */
   pendingEntryBytes: 2 * streamNodeBytes + streamIdBytes + 112,
   /** A tree node, an ID, the header of a name, and an object with two boxed numbers. */

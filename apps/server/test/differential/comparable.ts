@@ -9,6 +9,8 @@ const subcommands: Readonly<Record<string, Words>> = {
   object: ['object|encoding', 'object|idletime', 'object|refcount'],
   memory: ['memory|usage'],
   pubsub: ['pubsub|channels', 'pubsub|numsub', 'pubsub|shardchannels', 'pubsub|shardnumsub'],
+  xgroup: ['create', 'createconsumer', 'delconsumer', 'destroy', 'setid'].map((n) => `xgroup|${n}`),
+  xinfo: ['xinfo|consumers', 'xinfo|groups', 'xinfo|stream'],
 };
 
 /** The commands that run in the state machine, and that Redis has too. */
@@ -18,7 +20,7 @@ export const generatedCommands = allCommands.all
   .filter(({ group, name }) => group !== 'scripting' && name !== 'time')
   .flatMap(({ name, group }) => (subcommands[name] ?? [name]).map((n) => ({ name: n, group })));
 
-export const isBlocking = (name: string): boolean => /^b[lrz]/.test(name);
+export const isBlocking = (name: string): boolean => /^(b[lrz]|xread)/.test(name);
 export const isScan = (name: string): boolean => /^[hsz]?scan$/.test(name);
 export const isRandom = (name: string): boolean => /rand|^spop$/.test(name);
 export const hasToken = (words: Words, token: string): boolean =>
@@ -37,6 +39,9 @@ export function isComparable(words: Words): boolean {
   const isShort = (word = ''): boolean => /^[1-9]\d{0,5}$/.test(word);
   if (/^p?(expire|setex|restore)$/.test(name) && isShort(words[2])) return false;
   if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
+  // An entry could become idle during the test.
+  if (/^x(auto)?claim$/.test(name) && isShort(words[4])) return false;
+  if (name === 'xpending' && hasToken(words, 'IDLE') && isShort(words[4])) return false;
   if (mayCreateExpiredKey(words) && !allKeys.includes(key)) return false;
   // Both servers refuse a timeout that overflows a double, but with different errors.
   if (isBlocking(name) && words.includes('1e400')) return false;
@@ -72,9 +77,24 @@ const withoutNegativeZero = (frame: Frame): Frame =>
     ? frame.replace(/(?<=^[$,])-0$/, '0')
     : { type: frame.type, items: frame.items.map(withoutNegativeZero) };
 
+/** Removes what depends on the clock from the reply to a stream command. */
+function withoutStreamTimes(name: string, frame: Frame): Frame {
+  if (typeof frame === 'string') return frame.replace(/^([$:])\d{13}(-\d+)?$/, '$1now');
+  const items = frame.items.map((item, i) => {
+    const label = frame.items[i - 1];
+    if (label === '$radix-tree-nodes' || label === '$radix-tree-keys') return shapeOf(item);
+    const isIdleTime = label === '$idle' || (name === 'xpending' && i === 2);
+    const isRecent = isIdleTime && /^:\d{1,12}$/.test(formatFrame(item));
+    if (!isRecent) return withoutStreamTimes(name, item);
+    return `${Math.floor(Number(formatFrame(item).slice(1)) / 1e6)} million ms`;
+  });
+  return { type: frame.type, items };
+}
+
 /** Sorts an unordered reply, and keeps only the types of one that depends on the server. */
 export function normalize(name: string, frame: Frame): Frame {
   if (/^(time|dump|object|memory)$/.test(name)) return shapeOf(frame);
+  if (name.startsWith('x')) return withoutStreamTimes(name, frame);
   if (/^b?z/.test(name)) frame = withoutNegativeZero(frame);
   if (typeof frame === 'string') return frame;
   if (!unordered.test(name) && !unorderedPairs.test(name)) return frame;

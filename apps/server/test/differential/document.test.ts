@@ -19,6 +19,7 @@ const completeGroups = {
   list: 'Lists',
   set: 'Sets',
   'sorted-set': 'Sorted sets',
+  stream: 'Streams',
   transactions: 'Transactions',
   pubsub: 'Pub/sub',
   scripting: 'Scripts',
@@ -32,7 +33,6 @@ const titles = {
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
-  stream: 'Streams',
 };
 const noFunctions = 'Functions are not implemented. Use `EVAL`.';
 const omissions: Readonly<Record<string, string>> = {

@@ -9,7 +9,11 @@ const int64Min = '-9223372036854775808';
 /** Both servers change the representation of a collection above 128 items. */
 const many = ['a', 'b', '7', ...Array.from({ length: 127 }, (_, i) => `m${(i * 37) % 127}`)];
 
-/** The command that creates each key, by command group. */
+const uint64Max = '18446744073709551615';
+/** Later than any clock, so that the IDs which `XADD *` generates after it are predictable. */
+const futureMs = '90000000000000';
+
+/** The commands that create each key, by command group. */
 const creators: Readonly<Record<string, readonly Words[]>> = {
   string: [
     split('SET text abcabxyc'),
@@ -45,19 +49,37 @@ const creators: Readonly<Record<string, readonly Words[]>> = {
     ['ZADD', 'zset-large', ...many.flatMap((member, i) => [String((i % 23) / 2 - 3), member])],
     ['ZADD', 'lex-large', ...many.flatMap((member) => ['1', member])],
   ],
+  stream: [
+    ...['1-1', '1-2', '2-0', '3-5', '7-0', '7-1'].map((id) => split(`XADD stream ${id} a ${id} b 7`)),
+    ['XADD', 'stream', `${futureMs}-0`, '', binary],
+    split('XGROUP CREATE stream g 0'),
+    split('XGROUP CREATE stream h 2'),
+    split('XREADGROUP GROUP g b COUNT 3 STREAMS stream >'),
+    split('XREADGROUP GROUP g a COUNT 2 STREAMS stream >'),
+    split('XCLAIM stream g a 0 1-2 7-0 IDLE 3000000'),
+    split('XDEL stream 2-0'),
+    split('XGROUP CREATE stream-ttl g $ MKSTREAM'),
+    ...many.map((member, i) => split(`XADD stream-large ${i >> 3}-* a ${member}`)),
+    split('XGROUP CREATE stream-large g 1'),
+    split('XREADGROUP GROUP g a COUNT 20 STREAMS stream-large >'),
+    split(`XADD stream-one ${uint64Max}-18446744073709551614 a 1`),
+    split('XGROUP CREATE stream-one g 0 ENTRIESREAD 0'),
+  ],
 };
 const allCreators = Object.values(creators).flat();
+const keyOf = (words: Words): string =>
+  words.find((word) => word.startsWith('stream')) ?? (words[1] as string);
 
 /** Returns the keys whose type suits a command group. */
 export const keysOf = (group: string): string[] => [
-  ...(creators[group] ?? allCreators).map((words) => words[1] as string),
+  ...new Set((creators[group] ?? allCreators).map(keyOf)),
   'missing',
 ];
 export const allKeys = keysOf('generic');
 
 /** Returns the commands that create those of `keys` that are fixtures. */
 export const createKeys = (keys: Words): Words[] => [
-  ...allCreators.filter((words) => keys.includes(words[1] as string)),
+  ...allCreators.filter((words) => keys.includes(keyOf(words))),
   ...keys.filter((key) => key.endsWith('-ttl')).map((key) => ['EXPIRE', key, '5000000']),
 ];
 
@@ -101,12 +123,36 @@ export const values: Readonly<Record<string, Words>> = {
   cursor: ['0'],
   db: ['0'],
   'destination-db': ['0'],
-  type: split('string list hash set zset ZSET other'),
+  type: split('string list hash set zset stream ZSET other'),
   script: scripts,
   sha1: [...scripts, 'unknown'].map((text) => createHash('sha1').update(text).digest('hex')),
   'score-bound': split('-inf -inf +inf inf 0 1 (1 2.5 (2.5 -3 (-inf 7'),
   'lex-bound': split('- - + + [a (a [b (c [m5 (m50 [ ( [é'),
   'sort-pattern': split('w_* w_* h_*->f # nosort none_*'),
+};
+
+const ids = split(`0 0-1 1 1-1 1-2 1-2 2-0 3-5 7 7-0 7-1 13-2 ${futureMs} ${uint64Max}-${uint64Max}`);
+const idBounds = [...ids, ...split('- - - + + + (0-0 (1-1 (7 (7-0 (-')];
+const groups = split('g g g g h new');
+const consumers = split('a a b new');
+
+/** Like `values`, for the stream commands. A name may have a command's name as a prefix. */
+export const streamValues: Readonly<Record<string, Words>> = {
+  id: ids,
+  'xadd id': [...ids, ...split(`0-* 7-* 20-* ${futureMs}-* ${futureMs}-7 ${uint64Max}-*`)],
+  'xread id': [...ids, '$', '0', '0'],
+  'xreadgroup id': [...ids, ...ids.map(() => '>')],
+  'last-id': [...ids, `${futureMs}-9`],
+  max_deleted_entry_id: ids,
+  start: idBounds,
+  end: idBounds,
+  threshold: split('0 1 2 3 7 14 29 30 31 200 1-2 13-2'),
+  group: groups,
+  groupname: groups,
+  consumer: consumers,
+  consumername: consumers,
+  'min-idle-time': split('0 0 -5 2000000 7000000'),
+  ms: times,
 };
 
 export const badValues: Words = [

@@ -32,6 +32,7 @@ const readers = {
   hash: (key: string): Words => ['hgetall', key],
   set: (key: string): Words => ['smembers', key],
   zset: (key: string): Words => ['zrange', key, '0', '-1', 'WITHSCORES'],
+  stream: (key: string): Words => ['xinfo', 'stream', key, 'FULL', 'COUNT', '0'],
 };
 
 function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[] } {
@@ -39,7 +40,7 @@ function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[]
   const [name = '', first = ''] = trial[0] ?? [];
   const args = trial.flatMap((words) => words.slice(1));
   const keys = /^(keys|scan|randomkey|dbsize|flush\w+)$/.test(names)
-    ? ['text', 'list', 'set-ttl', 'hash', 'lex']
+    ? ['text', 'list', 'set-ttl', 'hash', 'lex', 'stream']
     : allKeys.filter((key) => args.includes(key));
   const before = [['flushall'], ...createKeys(keys)];
   if (/sort/.test(names)) before.push(...sortWeights);

@@ -68,7 +68,8 @@ for (const { name, group } of generatedCommands) {
 /** Whether the outcome is specified whatever the earlier commands have left in the keys. */
 function fitsInSequence(words: Words): boolean {
   const [name = ''] = words;
-  if (isRandom(name) || isScan(name) || isBlocking(name) || isLexRange(words)) return false;
+  const mayBlock = name.startsWith('x') ? hasToken(words, 'BLOCK') : isBlocking(name);
+  if (isRandom(name) || isScan(name) || mayBlock || isLexRange(words)) return false;
   if (/^p?expire$/.test(name) && words.length > 3) return false;
   return !name.startsWith('sort') && !mayCreateExpiredKey(words) && isComparable(words);
 }
@@ -92,4 +93,37 @@ test.for([2, 3])('sequences and transactions behave as in Redis in RESP%i', asyn
   for (let round = 0; round < rounds; round++) {
     expect(await check(version, Array.from({ length: 60 }, generateTrial))).toHaveLength(60);
   }
+});
+
+test('long sequences of stream commands behave as in Redis', async () => {
+  const generator = new CommandGenerator(reference.grammar, 'streams');
+  const family = generatedCommands.filter(({ group }) => group === 'stream');
+  const generateTrial = (): Trial => {
+    const key = generator.pick(['stream', 'stream', 'stream-ttl', 'stream-large']);
+    return Array.from({ length: 80 }, () => generator.wellFormed(generator.pick(family).name))
+      .map((words) => words.map((word) => (allKeys.includes(word) ? key : word)))
+      .filter(fitsInSequence);
+  };
+  for (let round = 0; round < rounds; round++) {
+    const trials = Array.from({ length: 60 }, generateTrial);
+    expect(await check(2 + (round % 2), trials)).toHaveLength(60);
+  }
+});
+
+test('approximate trimming removes the same entries as in Redis, whatever their sizes', async () => {
+  const generator = new CommandGenerator(reference.grammar, 'trimming');
+  const numbers = ['0', '127', '128', '-1', '4096', '-40000', '9000000', '3000000000', '007'];
+  const generateTrial = (lengthMax: number): Trial => {
+    let ms = 1;
+    const text = (): string =>
+      generator.pick([generator.pick(numbers), 'x'.repeat(generator.below(lengthMax))]);
+    const additions = Array.from({ length: 300 }, () => {
+      ms += generator.pick([0, 0, 1, 200, 70_000]);
+      const fields = generator.pick([['event'], ['event'], ['event', 'job'], ['7', 'a', 'b']]);
+      return ['xadd', 'missing', `${ms}-*`, ...fields.flatMap((field) => [field, text()])];
+    });
+    const trims = additions.map((_, i) => ['xtrim', 'missing', 'MAXLEN', '~', `${299 - i}`]);
+    return [...additions, ...trims];
+  };
+  expect(await check(2, [1, 20, 70, 200, 1_000, 6_000].map(generateTrial))).toHaveLength(6);
 });

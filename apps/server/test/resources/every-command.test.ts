@@ -10,11 +10,11 @@ import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
 import { Work } from '../../src/state/work.ts';
 import { stateCommands } from '../../src/state-commands/state-commands.ts';
-import { items, long, samples, types } from '../command-samples.ts';
+import { items, long, samples, streamCreators, types } from '../command-samples.ts';
 import { bundleOf, Database, parseStateCommand, stateCommandNamed } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 
-/** To save time, creates a large hash, set or sorted set only if `line` names it. */
+/** To save time, creates a large hash, set, sorted set or stream only if `line` names it. */
 function createDatabase(line = ''): Database {
   const database = new Database();
   const itemsFor = (key: string): string[] => (line.includes(` ${key}`) ? items : []);
@@ -25,6 +25,7 @@ function createDatabase(line = ''): Database {
   database.run('SADD', 'set', long, ...itemsFor('set'));
   database.run('SADD', 'small-set', long);
   database.run('ZADD', 'zset', 0, long, ...itemsFor('zset').flatMap((item, i) => [i / 7, item]));
+  for (const words of streamCreators(itemsFor('stream'))) database.run(...words);
   database.run('EXPIRE', 'list', 99);
   return database;
 }
@@ -58,7 +59,8 @@ test('every command stays within its estimate, and counts memory as a load does'
     // An open save makes the command copy the entry.
     keyspace.openView();
     const reply = database.replica.executeNow(bundleOf(line));
-    expect(keyspace.usedBytes - usedBefore, title).toBeLessThanOrEqual(work.growthBytes);
+    const growthBytesMax = work.growthBytes + work.drainingGrowthBytes;
+    expect(keyspace.usedBytes - usedBefore, title).toBeLessThanOrEqual(growthBytesMax);
     expect(reply.length, title).toBeLessThanOrEqual(work.replyBytes + 100);
     const replyItems = Number(/^\*(\d+)/.exec(String(reply))?.[1] ?? 0);
     expect(replyItems, title).toBeLessThanOrEqual(work.itemSteps + words.length);

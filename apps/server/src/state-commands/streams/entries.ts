@@ -93,8 +93,9 @@ function trim(stream: Stream, options: Options): Stream {
   const excess =
     typeof threshold === 'number' ? stream.entryCount - threshold : stream.countBefore(threshold);
   if (excess <= 0) return stream;
-  // LIMIT 0 means no limit.
-  const count = isApproximate ? stream.blockStartOf(Math.min(excess, limit || Infinity)) : excess;
+  if (!isApproximate) return stream.withoutFirst(excess);
+  const minId = typeof threshold === 'number' ? undefined : threshold;
+  const count = stream.roundDownToBlocks(limit === 0 ? excess : Math.min(excess, limit), minId);
   return count === 0 ? stream : stream.withoutFirst(count);
 }
 

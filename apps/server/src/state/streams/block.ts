@@ -15,10 +15,12 @@ const listpackBytesMax = 4_096;
 /** The size of a listpack without the number and the names of its first entry's fields. */
 const emptyListpackBytes = 13;
 
-/** What decides whether a block is full. It covers all entries ever added, even deleted ones. */
+/** Describes all entries that were ever added to a block, including deleted ones. */
 export interface BlockHistory {
   /** The ID of the first entry. */
   readonly key: StreamId;
+  /** The ID of the last entry. */
+  readonly lastId: StreamId;
   readonly addedCount: number;
   readonly listpackBytes: number;
   /** A hash of the first entry's field names. A listpack omits the names of entries like it. */
@@ -35,10 +37,11 @@ const bytesOfEntry = ({ length }: StreamEntry): number =>
 
 /** `entries` must have no spare capacity, which the estimate of memory does not cover. */
 export function createBlock(history: BlockHistory, entries: readonly StreamEntry[]): Block {
-  const { addedCount, fieldsHash, key, listpackBytes } = history;
+  const { addedCount, fieldsHash, key, lastId, listpackBytes } = history;
   let bytes = memoryModel.streamBlockBytes;
   for (const entry of entries) bytes += bytesOfEntry(entry);
-  return { key, addedCount, listpackBytes, fieldsHash, entries, span: entries.length, bytes };
+  const span = entries.length;
+  return { key, lastId, addedCount, listpackBytes, fieldsHash, entries, span, bytes };
 }
 
 /**
@@ -67,7 +70,7 @@ export function appendEntry(
   const listpackBytes = emptyListpackBytes + namesBytes;
   const block = hasRoom
     ? last
-    : createBlock({ key: id, addedCount: 0, listpackBytes, fieldsHash }, []);
+    : createBlock({ key: id, lastId: id, addedCount: 0, listpackBytes, fieldsHash }, []);
   // An entry has flags, its ID relative to the block's, its strings, and a count of all these.
   const addedBytes =
     bytesOfInteger(0) +
@@ -79,6 +82,7 @@ export function appendEntry(
       : namesBytes + bytesOfInteger(2 * fieldCount + 4));
   return {
     key: block.key,
+    lastId: id,
     addedCount: block.addedCount + 1,
     listpackBytes: block.listpackBytes + addedBytes,
     fieldsHash: block.fieldsHash,

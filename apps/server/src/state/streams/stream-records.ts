@@ -4,7 +4,7 @@
  *
  *     stream    last ID; highest deleted ID, entries added, blocks, groups. Its blocks and then its
  *               groups follow.
- *     block     first ID; entries, and the rest of `BlockHistory`. Its entries follow.
+ *     block     first ID; last ID, entries, and the rest of `BlockHistory`. Its entries follow.
  *     group     last delivered ID; name, entries read (empty if unknown), consumers. Its consumers
  *               follow.
  *     consumer  0-0; name, time last seen, pending entries. Its pending entries follow.
@@ -40,7 +40,8 @@ export function* encodeStream(stream: Stream): Generator<string, void, undefined
   const { addedCount, blocks, groups, lastId, maxDeletedId } = stream;
   yield encode(lastId, maxDeletedId, addedCount, sizeOf(blocks), sizeOf(groups));
   for (const block of itemsOf(blocks)) {
-    yield encode(block.key, block.span, block.addedCount, block.listpackBytes, block.fieldsHash);
+    const counts = [block.span, block.addedCount, block.listpackBytes, block.fieldsHash];
+    yield encode(block.key, block.lastId, ...counts);
     yield* block.entries;
   }
   for (const { consumers, entriesRead, key, lastDeliveredId } of itemsOf(groups)) {
@@ -74,8 +75,7 @@ export class StreamDecoder {
 
 function* decodeStream(): Decoder<Stream> {
   const header = yield;
-  const [maxDeletedId = '', addedCount, blockCount, groupCount] = fieldsOf(header, 4);
-  check(maxDeletedId.length === idBytes);
+  const [maxDeletedId, addedCount, blockCount, groupCount] = fieldsOf(header, 4);
   let blocks: Tree<Block>;
   let bound = boundAfter(zeroId);
   for (let left = toCount(blockCount); left > 0; left--) {
@@ -90,16 +90,15 @@ function* decodeStream(): Decoder<Stream> {
   for (let left = toCount(groupCount); left > 0; left--)
     groups = withItems(groups, [yield* decodeGroup()]);
   check(sizeOf(groups) === toCount(groupCount));
-  const fields = { blocks, groups, lastId, maxDeletedId: idOf(maxDeletedId) };
+  const fields = { blocks, groups, lastId, maxDeletedId: toId(maxDeletedId) };
   return new Stream({ ...fields, addedCount: BigInt(toInteger(addedCount)) });
 }
 
 function* decodeBlock(): Decoder<Block> {
   const record = yield;
   const key = idOf(record);
-  const [count = 0, addedCount = 0, listpackBytes = 0, fieldsHash = 0] = fieldsOf(record, 4).map(
-    toCount,
-  );
+  const [lastId, ...counts] = fieldsOf(record, 5);
+  const [count = 0, addedCount = 0, listpackBytes = 0, fieldsHash = 0] = counts.map(toCount);
   check(count > 0 && count <= addedCount && addedCount <= blockEntriesMax);
   check(listpackBytes < 2 ** 30 && fieldsHash < 2 ** 30);
   const entries: StreamEntry[] = [];
@@ -111,7 +110,8 @@ function* decodeBlock(): Decoder<Block> {
     previous = id;
     entries.push(entry);
   }
-  return createBlock({ key, addedCount, listpackBytes, fieldsHash }, entries.slice());
+  const history = { key, lastId: toId(lastId), addedCount, listpackBytes, fieldsHash };
+  return createBlock(history, entries.slice());
 }
 
 function* decodeGroup(): Decoder<ConsumerGroup> {
@@ -153,6 +153,11 @@ function fieldsOf(record: string, count: number): string[] {
   const fields = stringsOfEntry(record);
   check(fields.length === count);
   return fields;
+}
+
+function toId(text = ''): StreamId {
+  check(text.length === idBytes);
+  return idOf(text);
 }
 
 function toInteger(text = ''): Integer {

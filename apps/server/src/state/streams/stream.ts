@@ -100,10 +100,16 @@ export class Stream {
     return found;
   }
 
-  /** Returns the position at which the block of `position` starts, or `entryCount` past the end. */
-  blockStartOf(position: number): number {
-    const block = itemAt(this.blocks, position);
-    return block === undefined ? this.entryCount : spanBefore(this.blocks, block.key);
+  /**
+   * Rounds `count` down to a number of entries that fill whole blocks. If `bound` is given, leaves
+   * out a last block that has had an entry with at least that ID, even if the entry is deleted.
+   */
+  roundDownToBlocks(count: number, bound?: StreamId): number {
+    const next = itemAt(this.blocks, count);
+    const end = next === undefined ? this.entryCount : spanBefore(this.blocks, next.key);
+    if (bound === undefined) return end;
+    const last = itemAt(this.blocks, end - 1);
+    return last !== undefined && last.lastId >= bound ? end - last.span : end;
   }
 
   with(changes: Partial<StreamFields>): Stream {

@@ -12,7 +12,7 @@ import { scriptLimits } from '../../../src/state/scripts/script-state.ts';
 import { stateLimits } from '../../../src/state/state-limits.ts';
 import { workLimits } from '../../../src/state/work.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
-import { items, long, samples, types } from '../../command-samples.ts';
+import { items, long, samples, streamCreators, types } from '../../command-samples.ts';
 import { Database, parseStateCommand } from '../../database.ts';
 import { propertyTimeoutMs, runParameters } from '../../properties/run-parameters.ts';
 
@@ -43,6 +43,7 @@ class ObservedDatabase extends Database {
     this.run('SADD', 'set', long, ...names);
     this.run('SADD', 'small-set', long, 'item-0');
     this.run('ZADD', 'zset', ...names.flatMap((name, i) => [i % 13, name]));
+    this.runAll(streamCreators(items), 'pipeline');
     for (const [i, key] of ['list', 'number', 'small-set', 'zset'].entries())
       this.run('EXPIRE', key, 99 - (i % 2));
     this.run('DEL', 'removed');
