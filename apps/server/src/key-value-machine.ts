@@ -14,6 +14,7 @@ import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
 import { execCommandId, narrowToNextCommand } from './bundle/framing.ts';
 import { inspectBundle, noBundleLimits } from './bundle/inspect-bundle.ts';
+import { parseWaitingCommand } from './bundle/waiter-executor.ts';
 import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesNeededFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
@@ -89,8 +90,8 @@ export class KeyValueMachine implements StateMachine {
   }
 
   get hasWaitingClients(): boolean {
-    const { keyObserver, pubsub } = this.keyspace;
-    return keyObserver?.hasWaiters === true || pubsub.listener?.hasSubscribers === true;
+    const { pubsub, waiters } = this.keyspace;
+    return waiters.listener?.hasWaiters === true || pubsub.listener?.hasSubscribers === true;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -110,6 +111,7 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
     keyspace.advanceTime(batch.timeMs);
+    keyspace.waiters.updateReadiness();
     keyspace.random.beginSlot(batch.slot, batch.timeMs);
     this.#executor.beginSlot(batch);
     this.#isLive = batch.live;
@@ -128,6 +130,7 @@ export class KeyValueMachine implements StateMachine {
       results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
     this.#isLive = true;
+    keyspace.waiters.listener?.onStateChanged();
   }
 
   timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
@@ -210,12 +213,10 @@ export class KeyValueMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { pubsub } = this.keyspace;
+    const { pubsub, waiters } = this.keyspace;
     try {
-      const keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
-      keyspace.keyObserver = this.keyspace.keyObserver;
-      this.#executor.keyspace = keyspace;
-      keyspace.keyObserver?.onLoaded();
+      const checkSize = (bytes: number): void => this.#checkCapacity(bytes);
+      this.#executor.keyspace = await loadKeyspace(chunks, checkSize, parseWaitingCommand);
     } catch (error) {
       if (error instanceof MalformedError)
         error.message += '; check whether another application wrote the snapshot';
@@ -224,6 +225,8 @@ export class KeyValueMachine implements StateMachine {
     this.#isFormatConfirmed = true;
     this.keyspace.pubsub.listener = pubsub.listener;
     pubsub.listener?.onSnapshotLoaded();
+    this.keyspace.waiters.listener = waiters.listener;
+    waiters.listener?.onStateChanged();
   }
 
   /**

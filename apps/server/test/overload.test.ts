@@ -7,6 +7,7 @@ import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
+import { Waiters } from '../src/blocking/waiters.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
 import { TimeRefresher } from '../src/connection/time-refresher.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
@@ -192,7 +193,8 @@ test('clients that do not read take no share of the pending commands', () => {
   const callbacks = { onProgress() {}, onReplyOverflow() {} };
   const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
   const timeRefresher = new TimeRefresher(replica, 1);
-  const server = { limits: defaultClientLimits, machine, replica, timeRefresher };
+  const waiters = new Waiters(replica, machine, 1);
+  const server = { limits: defaultClientLimits, machine, replica, timeRefresher, waiters };
   const pipeline = new Pipeline(server, output, share, callbacks);
   pipeline.enqueueSlotQuery(2);
   expect(share.busyCount).toBe(1);

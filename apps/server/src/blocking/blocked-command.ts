@@ -1,23 +1,28 @@
 /**
- * Handles one blocking command, such as BLPOP, from its start to its reply. Replicated commands
- * never block, so the server makes *attempts*: it proposes the command, which pops an item or
- * returns null. The server retries only if it knows that the previous attempt popped nothing.
+ * Handles one blocking command, such as BLPOP, from its start to its reply. The server proposes the
+ * command, which either takes an item or becomes a *waiter* in the replicated state. To end a wait,
+ * the server cancels the waiter, and replies only once it knows whether the waiter has executed.
  */
-import type { Replica, RslError } from '@rsl/core';
+import { type Replica, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import type { RespVersion } from '../resp/reply-writer.ts';
-import type { BlockingRequest } from '../state-commands/command.ts';
-import type { Waiter, Waiters } from './waiters.ts';
+import { retryReply, waitingReply } from '../bundle/waiter-executor.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
+import { Slab } from '../resp/slab.ts';
+import type { BlockingRequest } from '../state/waiter-registry.ts';
+import type { LocalWaiter, Waiters } from './waiters.ts';
 
 const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
-const nullReplies = [nullArrayByVersion[2], nullArrayByVersion[3], Buffer.from('$-1\r\n')];
+const waitingBytes = Buffer.from(`+${waitingReply}\r\n`);
+const retryBytes = Buffer.from(`+${retryReply}\r\n`);
 /** The longest delay that `setTimeout` supports. With a longer delay, the timer fires at once. */
 const timerMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead per key: a string header and a queue of waiters. */
 const keyOverheadBytes = 360;
 /** Room for the RESP version and the length that precede an encoded command. */
 const bundleHeaderBytesMax = 8;
+const slab = new Slab();
 
 interface Server {
   readonly replica: Replica;
@@ -29,21 +34,22 @@ export interface BlockedCommandListener {
   /** Receives the reply. The signature matches `ResultListener`, but `index` is always 0. */
   result(index: number, bytes: Uint8Array): void;
   error(index: number, error: unknown): void;
-  /** Called each time the command starts to wait for an item. */
+  /** Called when the command starts to wait for an item. */
   onWaiting(): void;
 }
 
-export class BlockedCommand implements Waiter {
-  readonly request: BlockingRequest;
-  sinceSlot = 0; // The last executed slot when the command started.
-  missedItemCount = 0; // Items that other clients got while this command was first in line.
+export class BlockedCommand implements LocalWaiter {
   readonly #server: Server;
-  /** The encoded command, which each attempt proposes. */
+  readonly #request: BlockingRequest;
+  /** The encoded command. */
   readonly #bundle: BundleWriter;
   readonly #abortController = new AbortController();
   #listener: BlockedCommandListener | undefined;
-  /** The state is `busy` while an attempt, a read barrier or a deferred reply is pending. */
-  #state: 'not-started' | 'busy' | 'waiting' | 'done' = 'not-started';
+  /** The waiter's ID, or 0 before the command is proposed. */
+  #id = 0;
+  #state: 'proposing' | 'waiting' | 'ending' | 'done' = 'proposing';
+  /** The reply if the wait ends without an item. Undefined stands for the null reply. */
+  #endError: unknown;
   #timer: NodeJS.Timeout | undefined;
   #hasTimedOut = false;
 
@@ -53,7 +59,7 @@ export class BlockedCommand implements Waiter {
     { id, args, version }: { id: number; args: Args; version: RespVersion },
   ) {
     this.#server = server;
-    this.request = request;
+    this.#request = request;
     this.#bundle = new BundleWriter(version, commandLength(args) + bundleHeaderBytesMax);
     this.#bundle.add(id, args);
   }
@@ -62,86 +68,82 @@ export class BlockedCommand implements Waiter {
     return this.#state === 'waiting';
   }
 
-  get isDone(): boolean {
-    return this.#state === 'done';
-  }
-
   get memoryBytes(): number {
-    // The keys are held twice: encoded in `#bundle`, and as strings in `request`.
-    return 2 * this.#bundle.capacity + keyOverheadBytes * this.request.keys.length;
+    // The keys are held twice: encoded in `#bundle`, and as strings in `#request`.
+    return 2 * this.#bundle.capacity + keyOverheadBytes * this.#request.keys.length;
   }
 
   start(listener: BlockedCommandListener): void {
-    const { limits, replica, waiters } = this.#server;
     this.#listener = listener;
-    this.sinceSlot = replica.executedThrough;
-    if (this.request.timeoutMs > 0) this.#startTimer(this.request.timeoutMs);
-    const isContended = waiters.isContended(this.request);
-    waiters.add(this);
-    if (!isContended) return this.attempt();
-    // An attempt now could take an item from a client that has waited longer. Instead, wait until
-    // the local state is up to date, and then inspect the keys.
-    this.#state = 'busy';
-    replica.barrier('linearizable', { timeoutMs: limits.timeoutMs }).then(
-      () => this.#onBarrierResolved(),
-      (error: RslError) => this.fail(error),
-    );
-  }
-
-  attempt(): void {
-    const { limits, replica } = this.#server;
-    const { signal } = this.#abortController;
-    this.#state = 'busy';
-    replica.propose(this.#bundle.bytes, { signal, timeoutMs: limits.timeoutMs }).then(
-      (bytes) => {
-        if (nullReplies.some((reply) => reply.equals(bytes))) this.#wait();
-        else if (this.#finish()) this.#listener?.result(0, bytes);
-      },
-      (error: RslError) => this.fail(error),
-    );
-  }
-
-  fail(error: unknown): void {
-    if (this.#finish()) this.#listener?.error(0, error);
-  }
-
-  /** Ends the wait with `error` or, if there is none, with a null reply. Requires `isWaiting`. */
-  unblock(error: Error | undefined): void {
-    this.#state = 'busy';
-    // Defer the reply. Replying resumes this client's later commands, which must not run in the
-    // middle of the command that unblocked it.
-    queueMicrotask(() => (error === undefined ? this.#replyWithNull() : this.fail(error)));
+    if (this.#request.timeoutMs > 0) this.#startTimer(this.#request.timeoutMs);
+    this.#propose();
   }
 
   /**
-   * Sends the null reply for a timeout. Must not be called during an attempt, because an item that
-   * the attempt popped would be lost.
+   * Ends the wait with `error` or, if there is none, with a null reply. If a bundle in flight
+   * executes the command first, the client gets that reply instead. Requires `isWaiting`.
    */
-  #replyWithNull(): void {
-    if (this.#finish()) this.#listener?.result(0, nullArrayByVersion[this.#bundle.version]);
+  unblock(error: unknown): void {
+    const { limits, waiters } = this.#server;
+    this.#state = 'ending';
+    this.#endError = error;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.onLost(), limits.timeoutMs);
+    waiters.cancel(this.#id);
   }
 
-  /** Ends the command without a reply, and withdraws an attempt that has not been sent yet. */
+  /** Ends the command without a reply, and withdraws its proposal if that has not been sent yet. */
   abandon(): void {
-    if (this.#finish()) this.#abortController.abort();
+    this.#listener = undefined;
+    this.#fail(undefined);
+    this.#abortController.abort();
   }
 
-  #onBarrierResolved(): void {
-    if (this.isDone) return;
-    const found = this.#server.waiters.peek(this.request);
-    // Skip the queue in two cases: to get the WRONGTYPE error, and to avoid reporting a timeout
-    // although there are items.
-    if (found === 'wrong-type' || (found === 'items' && this.#hasTimedOut)) this.attempt();
-    else this.#wait();
+  onServing(): ReplySink {
+    // The work limits bound the size of the reply.
+    const writer = new ReplyWriter(slab, /* bytesMax */ Infinity);
+    writer.version = this.#bundle.version;
+    this.#finish((listener) => listener.result(0, writer.take()));
+    return writer;
   }
 
-  #wait(): void {
-    if (this.isDone) return;
-    if (this.#hasTimedOut) return this.#replyWithNull();
+  onCanceled(): void {
+    const error = this.#endError;
+    const nullReply = nullArrayByVersion[this.#bundle.version];
+    this.#finish((to) => (error === undefined ? to.result(0, nullReply) : to.error(0, error)));
+  }
+
+  onLost(): void {
+    const problem = 'the server cannot tell whether the blocked command has taken an item';
+    this.#fail(new RslError('RSL_OUTCOME_UNKNOWN', `${problem}; check the state, and retry`));
+  }
+
+  onQuorumLost(error: unknown): void {
+    if (this.#state === 'waiting') this.unblock(error);
+    // Without a quorum, the server cannot learn what its bundles in flight have done.
+    if (this.#state === 'ending') this.onLost();
+  }
+
+  #propose(): void {
+    const { limits, replica, waiters } = this.#server;
+    const { signal } = this.#abortController;
+    waiters.remove(this.#id);
+    const { bytes, id } = waiters.add(this, this.#bundle.bytes);
+    this.#id = id;
+    replica.propose(bytes, { signal, timeoutMs: limits.timeoutMs }).then(
+      (reply) => this.#onProposed(reply),
+      (error: RslError) => this.#fail(error),
+    );
+  }
+
+  #onProposed(reply: Uint8Array): void {
+    if (this.#state === 'done') return;
+    if (retryBytes.equals(reply)) return this.#propose();
+    if (!waitingBytes.equals(reply)) return this.#finish((listener) => listener.result(0, reply));
+    if (!this.#server.waiters.isRegistered(this.#id)) return this.onLost();
     this.#state = 'waiting';
-    // Check the keys again, because an item may have arrived during the attempt or the barrier.
-    for (const key of this.request.keys) this.#server.waiters.onChanged(key);
-    this.#listener?.onWaiting();
+    if (this.#hasTimedOut) this.#onTimeout();
+    else this.#listener?.onWaiting();
   }
 
   #startTimer(ms: number): void {
@@ -151,20 +153,30 @@ export class BlockedCommand implements Waiter {
   }
 
   #onTimeout(): void {
+    const { waiters } = this.#server;
     this.#hasTimedOut = true;
-    if (!this.isWaiting) return;
-    // A null reply tells the client that the keys were empty. If there are items, make a last
-    // attempt, even if other clients are ahead in the queue.
-    if (this.#server.waiters.peek(this.request) === 'items') this.attempt();
-    else this.#replyWithNull();
+    const end = (): void => (this.isWaiting ? this.unblock(undefined) : undefined);
+    // A null reply tells the client that the keys were empty, so take an item if there is one.
+    if (this.isWaiting && waiters.hasReadyKeys) void waiters.serveReadyKeys().then(end);
+    else end();
   }
 
-  /** Marks the command as done and cleans up. Returns false if it was already done. */
-  #finish(): boolean {
-    if (this.isDone) return false;
+  /** Ends the command although its waiter may be registered, now or later. */
+  #fail(error: unknown): void {
+    if (this.#state === 'done') return;
+    this.#finish((listener) => listener.error(0, error));
+    if (this.#id !== 0) this.#server.waiters.cancel(this.#id);
+  }
+
+  /**
+   * Defers `sendReply`. Replying resumes this client's later commands, which must not run in the
+   * middle of a slot or of another client's command.
+   */
+  #finish(sendReply: (listener: BlockedCommandListener) => void): void {
+    if (this.#state === 'done') return;
     this.#state = 'done';
     clearTimeout(this.#timer);
-    this.#server.waiters.remove(this);
-    return true;
+    this.#server.waiters.remove(this.#id);
+    queueMicrotask(() => (this.#listener === undefined ? undefined : sendReply(this.#listener)));
   }
 }

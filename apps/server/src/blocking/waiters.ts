@@ -1,184 +1,221 @@
 /**
- * Tracks the blocked commands (*waiters*) of one server, in one queue per key. The queues are not
- * replicated. When a key has items, enough waiters are woken to consume them. Each woken waiter
- * makes an *attempt*: it proposes its command, which executes without blocking.
- *
- * The leader is the first to learn of new items, so its waiters would always get them. A waiter
- * that keeps losing this race therefore proposes a *claim* on the key. Newer waiters on all servers
- * then wait briefly, so that the claimant can take the next item.
+ * Connects this server's blocked commands (*waiters*) with their copies in the replicated state.
+ * The state machine executes a waiter only in a bundle that carries this server's header. This class
+ * adds that header to the bundles of all local clients. If a key is ready or a waiter has been
+ * canceled, it also proposes an *update*: a bundle with only a header.
  */
+import { randomInt } from 'node:crypto';
 import { type Replica, isRslError } from '@rsl/core';
+import { addWaiterHeader, canceledIdsMax, headerFlags } from '../bundle/waiter-header.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
-import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
-import type { KeyObserver } from '../state/keyspace.ts';
-import type { BlockingRequest } from '../state-commands/command.ts';
-import { Claims, encodeClaim } from './claims.ts';
+import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
+import type { Registration, WaiterListener } from '../state/waiter-registry.ts';
 
-/** The first waiter in a queue claims the key after losing to other clients this many times. */
-const missesBeforeClaim = 2;
+/** How long a waiter leaves an item to an older waiter of another server. */
+const yieldMsMax = 50;
+/** The pause after an update that has failed. */
+const retryDelayMs = 50;
+/** A read waits for at most this many updates, because other servers may keep adding items. */
+const updatesPerReadMax = 3;
+const emptyBundle = Uint8Array.of(/* RESP version */ 2);
 
-export interface Waiter {
-  readonly request: BlockingRequest;
-  /** The last executed slot when the wait began. It orders the waiters of different servers. */
-  readonly sinceSlot: number;
-  /** True while waiting for an item. False while an attempt, read barrier or reply is pending. */
+export interface LocalWaiter {
+  /** True while waiting for an item. False while the command is being proposed or is ending. */
   readonly isWaiting: boolean;
-  /** How many times another client got an item while this waiter was first in the key's queue. */
-  missedItemCount: number;
-  attempt(): void;
-  fail(error: unknown): void;
+  /** Called during execution, just before the waiter executes. Returns where its reply goes. */
+  onServing(): ReplySink;
+  /** The waiter has been canceled, and it is now certain that it has not executed. */
+  onCanceled(): void;
+  /** The waiter may have executed, but its reply will never be known. */
+  onLost(): void;
+  onQuorumLost(error: unknown): void;
 }
 
-interface Queue {
-  readonly key: string;
-  /** In order of arrival. */
-  readonly waiters: Set<Waiter>;
-}
-
-export class Waiters implements KeyObserver {
+export class Waiters implements WaiterListener {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #timeoutMs: number;
-  readonly #all = new Set<Waiter>();
-  readonly #queues = new Map<IndexKey, Queue>();
-  readonly #changedQueues = new Set<Queue>();
-  readonly #claims = new Claims((key) => this.onChanged(key));
-  /** The waiters that have a claim in flight. */
-  readonly #claimants = new Set<Waiter>();
+  readonly #token = randomInt(2 ** 48 - 1);
+  /** The sequence number of the last header that has been handed out. */
+  #sequence = 0;
+  readonly #byId = new Map<number, LocalWaiter>();
+  /**
+   * The canceled waiters that may still be in the replicated state, by ID. Each has the sequence
+   * number of the last header that does not cancel it, and so may still let it execute.
+   */
+  readonly #canceled = new Map<number, number>();
+  /** The registration as of the last check. A snapshot replaces this object. */
+  #checkedRegistration: Registration | undefined;
+  #isCheckScheduled = false;
+  /** The update in flight, or the pause after it. Resolves to false if the update has failed. */
+  #update: Promise<boolean> | undefined;
+  #yieldTimer: NodeJS.Timeout | undefined;
+  #isOverdue = false;
   #isCheckingQuorum = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
     this.#replica = replica;
     this.#machine = machine;
     this.#timeoutMs = timeoutMs;
-    machine.keyspace.keyObserver = this;
+    machine.keyspace.waiters.listener = this;
   }
 
   get hasWaiters(): boolean {
-    return this.#all.size > 0;
+    return this.#byId.size > 0;
   }
 
   /** The number of clients that are waiting for an item. */
   get blockedCount(): number {
     let count = 0;
-    for (const waiter of this.#all) count += Number(waiter.isWaiting);
+    for (const waiter of this.#byId.values()) count += Number(waiter.isWaiting);
     return count;
   }
 
-  add(waiter: Waiter): void {
-    this.#all.add(waiter);
-    for (const key of waiter.request.keys) {
-      const indexKey = indexKeyOf(key);
-      const queue = this.#queues.get(indexKey) ?? { key, waiters: new Set() };
-      queue.waiters.add(waiter);
-      this.#queues.set(indexKey, queue);
-    }
+  /** True if a key has items that a waiter of this server is about to take. */
+  get hasReadyKeys(): boolean {
+    return this.hasWaiters && (this.#registration?.readyQueues.size ?? 0) > 0;
+  }
+
+  get #registration(): Registration | undefined {
+    const registration = this.#machine.keyspace.waiters.registrations.get(this.#replica.id);
+    return registration?.token === this.#token ? registration : undefined;
+  }
+
+  /** Returns the bytes to propose for a client's bundle. They must be proposed at once, and once. */
+  addHeader(bundle: Uint8Array): Uint8Array {
+    return this.hasWaiters ? this.#addHeader(bundle, /* flags */ 0) : bundle;
+  }
+
+  /** Like `addHeader`, for the bundle of a blocking command. Also returns the waiter's ID. */
+  add(waiter: LocalWaiter, bundle: Uint8Array): { id: number; bytes: Uint8Array } {
+    const bytes = this.#addHeader(bundle, headerFlags.blocks);
+    this.#byId.set(this.#sequence, waiter);
     this.#scheduleQuorumCheck();
+    return { id: this.#sequence, bytes };
   }
 
-  /** Removes a waiter, and offers any remaining items of its keys to the next waiters. */
-  remove(waiter: Waiter): void {
-    this.#all.delete(waiter);
-    for (const key of waiter.request.keys) {
-      const waiters = this.#waitersOf(key);
-      waiters?.delete(waiter);
-      if (waiters?.size === 0) this.#queues.delete(indexKeyOf(key));
-      else this.onChanged(key);
-    }
+  isRegistered(id: number): boolean {
+    return this.#registration?.waiters.has(id) === true;
   }
 
-  /** True if an attempt by a new waiter could take an item that should go to an earlier waiter. */
-  isContended(request: BlockingRequest): boolean {
-    for (const key of request.keys) {
-      const waitersAhead = (this.#waitersOf(key)?.size ?? 0) + Number(this.#claims.has(key));
-      // If this key has an item to spare, the attempt takes it and never reaches the later keys.
-      if (this.#itemCount(request, key) > waitersAhead) return false;
-      if (waitersAhead > 0) return true;
-    }
-    return false;
-  }
-
-  /** What an attempt would find in this replica's state. */
-  peek(request: BlockingRequest): 'nothing' | 'items' | 'wrong-type' {
-    const first = request.keys.find((key) => this.#machine.keyspace.find(key) !== undefined);
-    if (first === undefined) return 'nothing';
-    return this.#itemCount(request, first) > 0 ? 'items' : 'wrong-type';
-  }
-
-  onChanged(key: string): void {
-    const queue = this.#queues.get(indexKeyOf(key));
-    if (queue === undefined) return;
-    // Defer the wake-up. Waiters must not see a half-executed transaction, or propose while a slot
-    // executes.
-    if (this.#changedQueues.size === 0) queueMicrotask(() => this.#wakeForChangedKeys());
-    this.#changedQueues.add(queue);
-  }
-
-  /** Called when a blocking command of any server has taken an item from `key`. */
-  onServed(key: string): void {
-    this.#claims.delete(key);
-    const [first] = this.#waitersOf(key) ?? [];
-    if (first !== undefined) first.missedItemCount++;
-    this.onChanged(key);
-  }
-
-  onClaimed(key: string, sinceSlot: number): void {
-    this.#claims.add(key, sinceSlot);
-  }
-
-  /** Called when a snapshot has replaced all keys. */
-  onLoaded(): void {
-    for (const { key } of this.#queues.values()) this.onChanged(key);
-  }
-
-  #waitersOf(key: string): Set<Waiter> | undefined {
-    return this.#queues.get(indexKeyOf(key))?.waiters;
-  }
-
-  #itemCount(request: BlockingRequest, key: string): number {
-    return request.countItems(this.#machine.keyspace.find(key)?.value);
-  }
-
-  #wakeForChangedKeys(): void {
-    const queues = [...this.#changedQueues];
-    this.#changedQueues.clear();
-    for (const { key } of queues) this.#wake(key);
+  /** Stops calling the waiter. Cancel it first, unless it is certain not to be registered. */
+  remove(id: number): void {
+    this.#byId.delete(id);
   }
 
   /**
-   * Starts attempts, in queue order, for as many waiters as the key's items can serve. A busy
-   * waiter (`isWaiting` is false) is not woken, but items are still reserved for it. Its keys are
-   * checked again when it is no longer busy.
+   * Keeps later bundles from executing the waiter. A bundle in flight may still do so. Otherwise
+   * the waiter gets `onCanceled`, which happens during this call if no bundle is in flight.
    */
-  #wake(key: string): void {
-    const value = this.#machine.keyspace.find(key)?.value;
-    if (value === undefined) return this.#claimIfLosing(key);
-    let reserved = 0;
-    for (const waiter of this.#waitersOf(key) ?? []) {
-      const itemCount = waiter.request.countItems(value);
-      if (itemCount === 0) continue; // The waiter needs a value of another type.
-      if (reserved >= itemCount) return;
-      reserved += waiter.request.count;
-      if (!waiter.isWaiting) continue;
-      // Leave the last item for an older waiter that has claimed the key.
-      if (reserved >= itemCount && this.#claims.mustYield(key, waiter.sinceSlot)) return;
-      waiter.attempt();
+  cancel(id: number): void {
+    if (!this.#canceled.has(id)) this.#canceled.set(id, this.#sequence);
+    this.#scheduleCheck();
+    if (this.isRegistered(id) && this.#isCancelCertain(id)) this.#byId.get(id)?.onCanceled();
+  }
+
+  /** Lets the waiters take the items that are there, so that a read does not see those items. */
+  async serveReadyKeys(): Promise<void> {
+    for (let i = 0; i < updatesPerReadMax && this.hasReadyKeys; i++) {
+      if (!(await (this.#update ?? this.#proposeUpdate(headerFlags.isUrgent)))) return;
     }
   }
 
-  #claimIfLosing(key: string): void {
-    const [first] = this.#waitersOf(key) ?? [];
-    if (first === undefined || !first.isWaiting || first.missedItemCount < missesBeforeClaim)
-      return;
-    if (this.#claimants.has(first) || !this.#claims.canAdd(key, first.sinceSlot)) return;
-    // Lower the count, so that the waiter claims again only after one more miss.
-    first.missedItemCount = missesBeforeClaim - 1;
-    this.#claimants.add(first);
-    // A claim affects only fairness, so its failure needs no handling.
-    const release = (): void => void this.#claimants.delete(first);
-    this.#replica
-      .propose(encodeClaim(key, first.sinceSlot), { timeoutMs: this.#timeoutMs })
-      .then(release, release);
+  onServing({ member, token }: Registration, id: number): ReplySink {
+    const isLocal = token === this.#token && member === this.#replica.id;
+    return (isLocal ? this.#byId.get(id)?.onServing() : undefined) ?? nullReplySink;
+  }
+
+  onStateChanged(): void {
+    const registration = this.#registration;
+    const previous = this.#checkedRegistration;
+    this.#checkedRegistration = registration;
+    if (registration !== previous) this.#findLostWaiters(previous);
+    if (this.#byId.size > 0 || this.#canceled.size > 0) this.#scheduleCheck();
+  }
+
+  /** A waiter that is missing from a snapshot may have executed in one of the skipped slots. */
+  #findLostWaiters(previous: Registration | undefined): void {
+    for (const id of previous?.waiters.keys() ?? [])
+      if (!this.isRegistered(id)) this.#byId.get(id)?.onLost();
+  }
+
+  #addHeader(bundle: Uint8Array, flags: number): Uint8Array {
+    const canceledIds: number[] = [];
+    for (const id of this.#canceled.keys()) if (canceledIds.push(id) === canceledIdsMax) break;
+    return addWaiterHeader(bundle, {
+      member: this.#replica.id,
+      token: this.#token,
+      sequence: ++this.#sequence,
+      flags: this.#canceled.size > canceledIdsMax ? flags | headerFlags.servesNobody : flags,
+      canceledIds,
+    });
+  }
+
+  /** True once all headers that do not cancel the waiter have executed or have been overtaken. */
+  #isCancelCertain(id: number): boolean {
+    return (this.#registration?.sequence ?? 0) >= (this.#canceled.get(id) ?? Infinity);
+  }
+
+  /** Defers the check, because nothing may be proposed while a slot executes. */
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled) return;
+    this.#isCheckScheduled = true;
+    queueMicrotask(() => {
+      this.#isCheckScheduled = false;
+      this.#check();
+    });
+  }
+
+  #check(): void {
+    for (const id of this.#canceled.keys()) {
+      if (!this.#isCancelCertain(id)) continue;
+      this.#byId.get(id)?.onCanceled();
+      if (!this.isRegistered(id)) this.#canceled.delete(id);
+    }
+    const registration = this.#registration;
+    const isReady = registration !== undefined && registration.readyQueues.size > 0;
+    if (isReady) this.#yieldTimer ??= setTimeout(() => this.#onYieldEnded(), yieldMsMax).unref();
+    else this.#stopYielding();
+    if (this.#update !== undefined || this.#replica.ended.aborted) return;
+    if (this.#isOverdue) {
+      this.#stopYielding();
+      return void this.#proposeUpdate(headerFlags.isUrgent | headerFlags.isOverdue);
+    }
+    const { waiters } = this.#machine.keyspace;
+    const canServe = isReady && waiters.findServable(registration, true).next().done !== true;
+    const isLate = this.hasWaiters && registration?.isLate === true;
+    if (canServe || isLate || this.#canceled.size > 0) void this.#proposeUpdate(/* flags */ 0);
+  }
+
+  #onYieldEnded(): void {
+    this.#isOverdue = true;
+    this.#scheduleCheck();
+  }
+
+  #stopYielding(): void {
+    clearTimeout(this.#yieldTimer);
+    this.#yieldTimer = undefined;
+    this.#isOverdue = false;
+  }
+
+  /** It is safe to repeat an update whose outcome is unknown, because a waiter executes only once. */
+  #proposeUpdate(flags: number): Promise<boolean> {
+    const end = (): void => {
+      this.#update = undefined;
+      this.#scheduleCheck();
+    };
+    const bytes = this.#addHeader(emptyBundle, flags);
+    this.#update = this.#replica.propose(bytes, { timeoutMs: this.#timeoutMs }).then(
+      () => {
+        end();
+        return true;
+      },
+      () => {
+        setTimeout(end, retryDelayMs).unref();
+        return false;
+      },
+    );
+    return this.#update;
   }
 
   #scheduleQuorumCheck(): void {
@@ -194,13 +231,12 @@ export class Waiters implements KeyObserver {
   async #checkQuorum(): Promise<void> {
     try {
       const timeoutMs = this.#timeoutMs;
-      if (this.#all.size > 0) await this.#replica.barrier('linearizable', { timeoutMs });
+      if (this.hasWaiters) await this.#replica.barrier('linearizable', { timeoutMs });
     } catch (error) {
-      const isOnlyOverloaded = isRslError(error, 'RSL_OVERLOADED');
-      const waiting = [...this.#all].filter((waiter) => waiter.isWaiting);
-      if (!isOnlyOverloaded) for (const waiter of waiting) waiter.fail(error);
+      if (!isRslError(error, 'RSL_OVERLOADED'))
+        for (const waiter of [...this.#byId.values()]) waiter.onQuorumLost(error);
     }
     this.#isCheckingQuorum = false;
-    if (this.#all.size > 0) this.#scheduleQuorumCheck();
+    if (this.hasWaiters) this.#scheduleQuorumCheck();
   }
 }

@@ -14,7 +14,7 @@ const isScriptingById = stateCommandById.map((command) => command?.group === 'sc
  * Bundles are stored in the log, so the layout and the command IDs must never change. Lengths,
  * counts and key versions are varints.
  *
- *     bundle   RESP version of the replies (2 or 3), commands
+ *     bundle   RESP version of the replies (2 or 3), optional `WaiterHeader`, commands
  *     command  length of the rest, command ID, (length, bytes) per argument
  *     EXEC     length of the rest, command ID 1, watched key count,
  *              (length, key, version) per watched key, command count, commands

@@ -30,6 +30,8 @@ import {
   isFastCommandById,
 } from './estimate.ts';
 import { narrowToNextCommand, execCommandId, readArguments } from './framing.ts';
+import { WaiterExecutor } from './waiter-executor.ts';
+import { readWaiterHeader } from './waiter-header.ts';
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
 const args = new Args();
@@ -68,6 +70,8 @@ export class BundleExecutor {
   #fastCommandsSkipCostCheck = false;
   /** True while a command that may change the state is executing. */
   #isWriting = false;
+  /** Defined while executing a bundle of a server that has blocked clients. */
+  #waiters: WaiterExecutor | undefined;
 
   constructor(onRefusal: (refusal: Refusal) => void) {
     this.#onRefusal = onRefusal;
@@ -103,7 +107,16 @@ export class BundleExecutor {
     keyspace.scripts.meter.beginBundle(this.#bundleCount - index);
     this.#begin(reply, results);
     this.#index = index;
-    for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor);
+    const header = readWaiterHeader(cursor);
+    const waiters = header && new WaiterExecutor(keyspace, header, results, this.#onRefusal);
+    waiters?.budget.begin(keyspace.workMeter, /* bundleBytes */ 0, this.#cheapStepsPerBundle);
+    this.#waiters = waiters;
+    for (; cursor.offset < cursor.end; this.commandsInSlot++) {
+      waiters?.beforeCommand();
+      this.#executeNext(cursor);
+    }
+    waiters?.afterLastCommand();
+    keyspace.waiters.updateReadiness();
     // Add the change count and size of the keyspace to the summary.
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
@@ -139,6 +152,7 @@ export class BundleExecutor {
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
     this.#reply = reply;
     this.#results = results;
+    this.#waiters = undefined;
     this.#isSummarized = false;
     this.#fastCommandsSkipCostCheck = false;
   }
@@ -229,6 +243,8 @@ export class BundleExecutor {
     if (isInTransaction) this.#chargeEstimateInTransaction(command);
     else if (!this.#fastCommandsSkipCostCheck || isFastCommandById[id] !== true)
       this.#chargeEstimate(command);
+    if (command.parseBlocking !== undefined && this.#waiters !== undefined && !isInTransaction)
+      return this.#waiters.executeBlocking(command, args, this.#reply);
     const mayChangeState = command.kind === 'write' || command.kind === 'read-script';
     this.#isSkippableRead = this.#isSummarized && !mayChangeState;
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;

@@ -8,6 +8,7 @@ import { type Cursor, MalformedError } from '../encoding.ts';
 import { roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { execCommandId, narrowToNextCommand, skipWatchedKeys } from './framing.ts';
+import { readWaiterHeader } from './waiter-header.ts';
 
 /**
  * A bundle executes without yielding. Its size alone does not limit that time enough, because a
@@ -71,6 +72,10 @@ export function inspectBundle(cursor: Cursor, limits = bundleLimits): BundleSumm
     argumentCount: 0,
   };
   cursor.readByte(); // The RESP version.
+  if (readWaiterHeader(cursor) !== undefined) {
+    summary.role = 'admin';
+    summary.isReadOnly = false;
+  }
   while (cursor.offset < cursor.end) {
     const { fullAtCommands } = limits;
     if (summary.commandCount >= fullAtCommands)

@@ -30,7 +30,6 @@ import {
 } from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import {
-  type BlockingRequest,
   CommandError,
   findSubcommandError,
   matchesArity,
@@ -303,7 +302,7 @@ export class Connection implements ClientContext {
       ? 'the connection is closing'
       : `more than ${bytesMax} bytes of commands are waiting behind this one`;
     this.#isEnding = true;
-    blocked.fail(
+    blocked.unblock(
       new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`),
     );
   }
@@ -622,18 +621,22 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }
 
-  #enqueueBlocking(id: number, parse: (args: Args) => BlockingRequest): void {
+  /** Returns false if the command's arguments do not make it wait. */
+  #tryEnqueueBlocking({ id, parseBlocking }: StateCommand): boolean {
     const { args } = this.#parser;
     try {
+      const request = parseBlocking?.(args);
+      if (request === undefined) return false;
       const command = { id, args, version: this.respVersion };
-      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, parse(args), command));
+      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, request, command));
     } catch (error) {
       this.#replyError(formatErrorReply(error));
     }
+    return true;
   }
 
   #enqueueCommand(command: StateCommand): void {
-    if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
+    if (command.parseBlocking && this.#tryEnqueueBlocking(command)) return;
     let { args } = this.#parser;
     if (command.group === 'scripting') [command, args] = this.#sentScripts.resolve(command, args);
     this.#pipeline.enqueueCommand(command, args, this.readLevel, this.respVersion);

@@ -14,6 +14,7 @@ import {
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
 import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { Waiters } from '../blocking/waiters.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { bundleLimits } from '../bundle/inspect-bundle.ts';
 import type { ClientLimits } from '../client-limits.ts';
@@ -77,6 +78,7 @@ export class Pipeline implements ResultListener {
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #timeRefresher: TimeRefresher;
+  readonly #waiters: Waiters;
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
@@ -118,7 +120,7 @@ export class Pipeline implements ResultListener {
   #blockingCommand: BlockedCommand | undefined;
 
   constructor(
-    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher'>,
+    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
     output: OutputBuffer,
     share: WorkShare,
     callbacks: PipelineCallbacks,
@@ -127,6 +129,7 @@ export class Pipeline implements ResultListener {
     this.#machine = server.machine;
     this.#limits = server.limits;
     this.#timeRefresher = server.timeRefresher;
+    this.#waiters = server.waiters;
     this.#output = output;
     this.#workShare = share;
     this.#callbacks = callbacks;
@@ -140,7 +143,7 @@ export class Pipeline implements ResultListener {
     return this.#currentRun !== undefined;
   }
 
-  /** The blocking command, if it is waiting for an item and so has no proposal in flight. */
+  /** The blocking command, if it is waiting for an item. */
   get blocked(): BlockedCommand | undefined {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
@@ -329,7 +332,7 @@ export class Pipeline implements ResultListener {
     this.#finishRun();
   }
 
-  /** Called each time the blocking command starts to wait for an item. */
+  /** Called when the blocking command starts to wait for an item. */
   onWaiting(): void {
     this.#updateBusy();
     this.#callbacks.onProgress();
@@ -455,16 +458,17 @@ export class Pipeline implements ResultListener {
       this.#retryable = { bundle, receivedAtMs, delayMs };
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
-      if (bundle.hasTransaction) return this.#proposeAbortably(bundle, timeoutMs);
-      this.#replica.proposeMany([bundle.bytes], this, { timeoutMs });
+      const bytes = this.#waiters.addHeader(bundle.bytes);
+      if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
+      this.#replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
       this.#failRun(error);
     }
   }
 
-  #proposeAbortably(bundle: BundleWriter, timeoutMs: number): void {
+  #proposeAbortably(bundle: Uint8Array, timeoutMs: number): void {
     const { signal } = (this.#abortController ??= new AbortController());
-    this.#replica.propose(bundle.bytes, { signal, timeoutMs }).then(
+    this.#replica.propose(bundle, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
       (error: RslError) => this.error(0, error),
     );
@@ -474,7 +478,11 @@ export class Pipeline implements ResultListener {
   #whenReadable(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
     this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
-        if (!this.#isClosed) onReady(slot);
+        if (this.#isClosed) return;
+        if (level !== 'linearizable' || !this.#waiters.hasReadyKeys) return onReady(slot);
+        // Blocked clients go first. The second barrier fails if the replica has since diverged.
+        const resume = (): void => this.#whenReadable('local', performance.now(), onReady);
+        void this.#waiters.serveReadyKeys().then(resume);
       },
       (error: unknown) => {
         if (!this.#isClosed) this.#failRun(error);

@@ -1,7 +1,6 @@
 /**
- * The blocking commands, such as BLPOP. In the state machine they never block, but reply with null
- * if there is nothing to pop. The client's connection then waits for an item and proposes the
- * command again; see `blocking/waiters.ts`.
+ * The blocking commands, such as BLPOP. As defined here they never block, but reply with null if
+ * there is nothing to pop. `bundle/waiter-executor.ts` makes them wait.
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -11,19 +10,13 @@ import { List, type ListEnd } from '../state/list.ts';
 import { planSortedPop } from './collections/sorted-pops.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { estimatePop, move, parseMove, popFromFirstExisting } from './lists/ends.ts';
-import {
-  createEstimator,
-  findFirstExisting,
-  type PopRequest,
-  parseMultiPop,
-} from './lists/requests.ts';
+import { createEstimator, type PopRequest, parseMultiPop } from './lists/requests.ts';
 import {
   longDoubleLengthMax,
   longDoubleSteps,
   parseDouble,
   parseLongDouble,
 } from './parsing/floats.ts';
-import { requireInteger } from './values.ts';
 
 // The parts of a blocking command that depend on the type of collection.
 const lists = {
@@ -49,26 +42,23 @@ function blockingPop<Request extends PopRequest>(
   const timeoutOf = (args: Args): string =>
     args.text(syntax === 'timeout-first' ? 0 : args.count - 1);
   const estimateItems = createEstimator(parsePop, estimate);
-  const parse = (args: Args) => ({
-    ...parsePop(args),
-    timeoutMs: parseTimeoutMs(timeoutOf(args)),
-    countItems,
-  });
+  const parse = (args: Args) => ({ ...parsePop(args), timeoutMs: parseTimeoutMs(timeoutOf(args)) });
   return {
     kind: 'write',
     group,
-    parseBlocking: parse,
+    parseBlocking(args) {
+      const { count, keys, timeoutMs } = parse(args);
+      // The keys come first, or after the timeout and the number of keys.
+      const before = syntax === 'timeout-first' ? [timeoutOf(args), '1'] : [];
+      const after = args.texts(before.length + keys.length);
+      const argumentsFor = (key: string): string[] => [...before, key, ...after];
+      return { keys, count, timeoutMs, countItems, argumentsFor };
+    },
     estimate(keyspace, args, work) {
       work.itemSteps += longDoubleSteps(timeoutOf(args)); // The cost of parsing the timeout.
       estimateItems(keyspace, args, work);
     },
-    execute(keyspace, args, reply) {
-      const request = parse(args);
-      const source = findFirstExisting(keyspace, request.keys);
-      pop(keyspace, request, reply);
-      if (source === undefined) return;
-      keyspace.undoLog.afterCommit(() => keyspace.keyObserver?.onServed(source.key));
-    },
+    execute: (keyspace, args, reply) => pop(keyspace, parse(args), reply),
   };
 }
 
@@ -104,10 +94,8 @@ const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): voi
 const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
   planSortedPop(keyspace, request, 'key-member-score').execute(reply);
 
-// How these commands differ from Redis.
-const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
-const wakeDifference = 'A client that is woken by one key may pop from another of its keys.';
-const differenceFromRedis = `${orderDifference} ${wakeDifference}`;
+const differenceFromRedis =
+  'Clients of different servers are not always served in order of arrival.';
 const flags = ['write', 'noscript', 'blocking'];
 const popSpec = { arity: -3, keys: [1, -2, 1], flags, differenceFromRedis } as const;
 const indexAfterTimeout = 1;
@@ -121,7 +109,7 @@ const moveSpec = {
   ...blockingPop(lists, 'timeout-last', parseMove, move),
   keys: [1, 2, 1],
   flags: ['write', 'denyoom', 'noscript', 'blocking'],
-  differenceFromRedis: orderDifference,
+  differenceFromRedis,
 } as const;
 
 export const blockingCommands: readonly StateCommand[] = [
@@ -203,27 +191,3 @@ export const blockingCommands: readonly StateCommand[] = [
     ),
   },
 ];
-
-/**
- * An internal command that lets a long-waiting client go first. Suppose that a client has been
- * blocked on `jobs` since slot 100. Its server proposes `RSL.CLAIM jobs 100`, and all servers then
- * briefly hold back the clients that blocked on `jobs` after slot 100.
- */
-export const claimPriorityCommand: StateCommand = {
-  name: 'rsl.claim',
-  id: 214,
-  version: 1,
-  kind: 'write',
-  arity: 3,
-  keys: [0, 0, 0],
-  flags: ['write', 'admin'],
-  group: 'server',
-  role: 'admin',
-  summary: 'Asks all servers to leave the next item of a key to a client that has waited longer.',
-  estimate: 'argument-size-only',
-  execute(keyspace, args, reply) {
-    const sinceSlot = Number(requireInteger(args.text(1)));
-    keyspace.keyObserver?.onClaimed(args.text(0), sinceSlot);
-    reply.simple('OK');
-  },
-};

@@ -5,6 +5,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { memoryModel, withHeapOverhead } from '../state/memory-model.ts';
+import type { BlockingRequest } from '../state/waiter-registry.ts';
 import type { Refusal, Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
@@ -68,21 +69,15 @@ export interface StateCommand extends CommandSpec {
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
   /**
-   * Returns what a blocking command waits for, or throws CommandError. If this method is present,
-   * the connection waits and retries whenever `execute` replies with null.
+   * Returns what a blocking command waits for, or throws CommandError. Returns undefined if these
+   * arguments do not make the command wait. `execute` itself never waits.
    */
-  readonly parseBlocking?: (args: Args) => BlockingRequest;
-}
-
-/** What a blocking command waits for. */
-export interface BlockingRequest {
-  readonly keys: readonly string[];
-  /** The most items that the command pops. */
-  readonly count: number;
-  /** 0 means no timeout. */
-  readonly timeoutMs: number;
-  /** The number of items in a key's value, or 0 if the command cannot pop from that type. */
-  countItems(value: unknown): number;
+  readonly parseBlocking?: (args: Args) => BlockingRequest | undefined;
+  /**
+   * Returns the arguments with which a blocking command waits, if they depend on the state in which
+   * it begins to wait. They are passed to `parseBlocking`. Must change nothing.
+   */
+  readonly resolveBlocking?: (keyspace: Keyspace, args: Args) => readonly string[];
 }
 
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {

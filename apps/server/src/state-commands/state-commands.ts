@@ -1,5 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
-import { blockingCommands, claimPriorityCommand } from './blocking.ts';
+import { blockingCommands } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -35,11 +35,7 @@ export const stateCommandByName = new Map(stateCommands.map((command) => [comman
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [
-      ...stateCommands,
-      claimPriorityCommand,
-      memoryLimitCommand,
-      subscriberCountsCommand,
-      eventFlagsCommand,
-    ].find((command) => command.id === id),
+    [...stateCommands, memoryLimitCommand, subscriberCountsCommand, eventFlagsCommand].find(
+      (command) => command.id === id,
+    ),
 );

@@ -4,6 +4,7 @@ import type { MemoryLimits } from './memory-limits.ts';
 import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { ScriptState } from './scripts/script-state.ts';
+import type { WaiterRegistry } from './waiter-registry.ts';
 import type { WorkMeter } from './work.ts';
 
 type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
@@ -22,7 +23,8 @@ export class KeyspaceView {
   readonly memoryLimits: MemoryLimits;
   /** The encoded history of recently removed keys, which WATCH needs. */
   readonly removedKeys: readonly number[];
-  readonly pubsubAndScriptRecords: readonly (readonly (number | string)[])[];
+  /** The snapshot records of pub/sub, scripts and blocked commands. */
+  readonly otherRecords: readonly (readonly (number | string)[])[];
   /** The levels of the rate limiter's two buckets. Cheap commands have a separate bucket. */
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
@@ -37,6 +39,7 @@ export class KeyspaceView {
       readonly workMeter: WorkMeter;
       readonly pubsub: PubSubState;
       readonly scripts: ScriptState;
+      readonly waiters: WaiterRegistry;
     },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
@@ -51,7 +54,8 @@ export class KeyspaceView {
     this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
-    this.pubsubAndScriptRecords = [...source.pubsub.toRecords(), ...source.scripts.toRecords()];
+    const { pubsub, scripts, waiters } = source;
+    this.otherRecords = [...pubsub.toRecords(), ...scripts.toRecords(), ...waiters.toRecords()];
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

@@ -9,7 +9,6 @@
  */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
-import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
 import { SortedSet } from './collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
 import { EntryTable } from './entry-table.ts';
@@ -23,6 +22,7 @@ import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
 import { UndoLog } from './undo-log.ts';
+import { WaiterRegistry } from './waiter-registry.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
@@ -39,22 +39,6 @@ export type EventClass =
   | 'zset'
   | 'expired'
   | 'new';
-
-/** Receives events about keys on which local clients may be blocked. Must not change any key. */
-export interface KeyObserver {
-  readonly hasWaiters: boolean;
-  /** A collection was created or changed. */
-  onChanged(key: string): void;
-  /** A blocking command from any server has popped from the key. */
-  onServed(key: string): void;
-  /**
-   * A client that has been blocked on the key since `sinceSlot` asks to be served before clients
-   * that blocked later.
-   */
-  onClaimed(key: string, sinceSlot: number): void;
-  /** A snapshot has replaced all keys. */
-  onLoaded(): void;
-}
 
 export class Keyspace {
   readonly undoLog = new UndoLog();
@@ -78,7 +62,7 @@ export class Keyspace {
   memoryLimits = new MemoryLimits();
   /** Measures the recent work of replicated commands, to rate-limit them. It drains over time. */
   readonly workMeter = new WorkMeter();
-  keyObserver: KeyObserver | undefined;
+  readonly waiters = new WaiterRegistry((key) => this.#find(key)?.value);
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
@@ -88,8 +72,6 @@ export class Keyspace {
   /** The value of `changes` when the current script or transaction began. */
   #changesAtBegin = 0;
   #bytesMaxWithUndoLog = Infinity;
-  /** The keys to report to `keyObserver` when the current script or transaction commits. */
-  readonly #uncommittedKeys = new Map<IndexKey, string>();
 
   get size(): number {
     return this.#table.size;
@@ -114,7 +96,7 @@ export class Keyspace {
 
   /**
    * Runs a script or transaction. If `run` throws, undoes everything except the charges to the work
-   * meters. Subscribers and blocked clients learn of the changes only once `run` has returned.
+   * meters. Subscribers learn of the changes only once `run` has returned.
    */
   atomically(run: () => void): void {
     const { changes, memoryLimits, scripts, undoLog, usedBytes } = this;
@@ -127,7 +109,6 @@ export class Keyspace {
     try {
       run();
       undoLog.commit();
-      for (const key of this.#uncommittedKeys.values()) this.keyObserver?.onChanged(key);
     } catch (error) {
       if (undoLog.isRecording) {
         undoLog.rollBack();
@@ -137,7 +118,6 @@ export class Keyspace {
       throw error;
     } finally {
       // Clearing allocates, even if there is nothing to clear.
-      if (this.#uncommittedKeys.size > 0) this.#uncommittedKeys.clear();
       if (scripts.compiled.size > 0) scripts.compiled.clear();
     }
   }
@@ -242,9 +222,7 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
-    if (typeof entry.value === 'string' || this.keyObserver?.hasWaiters !== true) return;
-    if (this.undoLog.isRecording) this.#uncommittedKeys.set(indexKeyOf(entry.key), entry.key);
-    else this.keyObserver.onChanged(entry.key);
+    this.waiters.onKeyChanged(entry.key);
   }
 
   /** Emits a keyspace notification. The events and their order must be the same as in Redis. */
@@ -270,6 +248,7 @@ export class Keyspace {
     this.#delete(entry);
     this.usedBytes -= entry.countedBytes;
     this.changes++;
+    this.waiters.onKeyChanged(entry.key);
   }
 
   clear(): void {
@@ -293,6 +272,7 @@ export class Keyspace {
     }
     this.usedBytes = 0;
     this.changes++;
+    this.waiters.onCleared();
   }
 
   /**

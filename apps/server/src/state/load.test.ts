@@ -1,6 +1,7 @@
 /** Tests snapshots of the keyspace that no server would write. */
 import { expect, test } from 'vitest';
 import { writeVarint } from '../encoding.ts';
+import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
 import { loadKeyspace } from './load.ts';
 import { snapshotEntryKinds } from './save.ts';
 
@@ -13,7 +14,7 @@ function load(keyCount: number, numbers: readonly number[]) {
   async function* chunks() {
     yield block.subarray(0, end);
   }
-  return loadKeyspace(chunks(), () => {});
+  return loadKeyspace(chunks(), () => {}, parseWaitingCommand);
 }
 
 test('refuses a sorted set that lists a member twice', async () => {

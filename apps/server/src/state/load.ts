@@ -8,6 +8,7 @@ import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
+import type { ParseWaitingCommand } from './waiter-registry.ts';
 
 /** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -24,8 +25,9 @@ const firstGeneration = 0;
 export async function loadKeyspace(
   chunks: AsyncIterable<Uint8Array>,
   checkSize: (usedBytes: number) => void,
+  parseWaiter: ParseWaitingCommand,
 ): Promise<Keyspace> {
-  const loader = new Loader(checkSize);
+  const loader = new Loader(checkSize, parseWaiter);
   let buffer = Buffer.alloc(0);
   let neededBytes = lengthBytes;
   const pendingChunks: Uint8Array[] = [];
@@ -65,8 +67,10 @@ class Loader {
   #remainingItems = 0;
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
+  readonly #parseWaiter: ParseWaitingCommand;
 
-  constructor(checkSize: (usedBytes: number) => void) {
+  constructor(checkSize: (usedBytes: number) => void, parseWaiter: ParseWaitingCommand) {
+    this.#parseWaiter = parseWaiter;
     this.#checkSize = checkSize;
   }
 
@@ -115,6 +119,7 @@ class Loader {
       return this.#keyspace.removedKeys.load(this.#cursor);
     if (this.#keyspace.scripts.tryReadRecord(kind, this.#cursor)) return;
     if (this.#keyspace.pubsub.tryReadRecord(kind, this.#cursor)) return;
+    if (this.#keyspace.waiters.tryReadRecord(kind, this.#cursor, this.#parseWaiter)) return;
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();

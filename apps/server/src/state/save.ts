@@ -32,6 +32,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
+ *     waiters  the records of `WaiterRegistry`, which have the kinds 30 to 32
  *     end      kind 0, key count
  */
 export const saveKeyspace = (keyspace: Keyspace, appVersion: number): Iterable<Uint8Array> =>
@@ -61,7 +62,7 @@ function* encodeBlocks(
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
     for (const number of view.removedKeys) writer.number(number);
-    for (const record of view.pubsubAndScriptRecords) {
+    for (const record of view.otherRecords) {
       for (const field of record) {
         if (typeof field === 'string') writer.text(field);
         else writer.number(field);

@@ -3,8 +3,9 @@ import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { encodeClaim } from '../../src/blocking/claims.ts';
+import { addWaiterHeader, canceledIdsMax, headerFlags } from '../../src/bundle/waiter-header.ts';
 import type { ClientLimits } from '../../src/client-limits.ts';
+import { waiterLimits } from '../../src/state/waiter-registry.ts';
 import { bundleOf, Database } from '../database.ts';
 import { textOf } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -34,7 +35,13 @@ async function start(limits: Partial<ClientLimits> = {}) {
   }
   /** Executes commands as if another server had proposed them. */
   const execute = (...lines: string[]) => replica.executeNow(bundleOf(...lines));
-  return { server, replica, other, block, untilBlocked, execute };
+  let sequence = 0;
+  /** Like `execute`, for server 2 while it has blocked clients. */
+  const executeOn2 = (flags: number, ...lines: string[]) => {
+    const header = { member: 2, token: 7, sequence: ++sequence, flags, canceledIds: [] };
+    return replica.executeNow(addWaiterHeader(bundleOf(...lines), header));
+  };
+  return { executeOn2, server, replica, other, block, untilBlocked, execute };
 }
 
 test.each([
@@ -57,7 +64,7 @@ test.each([
   expect(await client.reply()).toEqual(expected);
 });
 
-test('waiters are served in order of arrival, with one proposal per item', async () => {
+test('waiters are served in order of arrival, with one proposal for all', async () => {
   const { block, execute, replica } = await start();
   const clients = [await block('BLPOP q 0'), await block('BLPOP q 0'), await block('BLPOP q 0')];
   replica.calls.length = 0;
@@ -67,7 +74,7 @@ test('waiters are served in order of arrival, with one proposal per item', async
   }
   expect(await clients[0]?.reply()).toEqual(['q', '1']);
   expect(await clients[1]?.reply()).toEqual(['q', '2']);
-  expect(replica.calls).toEqual(['propose', 'propose']);
+  expect(replica.calls).toEqual(['propose']);
 });
 
 test('a client that joins a queue still gets WRONGTYPE', async () => {
@@ -77,7 +84,7 @@ test('a client that joins a queue still gets WRONGTYPE', async () => {
   expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('WRONGTYPE');
 });
 
-test('a push between an empty attempt and its result wakes the waiter', async () => {
+test('a push between the start of a wait and its result wakes the waiter', async () => {
   const { execute, other, replica } = await start();
   vi.spyOn(replica, 'propose').mockImplementationOnce(async (bundle) => {
     const result = replica.executeNow(bundle);
@@ -87,36 +94,102 @@ test('a push between an empty attempt and its result wakes the waiter', async ()
   expect(await other.call('BLPOP', 'q', 0)).toEqual(['q', '1']);
 });
 
-test('a snapshot wakes waiters, and so do the pushes after it', async () => {
-  const { block, execute, server } = await start();
-  const [first, second] = [await block('BLPOP q 0'), await block('BLPOP r 0')];
-  const source = new Database();
-  source.run('RPUSH', 'q', 1);
-  await server.machine.load(Readable.from(source.machine.save(1)));
+test.each([
+  ['LPOP q', null],
+  ['LLEN q', 0],
+  ['DEL q', 0],
+  ["EVAL return(redis.call('lpop','q')) 0", null],
+])('%s does not overtake a waiter, whichever server took the push', async (line, expected) => {
+  const { block, execute, other, replica } = await start();
+  const words = line.split(' ');
+  const first = await block('BLPOP q 0');
+  expect(await other.pipeline(['RPUSH', 'q', 1], words)).toEqual([1, expected]);
   expect(await first.reply()).toEqual(['q', '1']);
-  execute('RPUSH r 2');
-  expect(await second.reply()).toEqual(['r', '2']);
+
+  // The command is already on its way when the other server's push executes.
+  const second = await block('BLPOP q 0');
+  replica.pause();
+  replica.calls.length = 0;
+  const reply = other.call(...words);
+  await until(() => replica.calls.length > 0);
+  execute('RPUSH q 2');
+  replica.resume();
+  expect(await reply).toEqual(expected);
+  expect(await second.reply()).toEqual(['q', '2']);
 });
 
-test('an unknown outcome is reported, and the next waiter gets the item', async () => {
+test('a pipeline stays in one proposal while it feeds waiters', async () => {
+  const { block, other, replica } = await start();
+  const clients = [await block('BZPOPMIN m 0'), await block('BZPOPMIN m 0')];
+  replica.calls.length = 0;
+  const replies = await other.pipeline(...Array.from({ length: 100 }, () => ['ZADD', 'm', 0, 'x']));
+  expect(replies.slice(0, 4)).toEqual([1, 1, 1, 0]);
+  for (const client of clients) expect(await client.reply()).toEqual(['m', 'x', '0']);
+  expect(replica.calls).toEqual(['propose']);
+});
+
+test('a snapshot keeps the waiters, their order and their ready keys', async () => {
+  const { block, execute, executeOn2, replica, server } = await start();
+  const [first, second] = [await block('BLPOP q r 0'), await block('BLPOP q 0')];
+  executeOn2(headerFlags.blocks, 'BLPOP q 0');
+  replica.pause();
+  execute('RPUSH r 1', 'RPUSH q 2');
+  const saved = Buffer.concat([...server.machine.save(1)]);
+  await server.machine.load(Readable.from([saved]));
+  expect(Buffer.concat([...server.machine.save(1)])).toEqual(saved);
+  replica.resume();
+  expect([await first.reply(), await second.reply()]).toEqual([
+    ['r', '1'],
+    ['q', '2'],
+  ]);
+});
+
+test('a waiter that is missing from a snapshot has an unknown outcome', async () => {
+  const { block, server } = await start();
+  const client = await block('BLPOP q 0');
+  await server.machine.load(Readable.from(new Database().machine.save(1)));
+  expect(JSON.stringify(await client.reply())).toContain('RSL_OUTCOME_UNKNOWN');
+});
+
+test('a waiter outlasts a change of leader', async () => {
   const { block, execute, replica } = await start();
-  const [first, second] = [await block('BLPOP q 0'), await block('BLPOP q 0')];
+  const client = await block('BLPOP q 0');
   replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'the leader changed'));
   execute('RPUSH q 1');
-  expect(JSON.stringify(await first.reply())).toContain('RSL_OUTCOME_UNKNOWN');
-  expect(await second.reply()).toEqual(['q', '1']);
+  await until(() => vi.advanceTimersByTime(10) && replica.calls.length > 2);
+  expect(await client.reply()).toEqual(['q', '1']);
 });
 
-test('neither a timeout nor CLIENT UNBLOCK drops the item of an attempt in flight', async () => {
-  const { block, execute, other, replica, untilBlocked } = await start();
-  const client = await block('CLIENT ID', 'BLPOP q 1');
+test('a timeout does not drop an item that a bundle in flight hands to the waiter', async () => {
+  const { block, other, replica } = await start();
+  const client = await block('BLPOP q 1');
   replica.pause();
-  execute('RPUSH q 1');
-  await untilBlocked(0);
+  const pushed = other.call('RPUSH', 'q', 1);
+  await until(() => replica.calls.length > 1);
   vi.advanceTimersByTime(1_000);
-  expect(await other.call('CLIENT', 'UNBLOCK', Number(await client.reply()))).toBe(0);
   replica.resume();
-  expect(await client.reply()).toEqual(['q', '1']);
+  expect([await pushed, await client.reply()]).toEqual([1, ['q', '1']]);
+});
+
+test('a proposal that executes after its client has had an error takes no later item', async () => {
+  const { other, replica } = await start();
+  const propose = vi.spyOn(replica, 'propose');
+  replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'timed out'));
+  expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OUTCOME_UNKNOWN');
+  await other.call('SET', 'a', 1);
+  replica.executeNow(propose.mock.calls[0]?.[0] as Uint8Array);
+  expect(await other.pipeline(['RPUSH', 'q', 1], ['BLPOP', 'q', 0])).toEqual([1, ['q', '1']]);
+});
+
+test('canceled waiters take nothing, even if their removal fails', async () => {
+  const { block, other, replica, untilBlocked } = await start();
+  const clients = [];
+  for (let i = 0; i < canceledIdsMax + 2; i++) clients.push(await block('BLPOP q 0'));
+  await block('BLPOP r 0');
+  replica.failNext(new RslError('RSL_OVERLOADED', 'busy'));
+  for (const client of clients) client.close();
+  await untilBlocked(1);
+  expect(await other.pipeline(['RPUSH', 'q', 1], ['LPOP', 'q'])).toEqual([1, '1']);
 });
 
 test('the commands behind a long wait run after it, and do not time out', async () => {
@@ -169,26 +242,60 @@ test('waiters get an error once the replica cannot confirm that it is current', 
   expect(JSON.stringify(await client.reply())).toContain('RSL_CLOSED');
 });
 
-test('a waiter claims its key after losing twice', async () => {
-  const { block, execute, replica } = await start();
-  await block('BLPOP q 0');
-  const propose = vi.spyOn(replica, 'propose');
-  for (let losses = 0; losses < 2; losses++) {
-    expect(propose).not.toHaveBeenCalled();
-    execute('RPUSH q 1', 'BLPOP q 0');
-    await setImmediate();
-  }
-  expect(propose.mock.calls.map(([bundle]) => bundle)).toEqual([encodeClaim('q', 0)]);
+test('without a quorum, a waiter with a bundle in flight has an unknown outcome', async () => {
+  const { block, other, replica } = await start();
+  const client = await block('BLPOP q 0');
+  replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'timed out'));
+  await other.call('RPUSH', 'q', 1);
+  replica.failNext(new RslError('RSL_NOT_LEADER', 'no quorum'));
+  vi.advanceTimersByTime(5_000);
+  expect(JSON.stringify(await client.reply())).toContain('RSL_OUTCOME_UNKNOWN');
 });
 
-test('the claim of a client that has gone delays an item by 50 ms', async () => {
-  const { block, execute, other, replica } = await start();
-  replica.executeNow(encodeClaim('q', 0));
-  const client = await block('BLPOP q 0');
+test('an item is left to an older waiter of another server', async () => {
+  const { block, executeOn2, other, server } = await start();
+  executeOn2(headerFlags.blocks, 'BLMOVE q taken LEFT LEFT 0');
+  await block('BLPOP q 0');
+  await other.call('RPUSH', 'q', 1);
+  expect(server.machine.keyspace.find('q')).toBeDefined();
+  executeOn2(/* flags */ 0);
+  expect(await other.call('LRANGE', 'taken', 0, -1)).toEqual(['1']);
+});
+
+test('the waiters of a dead server take nothing, and delay only the first item', async () => {
+  const { block, execute, executeOn2 } = await start();
+  for (let i = 0; i < 3; i++) executeOn2(headerFlags.blocks, 'BLPOP q 0');
+  const [first, second] = [await block('BLPOP q 0'), await block('BLPOP q 0')];
   execute('RPUSH q 1');
-  expect(await other.call('LLEN', 'q')).toBe(1);
+  await setImmediate();
   vi.advanceTimersByTime(50);
-  expect(await client.reply()).toEqual(['q', '1']);
+  expect(await first.reply()).toEqual(['q', '1']);
+  execute('RPUSH q 2');
+  expect(await second.reply()).toEqual(['q', '2']);
+});
+
+test('a restarted server drops its old waiters', async () => {
+  const { other, replica } = await start();
+  const header = { member: 1, token: 7, sequence: 9, flags: headerFlags.blocks, canceledIds: [] };
+  replica.executeNow(addWaiterHeader(bundleOf('BLPOP q 0'), header));
+  expect(await other.pipeline(['RPUSH', 'q', 1], ['BLPOP', 'q', 0])).toEqual([1, ['q', '1']]);
+});
+
+test('the memory of the waiters is limited', async () => {
+  const { block, other } = await start();
+  const { bytesMax } = waiterLimits;
+  onTestFinished(() => void Object.assign(waiterLimits, { bytesMax }));
+  waiterLimits.bytesMax = 1_000;
+  await block('BLPOP q 0');
+  expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OVERLOADED');
+});
+
+test('only an admin may send a header, and never in a query', () => {
+  const { machine } = new Database();
+  const header = { member: 1, token: 7, sequence: 1, flags: 0, canceledIds: [] };
+  const bundle = addWaiterHeader(bundleOf('GET a'), header);
+  expect(machine.commandRole(bundle)).toBe('admin');
+  expect(() => machine.query(bundle)).toThrow('read-only');
 });
 
 test('a transaction never blocks', async () => {

@@ -28,7 +28,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** A database with keys of all types, which records what subscribers and blocked clients see. */
+/** A database with keys of all types, which records what subscribers see. */
 class ObservedDatabase extends Database {
   readonly events: string[] = [];
 
@@ -56,13 +56,6 @@ class ObservedDatabase extends Database {
       onMessage: record,
       onCountsUpdated: record,
       onSnapshotLoaded: record,
-    };
-    keyspace.keyObserver = {
-      hasWaiters: true,
-      onChanged: (key) => record('changed', key),
-      onServed: (key) => record('served', key),
-      onClaimed: record,
-      onLoaded: record,
     };
   }
 
@@ -238,13 +231,7 @@ test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs 
         `*${all.length + 1}\r\n${expected}`,
       );
       expect(database.digest).toBe(plain?.digest);
-      // A transaction reports each changed key once, after its messages.
-      const isChange = (event: string): boolean => event.startsWith('changed');
-      const [actual, wanted] = [database.events, plain?.events ?? []].map((events) => [
-        events.filter((event) => !isChange(event)),
-        new Set(events.filter(isChange)),
-      ]);
-      expect(actual).toEqual(wanted);
+      expect(database.events).toEqual(plain?.events);
     }
     // The size of the undo log can stop a script, so a save in progress must not affect it.
     const [saving, idle] = atomic.map(({ machine }) => machine.keyspace.undoLog.retainedBytes);

@@ -1,0 +1,167 @@
+/**
+ * Executes a server's blocked commands (*waiters*) between the commands of that server's bundles.
+ * As in Redis, the waiters for which a key has items execute before the next command, and never
+ * inside a script or transaction.
+ */
+import type { BatchResults } from '@rsl/core';
+import { Args } from '../args.ts';
+import { MalformedError } from '../encoding.ts';
+import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import {
+  bytesOfWaiter,
+  type Registration,
+  type Waiter,
+  waiterLimits,
+  type WaitingCommand,
+} from '../state/waiter-registry.ts';
+import { type Refusal, Work } from '../state/work.ts';
+import {
+  CommandError,
+  LimitError,
+  matchesArity,
+  type StateCommand,
+} from '../state-commands/command.ts';
+import { stateCommandById } from '../state-commands/state-commands.ts';
+import { BundleBudget } from './bundle-budget.ts';
+import { estimateCommand } from './estimate.ts';
+import { headerFlags, type WaiterHeader } from './waiter-header.ts';
+
+/** The simple string that a blocking command gets if it has become a waiter. */
+export const waitingReply = 'WAITING';
+/** The simple string that a blocking command gets if it has had no effect, and must be resent. */
+export const retryReply = 'RETRY';
+
+const work = new Work();
+
+/** Throws MalformedError if the command is not a valid blocking command. */
+export function parseWaitingCommand(commandId: number, texts: readonly string[]): WaitingCommand {
+  const command = stateCommandById[commandId];
+  const isValid = command !== undefined && matchesArity(command, texts.length + 1);
+  const request = isValid ? command.parseBlocking?.(Args.of(texts)) : undefined;
+  if (request === undefined) throw new MalformedError(`command ${commandId} cannot wait`);
+  return { commandId, args: texts, request };
+}
+
+/** Handles the header of one bundle. */
+export class WaiterExecutor {
+  /** Separate from the bundle's budget, because the waiters belong to other clients. */
+  readonly budget = new BundleBudget();
+  readonly #keyspace: Keyspace;
+  readonly #header: WaiterHeader;
+  /** Undefined if the header has been overtaken by a later one. */
+  readonly #registration: Registration | undefined;
+  readonly #results: BatchResults;
+  readonly #onRefusal: (refusal: Refusal) => void;
+  #mayServe = false;
+
+  constructor(
+    keyspace: Keyspace,
+    header: WaiterHeader,
+    results: BatchResults,
+    onRefusal: (refusal: Refusal) => void,
+  ) {
+    this.#keyspace = keyspace;
+    this.#header = header;
+    this.#results = results;
+    this.#onRefusal = onRefusal;
+    const { waiters } = keyspace;
+    const registration = waiters.open(header.member, header.token);
+    // The server may since have told a client that its command has ended without an item.
+    if (header.sequence <= registration.sequence) return;
+    this.#registration = registration;
+    this.#mayServe = !this.#hasFlag('servesNobody');
+    registration.sequence = header.sequence;
+    registration.isLate = false;
+    for (const id of header.canceledIds) waiters.remove(registration, id);
+    if (this.#hasFlag('isOverdue')) waiters.markOthersLate(registration);
+  }
+
+  /** No waiter yields to another server here, because the next command could take the item. */
+  beforeCommand(): void {
+    this.#serve(/* mayYield */ false);
+  }
+
+  afterLastCommand(): void {
+    this.#serve(/* mayYield */ !this.#hasFlag('isUrgent'));
+  }
+
+  /** Executes a blocking command, and makes it a waiter if the header says so and it has no item. */
+  executeBlocking(command: StateCommand, args: Args, reply: ReplySink): void {
+    const keyspace = this.#keyspace;
+    const registration = this.#registration;
+    if (!this.#hasFlag('blocks')) return command.execute(keyspace, args, reply);
+    if (registration === undefined || registration.waiters.has(this.#header.sequence))
+      return reply.simple(retryReply);
+    const texts = command.resolveBlocking?.(keyspace, args) ?? args.texts(0);
+    const waiting = parseWaitingCommand(command.id, texts);
+    const { request } = waiting;
+    if (request.keys.some((key) => request.countItems(keyspace.find(key)?.value, key) > 0))
+      return command.execute(keyspace, args, reply);
+    if (registration.bytes + bytesOfWaiter(waiting) > waiterLimits.bytesMax) {
+      const problem = `this server's blocked commands would exceed ${waiterLimits.bytesMax} bytes`;
+      throw new LimitError(`RSL_OVERLOADED ${problem}; retry with backoff`, 'busy');
+    }
+    // The command takes no item, but it can still fail, for example with WRONGTYPE.
+    command.execute(keyspace, args, nullReplySink);
+    keyspace.waiters.add(registration, this.#header.sequence, waiting);
+    reply.simple(waitingReply);
+  }
+
+  #hasFlag(flag: keyof typeof headerFlags): boolean {
+    return (this.#header.flags & headerFlags[flag]) !== 0;
+  }
+
+  #serve(mayYield: boolean): void {
+    const { waiters } = this.#keyspace;
+    const registration = this.#registration;
+    // Repeat, because a waiter such as BLMOVE can make another key ready.
+    for (let hasServed = true; hasServed; ) {
+      waiters.updateReadiness();
+      if (registration === undefined || registration.readyQueues.size === 0) return;
+      hasServed = false;
+      for (const [waiter, key] of waiters.findServable(registration, mayYield)) {
+        if (!this.#mayServe) break;
+        this.#executeWaiter(registration, waiter, key);
+        hasServed = true;
+      }
+    }
+  }
+
+  #executeWaiter(registration: Registration, waiter: Waiter, key: string): void {
+    const keyspace = this.#keyspace;
+    const command = stateCommandById[waiter.commandId] as StateCommand;
+    const args = Args.of(waiter.request.argumentsFor(key));
+    const refusal = this.#tryCharge(command, args);
+    // Let the waiter keep its place. Its server proposes another bundle while the queue is ready.
+    if (refusal?.refusal === 'busy') return void (this.#mayServe = false);
+    keyspace.waiters.remove(registration, waiter.id);
+    const reply = keyspace.waiters.listener?.onServing(registration, waiter.id) ?? nullReplySink;
+    if (refusal?.refusal !== undefined) this.#onRefusal(refusal.refusal);
+    try {
+      if (refusal === undefined) command.execute(keyspace, args, reply);
+      else reply.error(refusal.message);
+    } catch (error) {
+      reply.truncate(0);
+      if (error instanceof CommandError) return reply.error(error.message);
+      this.#results.recordError(`exception in waiter ${waiter.id}`, error);
+      reply.error(
+        'RSL_COMMAND_EXCEPTION the command failed, and may have had a partial effect; ' +
+          'see the server log',
+      );
+    }
+  }
+
+  /** Returns the error if the command exceeds the memory or work limits. */
+  #tryCharge(command: StateCommand, args: Args): LimitError | undefined {
+    try {
+      estimateCommand(command, this.#keyspace, args, work.reset(this.budget.stepsAvailable));
+      this.budget.checkStart(work, this.#keyspace);
+      this.budget.charge(work);
+      return undefined;
+    } catch (error) {
+      if (error instanceof LimitError) return error;
+      throw error;
+    }
+  }
+}

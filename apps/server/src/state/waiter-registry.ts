@@ -1,0 +1,286 @@
+/**
+ * The blocked commands (*waiters*) of all servers, as replicated state. Each server has one queue
+ * per key. A queue is *ready* while its key has something for one of its waiters. This file only
+ * tracks readiness; `bundle/waiter-executor.ts` executes the waiters.
+ */
+import { type Cursor, MalformedError } from '../encoding.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
+
+/** What a blocking command waits for. */
+export interface BlockingRequest {
+  readonly keys: readonly string[];
+  /** The most items that the command takes from other waiters: 0 if it only reads them. */
+  readonly count: number;
+  /** 0 means no timeout. */
+  readonly timeoutMs: number;
+  /** If false or absent, `countItems` must be 0 for a missing key, and is not always called. */
+  readonly isWokenByRemoval?: boolean;
+  /**
+   * The number of items that the value of `key` has for the command. The command waits while this
+   * is 0 for all of its keys. `value` is undefined if the key is missing. Must not throw.
+   */
+  countItems(value: unknown, key: string): number;
+  /** The arguments with which the command executes once `key` has items. They name no other key. */
+  argumentsFor(key: string): readonly string[];
+}
+
+export interface WaitingCommand {
+  readonly commandId: number;
+  readonly args: readonly string[];
+  readonly request: BlockingRequest;
+}
+
+export interface Waiter extends WaitingCommand {
+  /** Unique within a registration. */
+  readonly id: number;
+  /** Orders the waiters of all servers. Its value differs between replicas, but the order does not. */
+  readonly arrival: number;
+}
+
+export interface Queue {
+  readonly registration: Registration;
+  readonly key: string;
+  /** In order of arrival. */
+  readonly waiters: Set<Waiter>;
+  /** The number of waiters with `isWokenByRemoval`. */
+  removalWaiterCount: number;
+}
+
+/** The waiters of one server. */
+export interface Registration {
+  readonly member: number;
+  /** A random number that the server replaces when it restarts. */
+  readonly token: number;
+  /** The highest sequence number of the server's executed headers; see `bundle/waiter-header.ts`. */
+  sequence: number;
+  /** True if the server has left items untaken for too long. Nobody yields to its waiters then. */
+  isLate: boolean;
+  bytes: number;
+  readonly waiters: Map<number, Waiter>;
+  readonly queues: Map<IndexKey, Queue>;
+  /** In the order in which they became ready. */
+  readonly readyQueues: Set<Queue>;
+}
+
+/** This replica's server. It is called during execution, and must neither throw nor propose. */
+export interface WaiterListener {
+  readonly hasWaiters: boolean;
+  /** Called before a waiter of any server executes. Returns the destination of its reply. */
+  onServing(registration: Registration, id: number): ReplySink;
+  /** Called after each slot, and after a snapshot has replaced the state. */
+  onStateChanged(): void;
+}
+
+export const waiterLimits = {
+  /** At this limit, a new registration replaces that of the server that has been idle longest. */
+  registrationsMax: 256,
+  /** The limit on the estimated memory of one server's waiters. */
+  bytesMax: 64 * 1024 * 1024,
+};
+
+/** Estimates the heap that a waiter takes, assuming that each of its keys needs a new queue. */
+export const bytesOfWaiter = ({ args, request }: WaitingCommand): number =>
+  args.reduce((sum, text) => sum + 2 * (32 + text.length), 384 + 320 * request.keys.length);
+
+/** To decide whether a waiter yields, at most this many waiters per server are inspected. */
+const inspectedWaitersMax = 64;
+/** The type codes of this file's records in a snapshot. */
+const recordKinds = { registration: 30, waiter: 31, readyKey: 32 } as const;
+
+export type ParseWaitingCommand = (commandId: number, args: readonly string[]) => WaitingCommand;
+
+export class WaiterRegistry {
+  /** It has no effect on the replicated state. */
+  listener: WaiterListener | undefined;
+  /** By member ID, from the least to the most recently active. */
+  readonly registrations = new Map<number, Registration>();
+  readonly #valueOf: (key: string) => unknown;
+  /** The queues whose readiness is out of date. Empty between slots. */
+  readonly #changedQueues = new Set<Queue>();
+  #count = 0;
+  #arrivals = 0;
+
+  constructor(valueOf: (key: string) => unknown) {
+    this.#valueOf = valueOf;
+  }
+
+  /** Returns the member's registration. A new `token` drops the waiters of the previous one. */
+  open(member: number, token: number): Registration {
+    const { registrations } = this;
+    if (registrations.get(member)?.token !== token) this.#drop(member);
+    const registration = registrations.get(member) ?? {
+      ...{ member, token, sequence: 0, isLate: false, bytes: 0 },
+      ...{ waiters: new Map(), queues: new Map(), readyQueues: new Set<Queue>() },
+    };
+    registrations.delete(member);
+    registrations.set(member, registration);
+    if (registrations.size > waiterLimits.registrationsMax)
+      this.#drop(registrations.keys().next().value ?? member);
+    return registration;
+  }
+
+  /** Requires that none of the command's keys has items for it, except during a load. */
+  add(registration: Registration, id: number, command: WaitingCommand): void {
+    const waiter = { ...command, id, arrival: this.#arrivals++ };
+    registration.waiters.set(id, waiter);
+    registration.bytes += bytesOfWaiter(waiter);
+    this.#count++;
+    for (const key of waiter.request.keys) {
+      const indexKey = indexKeyOf(key);
+      const queue = registration.queues.get(indexKey) ?? {
+        ...{ registration, key, waiters: new Set<Waiter>(), removalWaiterCount: 0 },
+      };
+      registration.queues.set(indexKey, queue);
+      if (queue.waiters.has(waiter)) continue;
+      queue.waiters.add(waiter);
+      if (waiter.request.isWokenByRemoval === true) queue.removalWaiterCount++;
+    }
+  }
+
+  /** Does nothing if there is no such waiter. */
+  remove(registration: Registration, id: number): void {
+    const waiter = registration.waiters.get(id);
+    if (waiter === undefined) return;
+    registration.waiters.delete(id);
+    registration.bytes -= bytesOfWaiter(waiter);
+    this.#count--;
+    for (const key of waiter.request.keys) {
+      const queue = registration.queues.get(indexKeyOf(key));
+      if (queue?.waiters.delete(waiter) !== true) continue;
+      if (waiter.request.isWokenByRemoval === true) queue.removalWaiterCount--;
+      if (queue.waiters.size === 0) registration.queues.delete(indexKeyOf(key));
+      if (registration.readyQueues.has(queue)) this.#changedQueues.add(queue);
+    }
+  }
+
+  /** Called when a key is created, changed or removed, even if the change is later undone. */
+  onKeyChanged(key: string): void {
+    if (this.#count === 0) return;
+    const indexKey = indexKeyOf(key);
+    for (const { queues } of this.registrations.values()) {
+      const queue = queues.get(indexKey);
+      if (queue !== undefined) this.#changedQueues.add(queue);
+    }
+  }
+
+  /** Called when all keys have been removed. */
+  onCleared(): void {
+    for (const { queues, readyQueues } of this.registrations.values()) {
+      for (const queue of queues.values())
+        if (queue.removalWaiterCount > 0 || readyQueues.has(queue)) this.#changedQueues.add(queue);
+    }
+  }
+
+  /** Brings `readyQueues` up to date. Must not be called inside a script or transaction. */
+  updateReadiness(): void {
+    if (this.#changedQueues.size === 0) return;
+    for (const queue of this.#changedQueues) {
+      const { readyQueues } = queue.registration;
+      if (this.#readyWaitersOf(queue).next().done === true) readyQueues.delete(queue);
+      else readyQueues.add(queue);
+    }
+    this.#changedQueues.clear();
+  }
+
+  /**
+   * Yields the waiters that can execute, each with its key, in the order in which Redis serves
+   * them. The caller may execute and remove each waiter before it asks for the next one. With
+   * `mayYield`, a waiter is left out if older waiters of other servers need all of the key's items.
+   */
+  *findServable(registration: Registration, mayYield: boolean): Generator<[Waiter, string], void> {
+    for (const queue of registration.readyQueues) {
+      for (const waiter of this.#readyWaitersOf(queue)) {
+        if (mayYield && this.#mustYield(queue, waiter)) break;
+        yield [waiter, queue.key];
+      }
+    }
+  }
+
+  /** Marks as late the other servers that have not taken the items for which this server waits. */
+  markOthersLate(registration: Registration): void {
+    for (const queue of registration.readyQueues)
+      for (const rival of this.#rivalsOf(queue)) rival.registration.isLate = true;
+  }
+
+  /** Copies the state as snapshot records, each of which is a list of fields. */
+  toRecords(): (number | string)[][] {
+    const all = [...this.registrations.values()];
+    const waiters = all
+      .flatMap(({ member, waiters }) => [...waiters.values()].map((one) => ({ member, ...one })))
+      .sort((a, b) => a.arrival - b.arrival);
+    return [
+      ...all.map(({ isLate, member, sequence, token }) => {
+        return [recordKinds.registration, member, token, sequence, Number(isLate)];
+      }),
+      ...waiters.map(({ args, commandId, id, member }) => {
+        return [recordKinds.waiter, member, id, commandId, args.length, ...args];
+      }),
+      ...all.flatMap(({ member, readyQueues }) =>
+        [...readyQueues].map(({ key }) => [recordKinds.readyKey, member, key]),
+      ),
+    ];
+  }
+
+  /** Reads the rest of a snapshot record. Returns false if `kind` does not belong to this class. */
+  tryReadRecord(kind: number, cursor: Cursor, parse: ParseWaitingCommand): boolean {
+    if (kind === recordKinds.registration) {
+      const registration = this.open(cursor.readVarint(), cursor.readVarint());
+      registration.sequence = cursor.readVarint();
+      registration.isLate = cursor.readVarint() !== 0;
+      return true;
+    }
+    if (kind !== recordKinds.waiter && kind !== recordKinds.readyKey) return false;
+    const registration = this.registrations.get(cursor.readVarint());
+    if (registration === undefined) throw new MalformedError('waiter without a server in snapshot');
+    if (kind === recordKinds.readyKey) {
+      const queue = registration.queues.get(indexKeyOf(cursor.readString()));
+      if (queue === undefined) throw new MalformedError('ready key without a waiter in snapshot');
+      registration.readyQueues.add(queue);
+    } else {
+      const [id, commandId] = [cursor.readVarint(), cursor.readVarint()];
+      const args: string[] = [];
+      for (let count = cursor.readVarint(); count > 0; count--) args.push(cursor.readString());
+      this.add(registration, id, parse(commandId, args));
+    }
+    return true;
+  }
+
+  *#readyWaitersOf({ key, removalWaiterCount, waiters }: Queue): Generator<Waiter, void> {
+    let value = this.#valueOf(key);
+    for (const waiter of waiters) {
+      if (typeof value !== 'object' && removalWaiterCount === 0) return;
+      if (waiter.request.countItems(value, key) === 0) continue;
+      yield waiter;
+      value = this.#valueOf(key);
+    }
+  }
+
+  /** The ready queues that other servers have for the same key, except those of late servers. */
+  *#rivalsOf(queue: Queue): Generator<Queue, void> {
+    for (const { isLate, queues, readyQueues } of this.registrations.values()) {
+      const rival = queues.get(indexKeyOf(queue.key));
+      if (rival !== undefined && rival !== queue && !isLate && readyQueues.has(rival)) yield rival;
+    }
+  }
+
+  #mustYield(queue: Queue, { arrival, request }: Waiter): boolean {
+    if (request.count === 0) return false;
+    const value = this.#valueOf(queue.key);
+    let spareItems = request.countItems(value, queue.key);
+    for (const rival of this.#rivalsOf(queue)) {
+      let inspected = 0;
+      for (const other of rival.waiters) {
+        if (other.arrival > arrival || inspected++ === inspectedWaitersMax) break;
+        if (other.request.countItems(value, queue.key) > 0) spareItems -= other.request.count;
+        if (spareItems <= 0) return true;
+      }
+    }
+    return false;
+  }
+
+  #drop(member: number): void {
+    this.#count -= this.registrations.get(member)?.waiters.size ?? 0;
+    this.registrations.delete(member);
+  }
+}
