@@ -10,6 +10,7 @@ import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
 import { Stream } from './streams/stream.ts';
 import { StreamDecoder } from './streams/stream-records.ts';
+import type { ParseWaitingCommand } from './waiter-registry.ts';
 
 /** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -26,8 +27,9 @@ const firstGeneration = 0;
 export async function loadKeyspace(
   chunks: AsyncIterable<Uint8Array>,
   checkSize: (usedBytes: number) => void,
+  parseWaiter: ParseWaitingCommand,
 ): Promise<Keyspace> {
-  const loader = new Loader(checkSize);
+  const loader = new Loader(checkSize, parseWaiter);
   let buffer = Buffer.alloc(0);
   let neededBytes = lengthBytes;
   const pendingChunks: Uint8Array[] = [];
@@ -69,8 +71,10 @@ class Loader {
   #streamDecoder: StreamDecoder | undefined;
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
+  readonly #parseWaiter: ParseWaitingCommand;
 
-  constructor(checkSize: (usedBytes: number) => void) {
+  constructor(checkSize: (usedBytes: number) => void, parseWaiter: ParseWaitingCommand) {
+    this.#parseWaiter = parseWaiter;
     this.#checkSize = checkSize;
   }
 
@@ -119,6 +123,7 @@ class Loader {
       return this.#keyspace.removedKeys.load(this.#cursor);
     if (this.#keyspace.scripts.tryReadRecord(kind, this.#cursor)) return;
     if (this.#keyspace.pubsub.tryReadRecord(kind, this.#cursor)) return;
+    if (this.#keyspace.waiters.tryReadRecord(kind, this.#cursor, this.#parseWaiter)) return;
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();
