@@ -139,6 +139,7 @@ export class Connection implements ClientContext {
     });
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
     const { limits, machine } = server;
+    const canFailOver = server.discoveringHosts.has(this.address);
     this.#sentScripts = new SentScripts(machine);
     this.#pipeline = new Pipeline(server, this.#output, workShare, {
       onProgress: () => {
@@ -146,6 +147,7 @@ export class Connection implements ClientContext {
         this.#pump();
       },
       onReplyOverflow: () => this.#destroy('reply-too-large'),
+      onUnavailable: canFailOver ? () => this.#destroy('cannot-serve') : undefined,
     });
     const roomForLargestMessages = limits.outputBytesMax + 4 * limits.commandBytesMax;
     this.#account = budget.open(
@@ -378,7 +380,7 @@ export class Connection implements ClientContext {
     this.#isEnding = true;
   }
 
-  #destroy(event?: 'reply-too-large' | 'stalled'): void {
+  #destroy(event?: 'cannot-serve' | 'reply-too-large' | 'stalled'): void {
     if (this.#isClosed) return;
     if (event !== undefined) this.server.refusals.add(event, { remote: this.address });
     this.server.counters.closedByServer++;
@@ -618,7 +620,8 @@ export class Connection implements ClientContext {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = Args.of(this.#parser.args.texts(0));
     const bytes = args.bytes.length + overheadBytes.argument * args.count;
-    this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
+    const run = () => command.run(this.server, args, this.address);
+    this.#pipeline.enqueueAsync(run, this.respVersion, bytes);
   }
 
   /** Returns false if the command's arguments do not make it wait. */

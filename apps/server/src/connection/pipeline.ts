@@ -32,6 +32,7 @@ import {
   replyCountOf,
   type WatchedKeys,
 } from './command-run.ts';
+import { isLocalFailure } from './discovering-hosts.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
@@ -42,6 +43,8 @@ export interface PipelineCallbacks {
   onProgress(): void;
   /** A reply exceeded the size limit, so the connection must be closed. */
   onReplyOverflow(): void;
+  /** Set if the client can fail over. Replaces the error replies when this server cannot serve. */
+  readonly onUnavailable?: (() => void) | undefined;
 }
 
 const initialBundleBytes = 128;
@@ -621,6 +624,12 @@ export class Pipeline implements ResultListener {
   #failRun(error: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
+    const { onUnavailable } = this.#callbacks;
+    // Discovery and admin commands keep their errors, and a blocking command may wait for long.
+    if (onUnavailable !== undefined && run.kind !== 'async') {
+      const hasTimedOut = run.kind !== 'blocking' && this.#hasExpired(run);
+      if (hasTimedOut || isLocalFailure(error)) return onUnavailable();
+    }
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
     const answered = run.kind === 'read' ? run.answered : 0;

@@ -30,6 +30,7 @@ import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
+import { DiscoveringHosts } from './discovering-hosts.ts';
 import { SocketPool } from './guest-pool.ts';
 import { TimeRefresher } from './time-refresher.ts';
 import { UnacknowledgedOutputMonitor } from './unacknowledged-output.ts';
@@ -122,6 +123,7 @@ export class RespServer {
       users,
       tls,
       refusals,
+      discoveringHosts: new DiscoveringHosts(),
       timeRefresher: new TimeRefresher(replica, limits.timeoutMs),
       waiters: new Waiters(replica, machine, limits.timeoutMs),
       limits,

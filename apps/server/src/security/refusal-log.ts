@@ -12,6 +12,7 @@ const messages = {
   'accept-failed': 'failed to accept a client',
   'buffers-full': 'disconnected a client to free memory',
   'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
+  'cannot-serve': 'disconnected a Sentinel or Cluster client, so that it uses another server',
   'subscriber-dropped': 'disconnected a subscriber that would have missed messages',
   stalled: 'disconnected a client that stalled in the middle of a command or reply',
   revoked: 'disconnected a client whose user was removed or changed',

@@ -21,6 +21,7 @@ import type { AccessLevel, Principal } from '../security/access-level.ts';
 import type { RefusalLog } from '../security/refusal-log.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
+import type { DiscoveringHosts } from '../connection/discovering-hosts.ts';
 import type { TimeRefresher } from '../connection/time-refresher.ts';
 
 interface ServerCommandSpec extends CommandSpec {
@@ -75,7 +76,7 @@ export type DeferredReply = (reply: ReplySink) => void;
 export interface AsyncCommand extends ServerCommandSpec {
   readonly kind: 'async';
   /** Rejects with CommandError or a library error. */
-  run(server: ServerContext, args: Args): Promise<DeferredReply>;
+  run(server: ServerContext, args: Args, clientAddress: string): Promise<DeferredReply>;
 }
 
 export type RedisCommand =
@@ -130,6 +131,7 @@ export interface ServerContext {
   readonly tls: TlsControl | undefined;
   /** Counts and logs the clients that the server refuses or disconnects. */
   readonly refusals: RefusalLog;
+  readonly discoveringHosts: DiscoveringHosts;
   /** The blocking commands, such as BLPOP, that are waiting for an item. */
   readonly waiters: Waiters;
   readonly timeRefresher: TimeRefresher;

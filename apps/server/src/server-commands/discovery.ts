@@ -114,10 +114,13 @@ function createRunner(
   );
   const table = new Map(Object.entries(subcommands));
   table.set('help', { skipsMajorityCheck: true, answer: () => usage });
-  return async (server, args) => {
+  return async (server, args, clientAddress) => {
     const subcommand = findSubcommand(command, table, args);
     const argument = args.count > 1 ? args.text(1) : '';
-    if (!subcommand.skipsMajorityCheck) await checkCanServe(server);
+    if (!subcommand.skipsMajorityCheck) {
+      await checkCanServe(server);
+      server.discoveringHosts.add(clientAddress);
+    }
     const value = subcommand.answer(describeSelf(server), argument);
     return (reply) => write(value, reply, subcommand.format);
   };
