@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { createKeyv } from '@keyv/redis';
 import { createAdapter } from '@socket.io/redis-adapter';
+import { createAdapter as createStreamsAdapter } from '@socket.io/redis-streams-adapter';
 import Queue from 'bull';
 import { RedisStore } from 'connect-redis';
 import { Redis } from 'ioredis';
@@ -111,6 +112,48 @@ test('@socket.io/redis-adapter collects answers from other replicas', async () =
   };
   const [first] = await Promise.all([start(1), start(2), start(3)]);
   expect(new Set(await first.serverSideEmitWithAck('who'))).toEqual(new Set([2, 3]));
+});
+
+test('@socket.io/redis-streams-adapter delivers events to other replicas', async () => {
+  const received: string[] = [];
+  const [first] = [1, 2, 3].map((id) => {
+    const io = new Server(createServer(), { adapter: createStreamsAdapter(ioredis(id)) });
+    io.on('news', (text: string) => received.push(`${id} ${text}`));
+    onTestFinished(() => io.of('/').adapter.close());
+    return io;
+  });
+  // An adapter reads only the entries that follow its first XREAD, so repeat the event until then.
+  const emit = (text: string): string[] => (first?.serverSideEmit('news', text), received);
+  await expect.poll(() => emit('early')).toEqual(expect.arrayContaining(['2 early', '3 early']));
+  emit('last');
+  await expect.poll(() => received).toEqual(expect.arrayContaining(['2 last', '3 last']));
+  expect(await ioredis(2).type('socket.io')).toBe('stream');
+});
+
+/** Debian's Python, which sees the package python3-rq. */
+const python = '/usr/bin/python3';
+const rqProgram = `
+import json, sys
+from redis import Redis
+from rq import Queue, Retry, Worker
+producer, consumer = (Redis.from_url(url) for url in sys.argv[1:])
+queue = Queue(connection=producer)
+first = queue.enqueue('operator.add', 1, 2)
+second = queue.enqueue('operator.mul', 3, 4, depends_on=first)
+failing = queue.enqueue('operator.truediv', 1, 0, retry=Retry(max=1))
+Worker(['default'], connection=consumer).work(burst=True, logging_level='CRITICAL')
+print(json.dumps([
+  [job.get_status(), job.return_value(), len(job.results())] for job in (first, second, failing)
+]))`;
+
+test('RQ runs dependent and failing jobs, and stores their results', async ({ skip }) => {
+  if (spawnSync(python, ['-c', 'import rq']).status !== 0) skip('python3-rq is not installed');
+  const { stdout } = await promisify(execFile)(python, ['-c', rqProgram, urlOf(1), urlOf(2)]);
+  expect(JSON.parse(stdout)).toEqual([
+    ['finished', 3, 1],
+    ['finished', 12, 1],
+    ['failed', null, 1],
+  ]);
 });
 
 async function bull(id: number): Promise<Queue.Queue> {
