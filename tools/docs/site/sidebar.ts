@@ -15,6 +15,7 @@ const sections = {
   'Building a service': `guide/machines guide/watches guide/effects guide/locks guide/queues
     guide/large-state guide/many-groups guide/testing
     guide/redis-clients
+    guide/bullmq
     guide/redis-blocking
     guide/redis-scripts
     guide/redis-pubsub

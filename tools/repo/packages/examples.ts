@@ -23,7 +23,7 @@ const filter = (path: string): boolean => !/[/\\](node_modules|dist)$/.test(path
 
 await withTempDir('examples', async (folder) => {
   const timer = new StepTimer();
-  timer.time('install', () => install(folder, packTarballs(folder)));
+  timer.time('install', () => install(folder, packTarballs(folder, ['server'])));
   timer.time('types', () => checkTypes(folder));
   for (const name of names) {
     const cwd = join(folder, name);

@@ -35,16 +35,21 @@ export async function withTempDir(
   }
 }
 
-/** Packs every published library. Returns a map from package name to tarball path. */
-export function packTarballs(folder: string): ReadonlyMap<string, string> {
+/** Packs every published library, and `apps`. Returns a map from package name to tarball path. */
+export function packTarballs(
+  folder: string,
+  apps: readonly string[] = [],
+): ReadonlyMap<string, string> {
   const destination = join(folder, 'packed');
   mkdirSync(destination);
-  for (const name of packages) {
-    run('pnpm', ['pack', '--pack-destination', destination], join(root, 'packages', name));
+  const names = [...packages, ...apps];
+  for (const name of names) {
+    const parent = apps.includes(name) ? 'apps' : 'packages';
+    run('pnpm', ['pack', '--pack-destination', destination], join(root, parent, name));
   }
   const files = readdirSync(destination);
   return new Map(
-    packages.map((name) => {
+    names.map((name) => {
       const file = files.find((fileName) => fileName.startsWith(`rsl-${name}-`));
       if (file === undefined) throw new Error(`pnpm pack produced no tarball for ${name}`);
       return [`@rsl/${name}`, join(destination, file)];
