@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { RslError } from '@rsl/core';
+import type { CompiledScripts, MemoryImage } from './compiled-scripts.ts';
 import { loadEngineBinary } from './engine-binary.ts';
 import {
   checkRange,
@@ -25,6 +26,7 @@ type Exports = Record<'fuel' | 'depthLeft' | 'stackPointer' | 'longjmpValue', { 
     | 'set_limits'
     | 'init'
     | 'alloc'
+    | 'free_mem'
     | 'eval_with_args'
     | 'setThrew'
     | 'sprintf',
@@ -48,6 +50,8 @@ export interface ScriptHost {
 }
 
 export interface ScriptRun {
+  /** Identifies the source. */
+  readonly sha: string;
   readonly source: string;
   /** The keys, followed by the other arguments. */
   readonly words: readonly string[];
@@ -61,17 +65,20 @@ const fuelPerStep = 256;
 const callDepthMax = 1_200;
 /** The cost, in steps, of each operation that runs outside WebAssembly. */
 const costs = {
-  start: 350,
+  /** Restoring one page of the memory, and saving one in an image. */
+  restoredPage: 50,
+  savedPage: 500,
   protectedCall: 4,
   throw: 100,
   hash: 30,
   grow: 3_000,
   page: 256,
   number: 2,
-  image: 3_000,
 };
-/** The most scripts that are kept compiled at a time. */
-const compiledCountMax = 16;
+/** More than any script may take, and few enough that the fuel fits in 31 bits. */
+const unlimitedSteps = 8_000_000;
+/** A script whose compilation needs more memory than this gets no image. */
+const imagePagesMax = 16 * memoryPages.initial;
 const copiedBytesPerStep = 32;
 /** The prelude makes `_G` callable. Calling it compiles and runs the script. */
 const runScriptCode = 'return _G()';
@@ -85,7 +92,10 @@ export class LuaEngine {
   readonly #module = new WebAssembly.Module(loadEngineBinary());
   #wasm = this.#instantiate();
   #memory = Buffer.from(this.#wasm.memory.buffer);
-  readonly #image: Buffer;
+  /** Memory cannot shrink, so images of each size need an instance of their own. */
+  readonly #idleInstancesByPages = new Map<number, Exports>();
+  /** The memory after the prelude. */
+  readonly #baseImage: MemoryImage;
   #host: ScriptHost | undefined;
 
   /** The process-wide engine, loaded on first use. It keeps no state between scripts. */
@@ -99,7 +109,7 @@ export class LuaEngine {
 
   constructor() {
     const wasm = this.#wasm;
-    this.#resetGlobals(/* steps */ 1_000_000);
+    this.#resetGlobals(unlimitedSteps * fuelPerStep);
     wasm.__wasm_call_ctors();
     wasm.set_compat(0); // No `os`, `print` or `server`.
     // Disable the engine's built-in instruction limit, whose error a script could catch. Fuel
@@ -113,7 +123,7 @@ export class LuaEngine {
       [prelude],
       /* keyCount */ 0,
     );
-    this.#image = Buffer.from(this.#memory);
+    this.#baseImage = this.#saveImage();
   }
 
   /** The remaining work budget of the current or most recent script. */
@@ -131,29 +141,21 @@ export class LuaEngine {
   /**
    * Runs a script with a budget of `steps`. See prelude.ts for the format of the result.
    *
-   * The engine notes each source in `compiled`. When a source comes again, it adds an image of the
-   * memory just after compilation, from which later runs start. Those runs take fewer steps, so all
-   * replicas must clear `compiled` at the same points.
+   * The engine notes each script in `compiled`, and adds an image when the script comes again.
    *
    * Throws RSL_INCOMPATIBLE after a failure that may be specific to this replica. That error must
    * stop the replica, which could otherwise diverge.
    */
   run(
-    { keyCount, seed, source, words }: ScriptRun,
+    { keyCount, seed, sha, source, words }: ScriptRun,
     steps: number,
     host: ScriptHost,
-    compiled: Map<string, Buffer | undefined>,
+    compiled: CompiledScripts,
   ): string[] | ScriptAbort {
     this.#host = host;
     try {
-      // If the last script grew the memory, create a new instance, because memory cannot shrink.
-      if (this.#memory.length > this.#image.length) {
-        this.#wasm = this.#instantiate();
-        this.#memory = Buffer.from(this.#wasm.memory.buffer);
-      }
-      this.#resetGlobals(steps);
-      this.spend(costs.start + words.length);
-      const isCompiled = this.#restoreMemory(source, compiled);
+      const isCompiled = this.#prepareMemory(sha, source, steps * fuelPerStep, compiled);
+      this.spend(words.length);
       const keysAndArgs = [...words, isCompiled ? '' : source, String(seed ?? '')];
       return this.#evaluate(runScriptCode, keysAndArgs, keyCount);
     } catch (error) {
@@ -170,24 +172,65 @@ export class LuaEngine {
   }
 
   /** Prepares the memory for a run. Returns true if the memory holds the compiled script. */
-  #restoreMemory(source: string, compiled: Map<string, Buffer | undefined>): boolean {
-    const image = compiled.get(source);
-    this.#memory.set(image ?? this.#image);
-    if (image !== undefined) return true;
-    if (!compiled.has(source)) {
-      if (compiled.size < compiledCountMax) compiled.set(source, undefined);
-      return false;
+  #prepareMemory(sha: string, source: string, fuel: number, compiled: CompiledScripts): boolean {
+    const script = compiled.scripts.get(sha);
+    compiled.renew(sha, script ?? { imageBytes: 0 });
+    if (script !== undefined && script.imageBytes > 0) {
+      if (script.image === undefined) {
+        this.#restoreImage(this.#baseImage, unlimitedSteps * fuelPerStep);
+        this.#compile(source);
+        script.image = this.#saveImage();
+      }
+      this.#restoreImage(script.image, fuel);
+      return true;
     }
-    const isCompiled = this.#evaluate(runScriptCode, [source, ''], /* keyCount */ 0).length === 0;
-    if (isCompiled && this.#memory.length === this.#image.length) {
-      this.spend(costs.image);
-      compiled.set(source, Buffer.from(this.#memory));
+    this.#restoreImage(this.#baseImage, fuel);
+    if (script === undefined || !this.#compile(source)) return false;
+    if (this.#pages <= imagePagesMax) {
+      this.spend(this.#pages * costs.savedPage);
+      const image = this.#saveImage();
+      compiled.renew(sha, { image, imageBytes: image.bytes.length });
     }
-    return isCompiled;
+    return true;
   }
 
-  #resetGlobals(steps: number): void {
-    this.#wasm.fuel.value = steps * fuelPerStep;
+  /** Returns false if the source has a syntax error. */
+  #compile(source: string): boolean {
+    return this.#evaluate(runScriptCode, [source, ''], /* keyCount */ 0).length === 0;
+  }
+
+  get #pages(): number {
+    return this.#memory.length / pageBytes;
+  }
+
+  #saveImage(): MemoryImage {
+    const words = new Int32Array(this.#memory.buffer);
+    let end = words.length;
+    while (words[end - 1] === 0) end--;
+    return { bytes: Buffer.from(this.#memory.subarray(0, 4 * end)), pages: this.#pages };
+  }
+
+  #restoreImage({ bytes, pages }: MemoryImage, fuel: number): void {
+    if (pages !== this.#pages) this.#switchInstance(pages);
+    this.#resetGlobals(fuel);
+    this.spend(pages * costs.restoredPage);
+    this.#memory.set(bytes);
+    this.#memory.fill(0, bytes.length);
+  }
+
+  #switchInstance(pages: number): void {
+    const idle = this.#idleInstancesByPages;
+    if (this.#pages <= imagePagesMax) idle.set(this.#pages, this.#wasm);
+    this.#wasm = idle.get(pages) ?? this.#instantiate();
+    idle.delete(pages);
+    const { memory } = this.#wasm;
+    const missingPages = pages - memory.buffer.byteLength / pageBytes;
+    if (missingPages > 0) memory.grow(missingPages);
+    this.#memory = Buffer.from(memory.buffer);
+  }
+
+  #resetGlobals(fuel: number): void {
+    this.#wasm.fuel.value = fuel;
     this.#wasm.depthLeft.value = callDepthMax;
     this.#wasm.stackPointer.value = engineLayout.stackTopAddress;
     this.#wasm.longjmpValue.value = 0;
@@ -198,14 +241,16 @@ export class LuaEngine {
     // The engine stores the address and length of its output here, as two u32 values.
     const resultAddress = this.#wasm.alloc(8);
     const codeAddress = this.#copyIn(Buffer.from(code));
+    const argumentsAddress = this.#copyIn(encoded);
     this.#wasm.eval_with_args(
       resultAddress,
       codeAddress,
       code.length,
-      this.#copyIn(encoded),
+      argumentsAddress,
       encoded.length,
       keyCount,
     );
+    this.#wasm.free_mem(argumentsAddress); // Otherwise an image would waste room on its source.
     const range = this.#view(resultAddress, 8);
     return decodeList(this.#view(range.readUInt32LE(0), range.readUInt32LE(4)));
   }
@@ -302,9 +347,11 @@ export class LuaEngine {
   }
 
   #grow(bytes: number): number {
-    const [pages, neededPages] = [this.#memory.length / pageBytes, Math.ceil(bytes / pageBytes)];
-    if (neededPages > memoryPages.max) throw new ScriptAbort('memory');
-    const addedPages = Math.min(memoryPages.max, Math.max(neededPages, 2 * pages)) - pages;
+    if (bytes > memoryPages.max * pageBytes) throw new ScriptAbort('memory');
+    // Doubling keeps the number of sizes, and so of idle instances, small.
+    let pages = 2 * this.#pages;
+    while (pages * pageBytes < bytes) pages *= 2;
+    const addedPages = Math.min(memoryPages.max, pages) - this.#pages;
     this.spend(costs.grow + addedPages * costs.page);
     this.#wasm.memory.grow(addedPages);
     this.#memory = Buffer.from(this.#wasm.memory.buffer);

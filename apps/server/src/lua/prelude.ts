@@ -108,7 +108,7 @@ function meta.__call()
   local seed, source = tonumber(table.remove(ARGV)), table.remove(ARGV)
   if not script then script, problem = loadstring(source, '@user_script') end
   if not script then return {'syntaxError', problem} end
-  if not seed then return out end
+  if not seed then source = nil collectgarbage() return out end
   hasStarted = true
   randomseed(seed)
   local ok, result = xpcall(script, locate)

@@ -151,7 +151,7 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 function loadScript(keyspace: Keyspace, args: Args): string {
   checkStepsLeft(keyspace);
   const [sha, source] = [sha1OfArg(args, 1), args.text(1)];
-  checkScript(keyspace, source);
+  checkScript(keyspace, sha, source);
   if (keyspace.scripts.load(sha, source)) return sha;
   const { cachedBytesMax, cachedCountMax } = scriptLimits;
   throw new LimitError(

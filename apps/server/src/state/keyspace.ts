@@ -138,7 +138,6 @@ export class Keyspace {
     } finally {
       // Clearing allocates, even if there is nothing to clear.
       if (this.#uncommittedKeys.size > 0) this.#uncommittedKeys.clear();
-      if (scripts.compiled.size > 0) scripts.compiled.clear();
     }
   }
 

@@ -16,7 +16,6 @@ import { type FindCommand, ScriptCalls } from './script-calls.ts';
 import { parseShebang } from './shebang.ts';
 
 interface ScriptRequest extends Omit<ScriptRun, 'seed'> {
-  readonly sha: string;
   readonly isReadOnly: boolean;
   readonly findCommand: FindCommand;
 }
@@ -36,9 +35,9 @@ export function checkStepsLeft({ scripts }: Keyspace): void {
 }
 
 /** Throws CommandError if the script does not compile. */
-export function checkScript(keyspace: Keyspace, source: string): void {
+export function checkScript(keyspace: Keyspace, sha: string, source: string): void {
   const calls = new ScriptCalls(keyspace, /* findCommand */ () => undefined, /* flags */ []);
-  runAndCharge(keyspace, { source: parseSource(source).body, words: [], keyCount: 0 }, calls);
+  runAndCharge(keyspace, { sha, source: parseSource(source).body, words: [], keyCount: 0 }, calls);
 }
 
 export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: ReplySink): void {
@@ -54,7 +53,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   }
   const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
   const seed = random.below(2 ** 31);
-  const result = runAndCharge(keyspace, { source: body, words, keyCount, seed }, calls);
+  const result = runAndCharge(keyspace, { sha, source: body, words, keyCount, seed }, calls);
   chargeReply(keyspace, result);
   scripts.recordRun(sha, source);
   const [kind, text = '', , line] = result; // For example, ['thrownText', 'oops', 'line', '3'].

@@ -1,8 +1,9 @@
 /**
- * The replicated state of scripting: the script cache, and a meter of the scripts' recent work.
- * Scripts that bypass the log have a cache and a budget of their own, which are not replicated.
+ * The replicated state of scripting: the script cache, the list of compiled scripts, and a meter of
+ * the scripts' recent work. Scripts that bypass the log have their own, which are not replicated.
  */
 import { type Cursor, MalformedError } from '../../encoding.ts';
+import { CompiledScripts } from '../../lua/compiled-scripts.ts';
 import type { UndoLog } from '../undo-log.ts';
 import { type ScriptAllowance, ScriptMeter } from './script-meter.ts';
 import type { UnloggedRead } from './unlogged-read.ts';
@@ -15,7 +16,7 @@ export const scriptLimits = {
   cachedBytesMax: 4 * 1024 * 1024,
 } as const;
 
-const recordKinds = { meter: 16, script: 17, hasEvicted: 18 } as const;
+const recordKinds = { meter: 16, script: 17, hasEvicted: 18, compiled: 19 } as const;
 
 class ScriptCache {
   /** The sources by SHA-1 hash, oldest first. */
@@ -58,8 +59,6 @@ export class ScriptState {
   readonly meter = new ScriptMeter();
   /** The room for the reply of the next script. A script subtracts the size of its reply. */
   replyBytesLeft = 0;
-  /** What the Lua engine has compiled for the current transaction. See `LuaEngine.run`. */
-  readonly compiled = new Map<string, Buffer | undefined>();
   /** Set while a read that bypasses the log is running. */
   unloggedRead: UnloggedRead | undefined;
   readonly #undoLog: UndoLog;
@@ -67,6 +66,9 @@ export class ScriptState {
   #evalCache = new ScriptCache();
   /** Differs between replicas, so a logged command must never depend on it. */
   #unloggedCache = new ScriptCache();
+  /** Like the meter, these record work that was done, so a rollback or a flush leaves them. */
+  readonly #compiled = new CompiledScripts();
+  readonly #unloggedCompiled = new CompiledScripts();
 
   constructor(undoLog: UndoLog) {
     this.#undoLog = undoLog;
@@ -74,6 +76,10 @@ export class ScriptState {
 
   get allowance(): ScriptAllowance {
     return this.unloggedRead ?? this.meter;
+  }
+
+  get compiled(): CompiledScripts {
+    return this.unloggedRead === undefined ? this.#compiled : this.#unloggedCompiled;
   }
 
   /** True if a script has been evicted since the last `flush`. */
@@ -133,6 +139,8 @@ export class ScriptState {
     for (const [index, { sources }] of [this.#loadCache, this.#evalCache].entries()) {
       for (const [sha, source] of sources) records.push([recordKinds.script, index, sha, source]);
     }
+    for (const [sha, { imageBytes }] of this.#compiled.scripts)
+      records.push([recordKinds.compiled, sha, imageBytes]);
     return records;
   }
 
@@ -147,6 +155,8 @@ export class ScriptState {
       const cache = [this.#loadCache, this.#evalCache][cursor.readVarint()];
       if (cache === undefined) throw new MalformedError('unknown kind of script in snapshot');
       cache.add(cursor.readString(), cursor.readString());
+    } else if (kind === recordKinds.compiled) {
+      this.#compiled.renew(cursor.readString(), { imageBytes: cursor.readVarint() });
     } else if (kind === recordKinds.hasEvicted) this.#evalCache.hasEvicted = true;
     else return false;
     return true;
