@@ -8,7 +8,12 @@ import { type Batch, type BatchResults, isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
-import { formatDiscarded, formatWrongArity, undoLogFull } from '../state/error-messages.ts';
+import {
+  formatDiscarded,
+  formatWrongArity,
+  overloaded,
+  undoLogFull,
+} from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
 import type { UnloggedRead } from '../state/scripts/unlogged-read.ts';
 import { type Refusal, Work, workLimits } from '../state/work.ts';
@@ -36,6 +41,9 @@ const args = new Args();
 const work = new Work();
 /** Whether each command, by ID, is one that only servers propose. They cannot be undone. */
 const isInternalById = stateCommandById.map((command) => command?.name.startsWith('rsl.'));
+
+const busyCommand = new CommandError(overloaded);
+const busyTransaction = new CommandError(formatDiscarded(overloaded));
 
 /** A bundle of more steps than this may delay a heartbeat. So may any script. */
 const slowBundleSteps = 100_000;
@@ -68,6 +76,11 @@ export class BundleExecutor {
   #fastCommandsSkipCostCheck = false;
   /** True while a command that may change the state is executing. */
   #isWriting = false;
+  /**
+   * True once a command has been refused as busy. The rest of the bundle is then refused too, so
+   * that its sender can retry the commands in their order.
+   */
+  #isBusy = false;
 
   constructor(onRefusal: (refusal: Refusal) => void) {
     this.#onRefusal = onRefusal;
@@ -139,7 +152,7 @@ export class BundleExecutor {
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
     this.#reply = reply;
     this.#results = results;
-    this.#isSummarized = false;
+    this.#isSummarized = this.#isBusy = false;
     this.#fastCommandsSkipCostCheck = false;
   }
 
@@ -157,6 +170,7 @@ export class BundleExecutor {
     try {
       const id = narrowToNextCommand(cursor);
       end = cursor.end;
+      if (this.#isBusy) throw id === execCommandId ? busyTransaction : busyCommand;
       if (id === execCommandId && !isInTransaction) this.#executeTransaction(cursor);
       else this.#executeCommand(id, cursor, isInTransaction);
     } catch (error) {
@@ -165,8 +179,10 @@ export class BundleExecutor {
       if (this.#results !== undefined && isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
       const willBeRepeated = this.keyspace.scripts.unloggedRead?.unmetCondition !== undefined;
-      if (error instanceof LimitError && error.refusal !== undefined && !willBeRepeated)
+      if (error instanceof LimitError && error.refusal !== undefined && !willBeRepeated) {
         this.#onRefusal(error.refusal);
+        this.#isBusy = error.refusal === 'busy';
+      }
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }

@@ -5,6 +5,7 @@ import type { BundleWriter, WatchedKey } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
 import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
+import { WriteProgress } from './write-progress.ts';
 
 const watchedKeyOverheadBytes = 16;
 
@@ -52,7 +53,12 @@ export class WatchedKeys {
  * `bundle` holds the encoded commands, and `bytes` is the memory that the run's contents use.
  */
 export type CommandRun =
-  | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
+  | {
+      readonly kind: 'write';
+      readonly receivedAtMs: number;
+      readonly bundle: BundleWriter;
+      readonly progress: WriteProgress;
+    }
   | {
       readonly kind: 'read';
       readonly receivedAtMs: number;
@@ -100,6 +106,12 @@ export type CommandRun =
 
 export type ReadRun = CommandRun & { kind: 'read' };
 
+export type WriteRun = CommandRun & { kind: 'write' };
+
+export function createWriteRun(bundle: BundleWriter, receivedAtMs: number): WriteRun {
+  return { kind: 'write', receivedAtMs, bundle, progress: new WriteProgress(bundle) };
+}
+
 export function createReadRun(
   bundle: BundleWriter,
   level: ReadLevel,
@@ -112,6 +124,11 @@ export function createReadRun(
 
 export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;
+}
+
+export function answeredCountOf(run: CommandRun): number {
+  if (run.kind === 'write') return run.progress.answered;
+  return run.kind === 'read' ? run.answered : 0;
 }
 
 /** The estimated memory of a run, excluding its payload. */

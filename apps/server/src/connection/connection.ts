@@ -42,6 +42,7 @@ import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
+import type { RetryQueue } from './retry-queue.ts';
 import { SentScripts } from './sent-scripts.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
@@ -62,6 +63,7 @@ export interface SharedResources {
   readonly budget: BufferBudget;
   /** Divides the limits on pending commands among the busy connections. */
   readonly workShare: WorkShare;
+  readonly retries: RetryQueue;
 }
 
 export class Connection implements ClientContext {
@@ -119,7 +121,7 @@ export class Connection implements ClientContext {
     server: ServerContext,
     limiter: ConnectionLimiter,
   ) {
-    const { budget, slab, workShare } = shared;
+    const { budget, slab } = shared;
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -141,7 +143,7 @@ export class Connection implements ClientContext {
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
     const { limits, machine } = server;
     this.#sentScripts = new SentScripts(machine);
-    this.#pipeline = new Pipeline(server, this.#output, workShare, {
+    this.#pipeline = new Pipeline(server, this.#output, shared, {
       onProgress: () => {
         if (!this.#output.isWaitingForDrain) this.#account.onProgress();
         this.#pump();

@@ -21,19 +21,22 @@ import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply, ServerContext } from '../server-commands/command-types.ts';
-import { formatDiscarded, overloaded } from '../state/error-messages.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import {
+  answeredCountOf,
   type CommandRun,
   createReadRun,
+  createWriteRun,
   memoryBytesOf,
   type ReadRun,
   replyCountOf,
   type WatchedKeys,
+  type WriteRun,
 } from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
+import type { Retrier, RetryQueue } from './retry-queue.ts';
 import type { TimeRefresher } from './time-refresher.ts';
 
 export interface PipelineCallbacks {
@@ -63,16 +66,10 @@ const bundleScriptsMax = 32;
  */
 const directRepliesPerTurn = 256;
 const argumentsPerDirectReply = 16;
-/** The replies to a script or transaction that had no effect because the server was busy. */
-const busyReplies = [overloaded, formatDiscarded(overloaded)].map((text) =>
-  Buffer.from(`-${text}\r\n`),
-);
-/** The delay before the first retry of such a script or transaction. It doubles each time. */
-const retryDelayMsMin = 20;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
-export class Pipeline implements ResultListener {
+export class Pipeline implements ResultListener, Retrier {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
@@ -80,6 +77,7 @@ export class Pipeline implements ResultListener {
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
+  readonly #retries: RetryQueue;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
   #currentRun: CommandRun | undefined;
@@ -90,9 +88,6 @@ export class Pipeline implements ResultListener {
    * but its replies then need not be computed.
    */
   #abortController: AbortController | undefined;
-  /** The current run's proposal, if it consists of one script or one transaction with scripts. */
-  #retryable: { bundle: BundleWriter; receivedAtMs: number; delayMs: number } | undefined;
-  #retryTimer: NodeJS.Timeout | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: ReadRun | undefined;
   #directReplies = 0;
@@ -108,6 +103,7 @@ export class Pipeline implements ResultListener {
   #timeoutError: unknown;
   /** True while waiting for the client to read its replies. Timeouts exclude this time. */
   #isWaitingForClient = false;
+  /** No run times out until `timeoutMs` after this time. */
   #resumedAtMs = 0;
   /** Whether this connection is included in `#workShare.busyCount`. */
   #isBusy = false;
@@ -120,7 +116,7 @@ export class Pipeline implements ResultListener {
   constructor(
     server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher'>,
     output: OutputBuffer,
-    share: WorkShare,
+    shared: { readonly retries: RetryQueue; readonly workShare: WorkShare },
     callbacks: PipelineCallbacks,
   ) {
     this.#replica = server.replica;
@@ -128,7 +124,8 @@ export class Pipeline implements ResultListener {
     this.#limits = server.limits;
     this.#timeRefresher = server.timeRefresher;
     this.#output = output;
-    this.#workShare = share;
+    this.#workShare = shared.workShare;
+    this.#retries = shared.retries;
     this.#callbacks = callbacks;
   }
 
@@ -309,8 +306,7 @@ export class Pipeline implements ResultListener {
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
     this.#updateBusy();
-    clearTimeout(this.#retryTimer);
-    this.#retryable = undefined;
+    this.#retries.leave(this);
     this.#abortController?.abort();
     this.#blockingCommand?.abandon();
   }
@@ -324,9 +320,31 @@ export class Pipeline implements ResultListener {
     if (this.#isClosed) return;
     // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
     if (start === end) return this.#callbacks.onReplyOverflow();
-    if (this.#tryScheduleRetry(bytes, start, end)) return;
+    const run = this.#currentRun;
+    if (run?.kind === 'write') return this.#onWriteResult(run, bytes, start, end);
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
+  }
+
+  #onWriteResult(run: WriteRun, bytes: Uint8Array, start: number, end: number): void {
+    const acceptedEnd = run.progress.onResult(bytes, start, end);
+    const { isComplete } = run.progress;
+    // Slow scripts and a spent work budget are no outage, so they must not time out later runs.
+    if (!isComplete || run.bundle.scriptCount > 0) this.#resumedAtMs = performance.now();
+    if (acceptedEnd === start) return this.#retries.wait(this);
+    this.#retries.leave(this);
+    this.#output.appendCopy(bytes, start, acceptedEnd);
+    if (isComplete) return this.#finishRun();
+    // Queue the rest, so that it waits if the client is not reading its replies.
+    this.#currentRun = undefined;
+    this.#runs.unshift(run);
+    this.#queuedRuns++;
+    this.advance();
+  }
+
+  retry(): void {
+    this.#resumedAtMs = performance.now();
+    if (this.#currentRun?.kind === 'write') this.#propose(this.#currentRun);
   }
 
   /** Called each time the blocking command starts to wait for an item. */
@@ -350,7 +368,7 @@ export class Pipeline implements ResultListener {
       last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
     if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
     const bundle = this.#newBundle(respVersion, length);
-    this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
+    this.#addRun(createWriteRun(bundle, performance.now()));
     return bundle;
   }
 
@@ -415,7 +433,7 @@ export class Pipeline implements ResultListener {
     if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
     switch (run.kind) {
       case 'write':
-        return this.#propose(run.bundle, run.receivedAtMs);
+        return this.#propose(run);
       case 'read':
         return this.#whenReadable(run.level, run.receivedAtMs, () => this.#executeReads(run));
       case 'reply':
@@ -436,35 +454,20 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  /**
-   * Retries a throttled script, so that the scripts of other clients delay it but do not fail it.
-   * A bundle of several commands cannot be retried, because its other commands may have executed.
-   */
-  #tryScheduleRetry(bytes: Uint8Array, start: number, end: number): boolean {
-    if (this.#retryable === undefined) return false;
-    const { bundle, delayMs, receivedAtMs } = this.#retryable;
-    if (!busyReplies.some((reply) => reply.compare(bytes, start, end) === 0)) return false;
-    // Leave time for the last attempt. If it timed out, its outcome would be unknown.
-    if (this.#elapsedMs(receivedAtMs) + delayMs > this.#limits.timeoutMs / 2) return false;
-    this.#retryTimer = setTimeout(() => this.#propose(bundle, receivedAtMs, 2 * delayMs), delayMs);
-    return true;
-  }
-
-  #propose(bundle: BundleWriter, receivedAtMs: number, delayMs = retryDelayMsMin): void {
-    if (bundle.count === 1 && bundle.scriptCount > 0)
-      this.#retryable = { bundle, receivedAtMs, delayMs };
+  #propose({ bundle, progress, receivedAtMs }: WriteRun): void {
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
-      if (bundle.hasTransaction) return this.#proposeAbortably(bundle, timeoutMs);
-      this.#replica.proposeMany([bundle.bytes], this, { timeoutMs });
+      const bytes = progress.nextProposal();
+      if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
+      this.#replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
       this.#failRun(error);
     }
   }
 
-  #proposeAbortably(bundle: BundleWriter, timeoutMs: number): void {
+  #proposeAbortably(bundle: Buffer, timeoutMs: number): void {
     const { signal } = (this.#abortController ??= new AbortController());
-    this.#replica.propose(bundle.bytes, { signal, timeoutMs }).then(
+    this.#replica.propose(bundle, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
       (error: RslError) => this.error(0, error),
     );
@@ -580,11 +583,12 @@ export class Pipeline implements ResultListener {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    if (bundle.hasWrites) return this.#propose(bundle, receivedAtMs);
-    const read = createReadRun(bundle, 'linearizable', receivedAtMs);
-    this.#pendingBytes += memoryBytesOf(read) - memoryBytesOf(run);
-    this.#currentRun = read;
-    this.#startRun(read);
+    const next = bundle.hasWrites
+      ? createWriteRun(bundle, receivedAtMs)
+      : createReadRun(bundle, 'linearizable', receivedAtMs);
+    this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
+    this.#currentRun = next;
+    this.#startRun(next);
   }
 
   /** The time left until a run times out. `receivedAtMs` is when its first command arrived. */
@@ -615,16 +619,16 @@ export class Pipeline implements ResultListener {
     if (run === undefined) return;
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
-    const answered = run.kind === 'read' ? run.answered : 0;
-    for (let i = replyCountOf(run); i > answered; i--) this.#output.reply.error(text);
+    for (let i = replyCountOf(run); i > answeredCountOf(run); i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
+    this.#retries.leave(this, /* hasFailed */ true);
     this.#finishRun(run.kind !== 'blocking' && this.#hasExpired(run) ? error : undefined);
   }
 
   #finishRun(timeoutError?: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
-    this.#currentRun = this.#retryable = undefined;
+    this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
     this.#pendingCommands -= replyCountOf(run);

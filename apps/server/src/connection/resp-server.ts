@@ -33,6 +33,7 @@ import { Connection, stalledChecksMax, type SharedResources } from './connection
 import { SocketPool } from './guest-pool.ts';
 import { TimeRefresher } from './time-refresher.ts';
 import { UnacknowledgedOutputMonitor } from './unacknowledged-output.ts';
+import { RetryQueue } from './retry-queue.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
@@ -109,7 +110,12 @@ export class RespServer {
     this.#surplus = this.#createOverLimitPool(limits.surplusConnectionsMax, limits.surplusMsMax);
     this.#operators = this.#createOverLimitPool(limits.operatorConnectionsMax, limits.stallMs);
     const budget = new BufferBudget(limits.bufferedBytesMax);
-    this.#shared = { slab: new Slab(), budget, workShare: new WorkShare() };
+    this.#shared = {
+      slab: new Slab(),
+      budget,
+      workShare: new WorkShare(),
+      retries: new RetryQueue(),
+    };
     const bound = server.address();
     const port = typeof bound === 'object' && bound !== null ? bound.port : options.listen.port;
     this.#context = {
