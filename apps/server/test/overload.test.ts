@@ -8,6 +8,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
+import { RetryQueue } from '../src/connection/retry-queue.ts';
 import { TimeRefresher } from '../src/connection/time-refresher.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
@@ -193,7 +194,12 @@ test('clients that do not read take no share of the pending commands', () => {
   const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
   const timeRefresher = new TimeRefresher(replica, 1);
   const server = { limits: defaultClientLimits, machine, replica, timeRefresher };
-  const pipeline = new Pipeline(server, output, share, callbacks);
+  const pipeline = new Pipeline(
+    server,
+    output,
+    { retries: new RetryQueue(), workShare: share },
+    callbacks,
+  );
   pipeline.enqueueSlotQuery(2);
   expect(share.busyCount).toBe(1);
   pipeline.advance();

@@ -342,6 +342,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.advance();
   }
 
+  /** Called by the retry queue. */
   retry(): void {
     this.#resumedAtMs = performance.now();
     if (this.#currentRun?.kind === 'write') this.#propose(this.#currentRun);

@@ -10,6 +10,7 @@ import { badArgumentError, engineLayout, memoryPages, pageBytes } from './engine
 
 const op = {
   unreachable: 0x00,
+  block: 0x02,
   loop: 0x03,
   if: 0x04,
   else: 0x05,
@@ -20,6 +21,7 @@ const op = {
   drop: 0x1a,
   select: 0x1b,
   localGet: 0x20,
+  localSet: 0x21,
   globalGet: 0x23,
   globalSet: 0x24,
   store8: 0x3a,
@@ -50,6 +52,8 @@ const op = {
 } as const;
 const types = { none: 0x40, i32: 0x7f, f32: 0x7d, f64: 0x7c } as const;
 const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
+/** Values of wasmparser's `BinaryReaderState`. */
+const readerStates = { type: 11, function: 13, functionBody: 28 } as const;
 const memoryCount = 1; // The number of entries in the memory section.
 const hasMaximumFlag = 1;
 const mutableFlag = 1;
@@ -106,18 +110,37 @@ function replaceNan(scratch: number, nan: number[], equal: number): number[] {
 }
 
 export function instrument(original: Uint8Array): Buffer {
-  const parser = createRequire(import.meta.url)('wasmparser') as typeof WasmParser;
-  const reader = new parser.BinaryReader();
-  reader.setData(new Uint8Array(original).buffer, 0, original.length);
+  const [reader, parameterCounts] = [openReader(original), readParameterCounts(original)];
   reader.read(); // The module header.
   const parts = [original.subarray(0, reader.position)];
   while (reader.position < original.length) {
     reader.read(); // The section header.
     const id: number = (reader.result as WasmParser.ISectionInformation).id;
-    const body = id === sections.code ? rewriteCode(reader) : rewriteSection(id, reader);
+    const body =
+      id === sections.code ? rewriteCode(reader, parameterCounts) : rewriteSection(id, reader);
     parts.push(Buffer.of(id), withLength(body));
   }
   return Buffer.concat(parts);
+}
+
+function openReader(binary: Uint8Array): WasmParser.BinaryReader {
+  const parser = createRequire(import.meta.url)('wasmparser') as typeof WasmParser;
+  const reader = new parser.BinaryReader();
+  reader.setData(new Uint8Array(binary).buffer, 0, binary.length);
+  return reader;
+}
+
+/** Returns the number of parameters of each function that the binary defines. */
+function readParameterCounts(binary: Uint8Array): number[] {
+  const reader = openReader(binary);
+  const [byType, byFunction]: [number[], number[]] = [[], []];
+  while (reader.read() && (reader.state as number) !== readerStates.functionBody) {
+    if ((reader.state as number) === readerStates.type)
+      byType.push((reader.result as WasmParser.ITypeEntry).params?.length ?? 0);
+    if ((reader.state as number) === readerStates.function)
+      byFunction.push(byType[(reader.result as WasmParser.IFunctionEntry).typeIndex] as number);
+  }
+  return byFunction;
 }
 
 function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array {
@@ -158,23 +181,37 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
   ]);
 }
 
-function rewriteCode(reader: WasmParser.BinaryReader): Buffer {
+function rewriteCode(reader: WasmParser.BinaryReader, parameterCounts: number[]): Buffer {
   const bodies: Buffer[] = [];
   // `reader.result` is null at the end of a function or section.
   while (reader.read() && reader.result !== null) {
-    bodies.push(withLength(rewriteFunction(reader, engineLayout.importCount + bodies.length)));
+    const index = engineLayout.importCount + bodies.length;
+    const parameterCount = parameterCounts[bodies.length] as number;
+    bodies.push(withLength(rewriteFunction(reader, index, parameterCount)));
   }
   return Buffer.concat([Buffer.from(leb(bodies.length)), ...bodies]);
 }
 
-function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer {
+/**
+ * The function counts its instructions in a new local, which V8 can keep in a register. It takes
+ * them from the fuel at the start of each iteration of a loop, and when it returns.
+ */
+function rewriteFunction(
+  reader: WasmParser.BinaryReader,
+  index: number,
+  parameterCount: number,
+): Buffer {
   const { locals } = reader.result as WasmParser.IFunctionInformation;
-  const output = leb(locals.length);
+  const output = leb(locals.length + 1);
   // The parser returns negative type codes. The mask restores the byte: -1 becomes 0x7f (i32).
   for (const { count, type } of locals) output.push(...leb(count), type.code & 0x7f);
+  output.push(/* count */ 1, types.i32);
+  const counter = leb(locals.reduce((sum, { count }) => sum + count, parameterCount));
+  const payFuel = updateGlobal(globals.fuel, op.subtract, [op.localGet, ...counter]);
+  const resetCounter = [...constant(0), op.localSet, ...counter];
   output.push(...trapIfBelow(globals.fuel, 0), ...trapIfBelow(globals.depthLeft, 0));
   output.push(...checkAllocationSize(index));
-  let unchargedInstructions = 0;
+  let [uncounted, openBlocks] = [0, 1];
   for (
     let start = reader.position;
     reader.read() && reader.result !== null;
@@ -182,16 +219,21 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
   ) {
     const operator = reader.result as WasmParser.IOperatorInformation;
     const code: number = operator.code;
-    unchargedInstructions++;
-    // At each control instruction, charge fuel for the instructions since the previous one.
+    uncounted++;
+    // At each control instruction, count the instructions since the previous one.
     if (code >= op.loop && code <= op.return) {
-      output.push(...updateGlobal(globals.fuel, op.subtract, constant(unchargedInstructions)));
-      unchargedInstructions = 0;
+      output.push(op.localGet, ...counter, ...constant(uncounted), op.add, op.localSet, ...counter);
+      uncounted = 0;
     }
+    if (code >= op.block && code <= op.if) openBlocks++;
+    if (code === op.end) openBlocks--;
+    // These are the only ways in which the binary's functions return.
+    if (code === op.return || openBlocks === 0) output.push(...payFuel);
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
     const corrected =
       correctConversion(index, operator, bytes) ?? correctCommandError(index, operator, bytes);
     output.push(...(corrected ?? bytes));
+    if (code === op.loop) output.push(...payFuel, ...resetCounter, ...trapIfBelow(globals.fuel, 0));
   }
   return Buffer.from(output);
 }
@@ -301,7 +343,6 @@ function setPrecision(digits: 14 | 17): number[] {
 
 function rewriteOperator(code: number, bytes: number[]): number[] {
   const { depthLeft, fuel, scratchF32, scratchF64, scratchI32, stackPointer } = globals;
-  if (code === op.loop) return [...bytes, ...trapIfBelow(fuel, 0)];
   if (code === op.call || code === op.callIndirect) {
     return [
       ...updateGlobal(depthLeft, op.subtract, constant(1)),

@@ -17,7 +17,7 @@ const warningIntervalMs = 10_000;
 const refusalMessages: Readonly<Record<Refusal, string>> = {
   memory: 'refused writes because memory is full; delete keys, or raise --max-memory',
   'too-costly': 'refused commands that exceed the work limit',
-  busy: 'refused costly commands because recent ones have used up the work budget',
+  busy: 'delayed or refused costly commands because recent ones have used up the work budget',
 };
 
 export class LimitMonitor {

@@ -65,8 +65,9 @@ test('replies that would not fit in a result are refused before anything is remo
   Object.assign(workLimits, { replyBytesMax: 2_500 });
   const database = new Database();
   database.run('RPUSH', 'list', ...repeat(4, 'x'.repeat(1_000)));
-  const replies = database.runBundle('LPOP list 3', ...repeat(3, 'LPOP list'), 'LLEN list');
-  expect(summarize(replies)).toEqual([tooCostly, ...repeat(2, 'x'.repeat(1_000)), busy, 2]);
+  const replies = database.runBundle('LPOP list 3', ...repeat(3, 'LPOP list'));
+  expect(summarize(replies)).toEqual([tooCostly, ...repeat(2, 'x'.repeat(1_000)), busy]);
+  expect(database.run('LLEN', 'list')).toBe(2);
 });
 
 test('transactions share a budget that replicated time restores, also after a load', async () => {
@@ -74,7 +75,8 @@ test('transactions share a budget that replicated time restores, also after a lo
   expect(summarize(original.runBundle([readAll], [readAll]))).toEqual([[4_000], [4_000]]);
   for (const database of [await original.copy(), original]) {
     const replies = database.runBundle([readAll], [readAll], ['INCR a', readAll], ['INCR a']);
-    expect(summarize(replies)).toEqual([[4_000], [4_000], busy, [1]]);
+    expect(summarize(replies)).toEqual([[4_000], [4_000], busy, busy]);
+    expect(database.runBundle(['INCR a'])).toEqual([[1]]);
     expect(summarize(database.runBundle([readAll]))).toEqual([busy]);
     database.advanceTime(500);
     expect(summarize(database.runBundle([readAll]))).toEqual([[4_000]]);

@@ -1,16 +1,21 @@
 /** Checks how a connection shields its client from stopped and throttled scripts. */
+import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { ClientLimits } from '../../src/client-limits.ts';
 import { sha1Of } from '../../src/lua/lua-engine.ts';
+import { overloaded } from '../../src/state/error-messages.ts';
+import type { FakeReplica } from '../fake-replica.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const source = "redis.call('incr', 'n') for i = 1, ARGV[1] do end return redis.call('get', 'n')";
 const sha = sha1Of(Buffer.from(source));
 const errorWith = (text: string) => ({ text: expect.stringContaining(text) });
 
+const waitForRefusals = (replica: FakeReplica, count: number) =>
+  vi.waitUntil(() => replica.recordedErrors.length > count, { timeout: 60_000 });
+
 /** Returns a client whose script has just been stopped, so that scripts are throttled. */
-async function startAndStop(limits: Partial<ClientLimits> = {}) {
-  const server = await ServerUnderTest.start(limits);
+async function startAndStop() {
+  const server = await ServerUnderTest.start();
   onTestFinished(() => server.close());
   const client = await server.client();
   expect(await client.call('EVAL', source, 0, 1e12)).toEqual(errorWith('script stopped'));
@@ -62,13 +67,60 @@ test.each(['script', 'transaction'])('a throttled %s is retried, and runs once',
   const { client, replica } = await startAndStop();
   const run = ['EVAL', source, 0, 1e6];
   const replies = client.pipeline(...(kind === 'script' ? [run] : [['MULTI'], run, ['EXEC']]));
-  await vi.waitUntil(() => replica.recordedErrors.length > 1, { timeout: 60_000 });
+  await waitForRefusals(replica, 1);
   replica.advanceTime(1_000);
   expect((await replies).flat().at(-1)).toBe('1');
 });
 
-test('a script that stays throttled fails with a retryable error', async () => {
-  const { client } = await startAndStop({ timeoutMs: 2_000 });
-  expect(await client.call('EVAL', source, 0, 1e6)).toEqual(errorWith('RSL_OVERLOADED'));
-  expect(await client.call('GET', 'n')).toBeNull();
+test('a pipeline beyond the budget is slowed down, and runs once and in order', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const { replica } = server;
+  const client = await server.client();
+  const proposeMany = replica.proposeMany.bind(replica);
+  vi.spyOn(replica, 'proposeMany').mockImplementation((commands, results) => {
+    replica.timeMs += 1;
+    proposeMany(commands, results);
+  });
+  const run = ['EVAL', source, 0, 2e5];
+  const round = [run, ['INCR', 'n'], run, ['MULTI'], run, ['EXEC']];
+  const replies = await client.pipeline(...Array.from({ length: 12 }, () => round).flat());
+  const counts = replies.flat().map(Number).filter(Number.isInteger);
+  expect(counts).toEqual(Array.from({ length: 48 }, (_, i) => i + 1));
+  expect(server.machine.refusals.busy).toBeGreaterThan(0);
+});
+
+test('throttling times out neither a script nor the commands behind it', async () => {
+  const { client, replica } = await startAndStop();
+  const replies = client.pipeline(['EVAL', source, 0, 1e6], ['GET', 'n'], ['INCR', 'n']);
+  await waitForRefusals(replica, 1);
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 3_600_000);
+  onTestFinished(() => clock.mockRestore());
+  replica.advanceTime(1_000);
+  expect(await replies).toEqual(['1', '1', 2]);
+});
+
+test('a failed retry fails only the commands that have no reply yet', async () => {
+  const { client, replica } = await startAndStop();
+  const replies = client.pipeline(['INCR', 'a'], ['EVAL', source, 0, 1e6], ['INCR', 'a']);
+  await waitForRefusals(replica, 3);
+  replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'the leader changed'));
+  const unknown = errorWith('RSL_OUTCOME_UNKNOWN');
+  expect(await replies).toEqual([1, unknown, unknown]);
+  expect(await client.call('GET', 'a')).toBe('1');
+});
+
+test.each([2, 3])('a RESP%d value that looks like a refusal is not retried', async (version) => {
+  const { client, replica } = await startAndStop();
+  await client.call('HELLO', version);
+  const lookalike = `x\r\n-${overloaded}`;
+  await client.call('RPUSH', 'list', lookalike, lookalike, lookalike, 'last');
+  expect(await client.call('LPOP', 'list')).toBe(lookalike);
+  const nested = "return {{map = {a = {set = {b = 1}}}}, false, redis.call('lpop', 'list')}";
+  const replies = client.pipeline(['EVAL', nested, 0], ['LPOP', 'list'], ['EVAL', source, 0, 1e6]);
+  await waitForRefusals(replica, 2);
+  replica.advanceTime(1_000);
+  expect((await replies).slice(1)).toEqual([lookalike, '1']);
+  expect(await client.call('LRANGE', 'list', 0, -1)).toEqual(['last']);
 });

@@ -204,7 +204,7 @@ test('a logged read-only script runs even on a replica that needs no reply', () 
     database.run('SETRANGE', 'long', 1e6, 'x');
     database.replica.executeNow(bundleOf('GET long', 'EVAL_RO return(7) 0'));
   }
-  expect(silent.machine.keyspace.scripts.toRecords()).toHaveLength(2);
+  expect(silent.machine.keyspace.scripts.toRecords()).toHaveLength(3);
   expect(silent.machine.keyspace.scripts.toRecords()).toEqual(
     asked.machine.keyspace.scripts.toRecords(),
   );

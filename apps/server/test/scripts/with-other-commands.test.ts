@@ -38,12 +38,12 @@ test('the replies of a session are limited to what its client can receive', () =
   database.run('SETRANGE', 'long', 5_000_000, 'x');
   database.replica.session = 'a';
   const script = "EVAL return(redis.call('getdel','long')) 0";
-  expect(database.runBundle(script, 'GETDEL long', ['DEL a', script], 'STRLEN long')).toEqual([
+  expect(database.runBundle(script, 'GETDEL long', ['DEL a', script])).toEqual([
     { text: expect.stringContaining('had no effect: its reply') },
     { text: expect.stringContaining('too much work') },
     { text: expect.stringMatching(/^EXECABORT/) },
-    5_000_001,
   ]);
+  expect(database.run('STRLEN', 'long')).toBe(5_000_001);
 });
 
 test('a transaction cannot contain the commands that only servers propose', () => {

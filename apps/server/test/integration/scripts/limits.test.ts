@@ -1,5 +1,6 @@
 /** Checks that scripts are bounded, deterministic and part of the replicated state. */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { compiledScriptLimits, CompiledScripts } from '../../../src/lua/compiled-scripts.ts';
 import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
 import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
@@ -51,7 +52,12 @@ test('a used engine gives the same result for the same work as a fresh one', () 
   const engine = new LuaEngine();
   const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
   const run = (source: string): unknown[] => [
-    engine.run({ source, words: [], keyCount: 0, seed: 1 }, 50_000, host, new Map()),
+    engine.run(
+      { sha: '', source, words: [], keyCount: 0, seed: 1 },
+      50_000,
+      host,
+      new CompiledScripts(),
+    ),
     engine.stepsLeft,
   ];
   const probe = `local t, order = {}, ''
@@ -65,9 +71,9 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     [
       [
         "bulk",
-        "926347185 table: 0x233d0 1 50 0.33333333333333 -nan",
+        "418925367 table: 0x23410 1 50 0.33333333333333 -nan",
       ],
-      48797,
+      48849,
     ]
   `);
   for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {
@@ -80,11 +86,15 @@ test('endless scripts are throttled, and leave room for other work', () => {
   const database = new Database();
   const small = "EVAL return(redis.call('incr','n')) 0";
   const endless = `EVAL ${loop} 0`;
-  const repeated = database.runBundle(...Array<string>(50).fill(endless), small);
+  const repeated = database.runBundle(...Array<string>(50).fill(endless));
   expect(JSON.stringify(repeated).match(/RSL_OVERLOADED/g)).toHaveLength(49);
-  expect(repeated.at(-1)).toBe(1);
-  const replies = database.runBundle(['INCR n', endless], small, 'INCR n');
-  expect(replies).toEqual([{ text: expect.stringMatching(/EXECABORT.*RSL_OVERLOADED/) }, 2, 3]);
+  expect(database.runBundle(small)).toEqual([1]);
+  const replies = database.runBundle(['INCR n', endless], 'INCR n');
+  expect(replies).toEqual([
+    { text: expect.stringMatching(/^EXECABORT.*RSL_OVERLOADED/) },
+    { text: expect.stringMatching(/^RSL_OVERLOADED/) },
+  ]);
+  expect(database.runBundle(small, 'INCR n')).toEqual([2, 3]);
   database.advanceTime(100);
   expect(evaluate(database, loop)).toContain('steps of work');
 });
@@ -131,6 +141,48 @@ test('the scripts of a transaction share compiled code, but nothing else', () =>
       ...names.map((name, i) => `0.33333333333333${i}${name}`),
     ],
   ]);
+});
+
+/** A script of many lines, whose reply shows the state of its memory. */
+const longScript = (name: number, lineCount: number): string => {
+  const lines = Array.from({ length: lineCount }, (_, i) => `if not ARGV then f('${i}', ${i}) end`);
+  return `${lines.join('\n')} return ${name} .. tostring({}) .. gcinfo()`;
+};
+
+/** Runs a script on an idle database, and returns its reply and its steps. */
+function measure(database: Database, source: string): [reply: string, steps: number] {
+  database.advanceTime(60_000);
+  return [evaluate(database, source), database.machine.keyspace.scripts.meter.levels.burst];
+}
+
+test.each([500, 10_000])('a script of %d lines is not compiled for every run', (lineCount) => {
+  const database = new Database();
+  const source = longScript(1, lineCount);
+  const [first = 0, , third = 0] = [1, 2, 3].map(() => measure(database, source)[1]);
+  expect(third).toBeLessThan(first / 10);
+});
+
+test('replies and steps depend neither on snapshots nor on read-only scripts', async () => {
+  const { bytesMax, countMax } = compiledScriptLimits;
+  Object.assign(compiledScriptLimits, { bytesMax: 1_200_000, countMax: 5 });
+  onTestFinished(() => void Object.assign(compiledScriptLimits, { bytesMax, countMax }));
+  const sources = [
+    ...[1, 10, 100, 2_000, 4_000].map((lineCount, i) => longScript(i, lineCount)),
+    "local text = ('x'):rep(1e6) return gcinfo()",
+    'return (',
+  ];
+  const original = new Database();
+  let [copy, random] = [await original.copy(), 1];
+  for (let i = 0; i < 150; i++) {
+    random = (random * 48_271) % 2_147_483_647;
+    const source = sources[random % sources.length] as string;
+    if (i % 11 === 0) copy = await copy.copy();
+    copy.machine.query(bundleOf(`EVAL_RO return(('x'):rep(${random % 4}e5):len()) 0`));
+    expect(measure(copy, source)).toEqual(measure(original, source));
+  }
+  const { scripts } = original.machine.keyspace.scripts.compiled;
+  expect(scripts.size).toBeLessThanOrEqual(5);
+  expect(snapshotOf(copy)).toBe(snapshotOf(original));
 });
 
 test('math.random covers large intervals, and large seeds differ', () => {

@@ -71,6 +71,7 @@ class ObservedDatabase extends Database {
     const { scripts, workMeter } = this.machine.keyspace;
     workMeter.drain(Infinity);
     Object.assign(scripts.meter.levels, { burst: 0, reserve: 0, costly: 0 });
+    scripts.compiled.scripts.clear();
     return this.machine.save(1);
   }
 
