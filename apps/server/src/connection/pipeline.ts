@@ -14,6 +14,7 @@ import {
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
 import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { Waiters } from '../blocking/waiters.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { bundleLimits } from '../bundle/inspect-bundle.ts';
 import type { ClientLimits } from '../client-limits.ts';
@@ -74,6 +75,7 @@ export class Pipeline implements ResultListener, Retrier {
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #timeRefresher: TimeRefresher;
+  readonly #waiters: Waiters;
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
@@ -114,7 +116,7 @@ export class Pipeline implements ResultListener, Retrier {
   #blockingCommand: BlockedCommand | undefined;
 
   constructor(
-    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher'>,
+    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
     output: OutputBuffer,
     shared: { readonly retries: RetryQueue; readonly workShare: WorkShare },
     callbacks: PipelineCallbacks,
@@ -123,6 +125,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#machine = server.machine;
     this.#limits = server.limits;
     this.#timeRefresher = server.timeRefresher;
+    this.#waiters = server.waiters;
     this.#output = output;
     this.#workShare = shared.workShare;
     this.#retries = shared.retries;
@@ -137,7 +140,7 @@ export class Pipeline implements ResultListener, Retrier {
     return this.#currentRun !== undefined;
   }
 
-  /** The blocking command, if it is waiting for an item and so has no proposal in flight. */
+  /** The blocking command, if it is waiting for an item. */
   get blocked(): BlockedCommand | undefined {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
@@ -348,7 +351,7 @@ export class Pipeline implements ResultListener, Retrier {
     if (this.#currentRun?.kind === 'write') this.#propose(this.#currentRun);
   }
 
-  /** Called each time the blocking command starts to wait for an item. */
+  /** Called when the blocking command starts to wait for an item. */
   onWaiting(): void {
     this.#updateBusy();
     this.#callbacks.onProgress();
@@ -458,7 +461,7 @@ export class Pipeline implements ResultListener, Retrier {
   #propose({ bundle, progress, receivedAtMs }: WriteRun): void {
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
-      const bytes = progress.nextProposal();
+      const bytes = this.#waiters.addHeader(progress.nextProposal());
       if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
       this.#replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
@@ -466,7 +469,7 @@ export class Pipeline implements ResultListener, Retrier {
     }
   }
 
-  #proposeAbortably(bundle: Buffer, timeoutMs: number): void {
+  #proposeAbortably(bundle: Uint8Array, timeoutMs: number): void {
     const { signal } = (this.#abortController ??= new AbortController());
     this.#replica.propose(bundle, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
@@ -478,7 +481,11 @@ export class Pipeline implements ResultListener, Retrier {
   #whenReadable(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
     this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
-        if (!this.#isClosed) onReady(slot);
+        if (this.#isClosed) return;
+        if (level !== 'linearizable' || !this.#waiters.hasReadyKeys) return onReady(slot);
+        // Blocked clients go first. The second barrier fails if the replica has since diverged.
+        const resume = (): void => this.#whenReadable('local', performance.now(), onReady);
+        void this.#waiters.serveReadyKeys().then(resume);
       },
       (error: unknown) => {
         if (!this.#isClosed) this.#failRun(error);

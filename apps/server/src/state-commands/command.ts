@@ -5,6 +5,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { memoryModel, withHeapOverhead } from '../state/memory-model.ts';
+import type { BlockingRequest } from '../state/waiter-registry.ts';
 import type { Refusal, Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
@@ -68,21 +69,15 @@ export interface StateCommand extends CommandSpec {
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
   /**
-   * Returns what a blocking command waits for, or throws CommandError. If this method is present,
-   * the connection waits and retries whenever `execute` replies with null.
+   * Returns what a blocking command waits for, or throws CommandError. Returns undefined if these
+   * arguments do not make the command wait. `execute` itself never waits.
    */
-  readonly parseBlocking?: (args: Args) => BlockingRequest;
-}
-
-/** What a blocking command waits for. */
-export interface BlockingRequest {
-  readonly keys: readonly string[];
-  /** The most items that the command pops. */
-  readonly count: number;
-  /** 0 means no timeout. */
-  readonly timeoutMs: number;
-  /** The number of items in a key's value, or 0 if the command cannot pop from that type. */
-  countItems(value: unknown): number;
+  readonly parseBlocking?: (args: Args) => BlockingRequest | undefined;
+  /**
+   * Returns the arguments with which a blocking command waits, if they depend on the state in which
+   * it begins to wait. They are passed to `parseBlocking`. Must change nothing.
+   */
+  readonly resolveBlocking?: (keyspace: Keyspace, args: Args) => readonly string[];
 }
 
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
@@ -97,7 +92,10 @@ const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
 /** Throws LimitError if the command needs the current time, but is in a read that lacks it. */
-export function checkTimeIsCurrent({ kind, name }: StateCommand, { scripts }: Keyspace): void {
+export function checkTimeIsCurrent(
+  { kind, name }: Pick<StateCommand, 'kind' | 'name'>,
+  { scripts }: Pick<Keyspace, 'scripts'>,
+): void {
   if (kind !== 'timed-read' || scripts.unloggedRead?.tryUseTime() !== false) return;
   throw new LimitError(
     `ERR '${name}' needs the current time, which a query does not have; propose it instead`,
@@ -124,7 +122,10 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
 }
 
 /** Returns the error for an unknown subcommand, or for a wrong number of arguments to it. */
-export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
+export function findSubcommandError(
+  command: Pick<CommandSpec, 'name' | 'subcommandArities'>,
+  args: Args,
+): string | undefined {
   const { name, subcommandArities } = command;
   if (subcommandArities === undefined) return undefined;
   const quotedLengthMax = 128;

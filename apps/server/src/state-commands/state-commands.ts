@@ -1,5 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
-import { blockingCommands, claimPriorityCommand } from './blocking.ts';
+import { blockingCommands } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -12,6 +12,7 @@ import { statelessCommands } from './pure.ts';
 import { createScriptCommands } from './scripts.ts';
 import { setCommands } from './sets.ts';
 import { sortedSetCommands } from './sorted-sets.ts';
+import { streamCommands } from './streams.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
@@ -26,6 +27,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...hashCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...streamCommands,
   ...createScriptCommands((name) => stateCommandByName.get(name)),
 ];
 
@@ -35,11 +37,7 @@ export const stateCommandByName = new Map(stateCommands.map((command) => [comman
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [
-      ...stateCommands,
-      claimPriorityCommand,
-      memoryLimitCommand,
-      subscriberCountsCommand,
-      eventFlagsCommand,
-    ].find((command) => command.id === id),
+    [...stateCommands, memoryLimitCommand, subscriberCountsCommand, eventFlagsCommand].find(
+      (command) => command.id === id,
+    ),
 );

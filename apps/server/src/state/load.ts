@@ -8,6 +8,9 @@ import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
+import { Stream } from './streams/stream.ts';
+import { StreamDecoder } from './streams/stream-records.ts';
+import type { ParseWaitingCommand } from './waiter-registry.ts';
 
 /** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -24,8 +27,9 @@ const firstGeneration = 0;
 export async function loadKeyspace(
   chunks: AsyncIterable<Uint8Array>,
   checkSize: (usedBytes: number) => void,
+  parseWaiter: ParseWaitingCommand,
 ): Promise<Keyspace> {
-  const loader = new Loader(checkSize);
+  const loader = new Loader(checkSize, parseWaiter);
   let buffer = Buffer.alloc(0);
   let neededBytes = lengthBytes;
   const pendingChunks: Uint8Array[] = [];
@@ -63,10 +67,14 @@ class Loader {
   /** The entry being read. If it is a collection, `#remainingItems` items are still to come. */
   #entry = new Entry('', '', firstGeneration);
   #remainingItems = 0;
+  /** Defined while the items of a stream are being read. */
+  #streamDecoder: StreamDecoder | undefined;
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
+  readonly #parseWaiter: ParseWaitingCommand;
 
-  constructor(checkSize: (usedBytes: number) => void) {
+  constructor(checkSize: (usedBytes: number) => void, parseWaiter: ParseWaitingCommand) {
+    this.#parseWaiter = parseWaiter;
     this.#checkSize = checkSize;
   }
 
@@ -115,12 +123,15 @@ class Loader {
       return this.#keyspace.removedKeys.load(this.#cursor);
     if (this.#keyspace.scripts.tryReadRecord(kind, this.#cursor)) return;
     if (this.#keyspace.pubsub.tryReadRecord(kind, this.#cursor)) return;
+    if (this.#keyspace.waiters.tryReadRecord(kind, this.#cursor, this.#parseWaiter)) return;
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();
     const value =
       kind === snapshotEntryKinds.string ? this.#cursor.readString() : createCollection(kind);
     this.#remainingItems = kind === snapshotEntryKinds.string ? 0 : this.#cursor.readVarint();
+    this.#streamDecoder =
+      value instanceof Stream ? new StreamDecoder(this.#remainingItems) : undefined;
     this.#entry = new Entry(key, value, firstGeneration);
     this.#entry.version = version;
     this.#keyspace.restore(this.#entry, expireAtMs);
@@ -130,7 +141,8 @@ class Loader {
     const entry = this.#entry;
     const { value } = entry;
     const text = this.#cursor.readString();
-    if (value instanceof List) entry.pushItem('right', text);
+    if (this.#streamDecoder !== undefined) entry.value = this.#streamDecoder.add(text) ?? value;
+    else if (value instanceof List) entry.pushItem('right', text);
     else if (value instanceof HashValue) entry.setField(text, this.#cursor.readString());
     else if (value instanceof SortedSet) {
       const score = Number(this.#cursor.readString());
@@ -162,6 +174,8 @@ function createCollection(kind: number): Value {
       return new SetValue();
     case snapshotEntryKinds.zset:
       return new SortedSet();
+    case snapshotEntryKinds.stream:
+      return Stream.empty;
     default:
       throw new MalformedError(`unknown value kind ${kind} in snapshot`);
   }

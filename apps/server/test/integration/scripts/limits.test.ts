@@ -4,6 +4,7 @@ import { compiledScriptLimits, CompiledScripts } from '../../../src/lua/compiled
 import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
 import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
+import { ReplicatedRandom } from '../../../src/state/random.ts';
 import { ScriptCalls } from '../../../src/state-commands/scripts/script-calls.ts';
 import { bundleOf, Database } from '../../database.ts';
 
@@ -171,6 +172,9 @@ test('replies and steps depend neither on snapshots nor on read-only scripts', a
     "local text = ('x'):rep(1e6) return gcinfo()",
     'return (',
   ];
+  // A copy starts at another slot, so it would get other seeds.
+  const seed = vi.spyOn(ReplicatedRandom.prototype, 'below').mockReturnValue(1);
+  onTestFinished(() => seed.mockRestore());
   const original = new Database();
   let [copy, random] = [await original.copy(), 1];
   for (let i = 0; i < 150; i++) {

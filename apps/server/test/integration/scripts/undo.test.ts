@@ -12,7 +12,7 @@ import { scriptLimits } from '../../../src/state/scripts/script-state.ts';
 import { stateLimits } from '../../../src/state/state-limits.ts';
 import { workLimits } from '../../../src/state/work.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
-import { items, long, samples, types } from '../../command-samples.ts';
+import { items, long, samples, streamCreators, types } from '../../command-samples.ts';
 import { Database, parseStateCommand } from '../../database.ts';
 import { propertyTimeoutMs, runParameters } from '../../properties/run-parameters.ts';
 
@@ -28,7 +28,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** A database with keys of all types, which records what subscribers and blocked clients see. */
+/** A database with keys of all types, which records what subscribers see. */
 class ObservedDatabase extends Database {
   readonly events: string[] = [];
 
@@ -43,6 +43,7 @@ class ObservedDatabase extends Database {
     this.run('SADD', 'set', long, ...names);
     this.run('SADD', 'small-set', long, 'item-0');
     this.run('ZADD', 'zset', ...names.flatMap((name, i) => [i % 13, name]));
+    this.runAll(streamCreators(items), 'pipeline');
     for (const [i, key] of ['list', 'number', 'small-set', 'zset'].entries())
       this.run('EXPIRE', key, 99 - (i % 2));
     this.run('DEL', 'removed');
@@ -56,13 +57,6 @@ class ObservedDatabase extends Database {
       onMessage: record,
       onCountsUpdated: record,
       onSnapshotLoaded: record,
-    };
-    keyspace.keyObserver = {
-      hasWaiters: true,
-      onChanged: (key) => record('changed', key),
-      onServed: (key) => record('served', key),
-      onClaimed: record,
-      onLoaded: record,
     };
   }
 
@@ -239,13 +233,7 @@ test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs 
         `*${all.length + 1}\r\n${expected}`,
       );
       expect(database.digest).toBe(plain?.digest);
-      // A transaction reports each changed key once, after its messages.
-      const isChange = (event: string): boolean => event.startsWith('changed');
-      const [actual, wanted] = [database.events, plain?.events ?? []].map((events) => [
-        events.filter((event) => !isChange(event)),
-        new Set(events.filter(isChange)),
-      ]);
-      expect(actual).toEqual(wanted);
+      expect(database.events).toEqual(plain?.events);
     }
     // The size of the undo log can stop a script, so a save in progress must not affect it.
     const [saving, idle] = atomic.map(({ machine }) => machine.keyspace.undoLog.retainedBytes);
