@@ -9,6 +9,7 @@ import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts'
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
 import { Waiters } from '../src/blocking/waiters.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
+import { RetryQueue } from '../src/connection/retry-queue.ts';
 import { TimeRefresher } from '../src/connection/time-refresher.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
@@ -195,7 +196,12 @@ test('clients that do not read take no share of the pending commands', () => {
   const timeRefresher = new TimeRefresher(replica, 1);
   const waiters = new Waiters(replica, machine, 1);
   const server = { limits: defaultClientLimits, machine, replica, timeRefresher, waiters };
-  const pipeline = new Pipeline(server, output, share, callbacks);
+  const pipeline = new Pipeline(
+    server,
+    output,
+    { retries: new RetryQueue(), workShare: share },
+    callbacks,
+  );
   pipeline.enqueueSlotQuery(2);
   expect(share.busyCount).toBe(1);
   pipeline.advance();

@@ -22,20 +22,23 @@ import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply, ServerContext } from '../server-commands/command-types.ts';
-import { formatDiscarded, overloaded } from '../state/error-messages.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import {
+  answeredCountOf,
   type CommandRun,
   createReadRun,
+  createWriteRun,
   memoryBytesOf,
   type ReadRun,
   replyCountOf,
   type WatchedKeys,
+  type WriteRun,
 } from './command-run.ts';
 import { isLocalFailure } from './discovering-hosts.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
+import type { Retrier, RetryQueue } from './retry-queue.ts';
 import type { TimeRefresher } from './time-refresher.ts';
 
 export interface PipelineCallbacks {
@@ -67,16 +70,10 @@ const bundleScriptsMax = 32;
  */
 const directRepliesPerTurn = 256;
 const argumentsPerDirectReply = 16;
-/** The replies to a script or transaction that had no effect because the server was busy. */
-const busyReplies = [overloaded, formatDiscarded(overloaded)].map((text) =>
-  Buffer.from(`-${text}\r\n`),
-);
-/** The delay before the first retry of such a script or transaction. It doubles each time. */
-const retryDelayMsMin = 20;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
-export class Pipeline implements ResultListener {
+export class Pipeline implements ResultListener, Retrier {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
@@ -85,6 +82,7 @@ export class Pipeline implements ResultListener {
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
+  readonly #retries: RetryQueue;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
   #currentRun: CommandRun | undefined;
@@ -95,9 +93,6 @@ export class Pipeline implements ResultListener {
    * but its replies then need not be computed.
    */
   #abortController: AbortController | undefined;
-  /** The current run's proposal, if it consists of one script or one transaction with scripts. */
-  #retryable: { bundle: BundleWriter; receivedAtMs: number; delayMs: number } | undefined;
-  #retryTimer: NodeJS.Timeout | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: ReadRun | undefined;
   #directReplies = 0;
@@ -113,6 +108,7 @@ export class Pipeline implements ResultListener {
   #timeoutError: unknown;
   /** True while waiting for the client to read its replies. Timeouts exclude this time. */
   #isWaitingForClient = false;
+  /** No run times out until `timeoutMs` after this time. */
   #resumedAtMs = 0;
   /** Whether this connection is included in `#workShare.busyCount`. */
   #isBusy = false;
@@ -125,7 +121,7 @@ export class Pipeline implements ResultListener {
   constructor(
     server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
     output: OutputBuffer,
-    share: WorkShare,
+    shared: { readonly retries: RetryQueue; readonly workShare: WorkShare },
     callbacks: PipelineCallbacks,
   ) {
     this.#replica = server.replica;
@@ -134,7 +130,8 @@ export class Pipeline implements ResultListener {
     this.#timeRefresher = server.timeRefresher;
     this.#waiters = server.waiters;
     this.#output = output;
-    this.#workShare = share;
+    this.#workShare = shared.workShare;
+    this.#retries = shared.retries;
     this.#callbacks = callbacks;
   }
 
@@ -315,8 +312,7 @@ export class Pipeline implements ResultListener {
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
     this.#updateBusy();
-    clearTimeout(this.#retryTimer);
-    this.#retryable = undefined;
+    this.#retries.leave(this);
     this.#abortController?.abort();
     this.#blockingCommand?.abandon();
   }
@@ -330,9 +326,32 @@ export class Pipeline implements ResultListener {
     if (this.#isClosed) return;
     // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
     if (start === end) return this.#callbacks.onReplyOverflow();
-    if (this.#tryScheduleRetry(bytes, start, end)) return;
+    const run = this.#currentRun;
+    if (run?.kind === 'write') return this.#onWriteResult(run, bytes, start, end);
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
+  }
+
+  #onWriteResult(run: WriteRun, bytes: Uint8Array, start: number, end: number): void {
+    const acceptedEnd = run.progress.onResult(bytes, start, end);
+    const { isComplete } = run.progress;
+    // Slow scripts and a spent work budget are no outage, so they must not time out later runs.
+    if (!isComplete || run.bundle.scriptCount > 0) this.#resumedAtMs = performance.now();
+    if (acceptedEnd === start) return this.#retries.wait(this);
+    this.#retries.leave(this);
+    this.#output.appendCopy(bytes, start, acceptedEnd);
+    if (isComplete) return this.#finishRun();
+    // Queue the rest, so that it waits if the client is not reading its replies.
+    this.#currentRun = undefined;
+    this.#runs.unshift(run);
+    this.#queuedRuns++;
+    this.advance();
+  }
+
+  /** Called by the retry queue. */
+  retry(): void {
+    this.#resumedAtMs = performance.now();
+    if (this.#currentRun?.kind === 'write') this.#propose(this.#currentRun);
   }
 
   /** Called when the blocking command starts to wait for an item. */
@@ -356,7 +375,7 @@ export class Pipeline implements ResultListener {
       last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
     if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
     const bundle = this.#newBundle(respVersion, length);
-    this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
+    this.#addRun(createWriteRun(bundle, performance.now()));
     return bundle;
   }
 
@@ -421,7 +440,7 @@ export class Pipeline implements ResultListener {
     if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
     switch (run.kind) {
       case 'write':
-        return this.#propose(run.bundle, run.receivedAtMs);
+        return this.#propose(run);
       case 'read':
         return this.#whenReadable(run.level, run.receivedAtMs, () => this.#executeReads(run));
       case 'reply':
@@ -442,26 +461,10 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  /**
-   * Retries a throttled script, so that the scripts of other clients delay it but do not fail it.
-   * A bundle of several commands cannot be retried, because its other commands may have executed.
-   */
-  #tryScheduleRetry(bytes: Uint8Array, start: number, end: number): boolean {
-    if (this.#retryable === undefined) return false;
-    const { bundle, delayMs, receivedAtMs } = this.#retryable;
-    if (!busyReplies.some((reply) => reply.compare(bytes, start, end) === 0)) return false;
-    // Leave time for the last attempt. If it timed out, its outcome would be unknown.
-    if (this.#elapsedMs(receivedAtMs) + delayMs > this.#limits.timeoutMs / 2) return false;
-    this.#retryTimer = setTimeout(() => this.#propose(bundle, receivedAtMs, 2 * delayMs), delayMs);
-    return true;
-  }
-
-  #propose(bundle: BundleWriter, receivedAtMs: number, delayMs = retryDelayMsMin): void {
-    if (bundle.count === 1 && bundle.scriptCount > 0)
-      this.#retryable = { bundle, receivedAtMs, delayMs };
+  #propose({ bundle, progress, receivedAtMs }: WriteRun): void {
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
-      const bytes = this.#waiters.addHeader(bundle.bytes);
+      const bytes = this.#waiters.addHeader(progress.nextProposal());
       if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
       this.#replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
@@ -591,11 +594,12 @@ export class Pipeline implements ResultListener {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    if (bundle.hasWrites) return this.#propose(bundle, receivedAtMs);
-    const read = createReadRun(bundle, 'linearizable', receivedAtMs);
-    this.#pendingBytes += memoryBytesOf(read) - memoryBytesOf(run);
-    this.#currentRun = read;
-    this.#startRun(read);
+    const next = bundle.hasWrites
+      ? createWriteRun(bundle, receivedAtMs)
+      : createReadRun(bundle, 'linearizable', receivedAtMs);
+    this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
+    this.#currentRun = next;
+    this.#startRun(next);
   }
 
   /** The time left until a run times out. `receivedAtMs` is when its first command arrived. */
@@ -632,16 +636,16 @@ export class Pipeline implements ResultListener {
     }
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
-    const answered = run.kind === 'read' ? run.answered : 0;
-    for (let i = replyCountOf(run); i > answered; i--) this.#output.reply.error(text);
+    for (let i = replyCountOf(run); i > answeredCountOf(run); i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
+    this.#retries.leave(this, /* hasFailed */ true);
     this.#finishRun(run.kind !== 'blocking' && this.#hasExpired(run) ? error : undefined);
   }
 
   #finishRun(timeoutError?: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
-    this.#currentRun = this.#retryable = undefined;
+    this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
     this.#pendingCommands -= replyCountOf(run);

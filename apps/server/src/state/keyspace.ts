@@ -122,7 +122,6 @@ export class Keyspace {
     } finally {
       // Clearing allocates, even if there is nothing to clear.
       if (this.#unwatchedChanges.size > 0) this.#unwatchedChanges.clear();
-      if (scripts.compiled.size > 0) scripts.compiled.clear();
     }
   }
 
