@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend, type Endpoint, type Reply } from '../../cluster/connection.ts';
@@ -69,7 +70,7 @@ try {
 }
 
 /**
- * Adds an equal share of the jobs: a quarter before the fault, half while the fault strikes, and a
+ * Adds an equal share of the jobs: some before the fault, about half while it strikes, and a
  * quarter once there is a new leader. The fault lasts until workers have taken all waiting jobs.
  */
 async function runRound(app: Application, round: number): Promise<void> {
@@ -82,8 +83,11 @@ async function runRound(app: Application, round: number): Promise<void> {
   await waitForAdds();
   const victim = await waitForLeader(everyHost);
   app.longestAddMs = 0;
-  addUpTo(0.75);
+  addUpTo(0.3);
+  // Strike just after a job has started and further adds have been sent.
   await once(app, 'run', { signal: AbortSignal.timeout(hangTimeoutMs) });
+  addUpTo(0.75);
+  await setImmediate();
   const load = `${app.addsInFlight} adds and ${app.runningJobs} jobs in flight`;
   await setFault(kind, victim, 'on');
   const survivors = everyHost.filter((i) => i !== victim);
