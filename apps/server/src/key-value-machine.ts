@@ -91,7 +91,7 @@ export class KeyValueMachine implements StateMachine {
 
   get hasWaitingClients(): boolean {
     const { pubsub, waiters } = this.keyspace;
-    return waiters.listener?.hasWaiters === true || pubsub.listener?.hasSubscribers === true;
+    return waiters.listener?.hasBlockedClients === true || pubsub.listener?.hasSubscribers === true;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {

@@ -20,7 +20,17 @@ export const types = [
 export const streamCreators = (values: readonly string[]): (readonly string[])[] => [
   ...[long, ...values, long].map((value, i) => ['XADD', 'stream', `${i + 1}`, 'field', value]),
   ['XGROUP', 'CREATE', 'stream', 'g', '0'],
-  ['XREADGROUP', 'GROUP', 'g', 'c', 'COUNT', `${1 + (values.length >> 1)}`, 'STREAMS', 'stream', '>'],
+  [
+    'XREADGROUP',
+    'GROUP',
+    'g',
+    'c',
+    'COUNT',
+    `${1 + (values.length >> 1)}`,
+    'STREAMS',
+    'stream',
+    '>',
+  ],
 ];
 
 /** The arguments of each command's costliest forms. `$` stands for a key of each type in turn. */

@@ -37,6 +37,22 @@ const shapes: Readonly<Record<string, (database: Database) => void>> = {
   'a list': (db) => repeat(db, 10_000, (i) => [`RPUSH list ${text(i)} ${text(i)} ${text(i)}`]),
   'small lists': (db) => repeat(db, 3_000, (i) => [`RPUSH ${text(i)} ${text(i)}`]),
   'small hashes': (db) => repeat(db, 3_000, (i) => [`HSET ${text(i)} ${text(i)} ${text(i)}`]),
+  'a stream': (db) => repeat(db, 20_000, (i) => [`XADD s * a ${text(i)}`]),
+  'small streams': (db) => repeat(db, 3_000, (i) => [`XADD ${text(i)} * a b`]),
+  // Each block keeps only its first entry.
+  'a sparse stream': (db) =>
+    repeat(db, 3_000, (i) => [
+      `XADD s ${i}-1 a b`,
+      `XADD s ${i}-2 a ${text(i, 4_050)}`,
+      `XDEL s ${i}-2`,
+    ]),
+  'pending entries': (db) => {
+    db.runBundle('XGROUP CREATE s g 0 MKSTREAM');
+    const read = (i: number): string => `XREADGROUP GROUP g ${text(i >> 1)} STREAMS s >`;
+    repeat(db, 4_000, (i) => ['XADD s MAXLEN 1 * a b', read(i)]);
+  },
+  'consumer groups': (db) =>
+    repeat(db, 4_000, (i) => [`XGROUP CREATE s ${text(i)} ${i} MKSTREAM ENTRIESREAD 1`]),
   'long values': (db) => repeat(db, 100, (i) => [`SET ${text(i)} ${text(i, 140_000)}`]),
   'appended values': (db) =>
     repeat(db, 20_000, (i) => [`APPEND ${i % 100} ${text(i, i < 100 ? 100_000 : 2)}`]),

@@ -16,6 +16,7 @@ const sections = {
     guide/large-state guide/many-groups guide/testing
     guide/redis-clients
     guide/redis-blocking
+    guide/redis-streams
     guide/redis-scripts
     guide/redis-pubsub
     guide/simulation guide/tls`,

@@ -11,20 +11,19 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { Slab } from '../resp/slab.ts';
 import type { BlockingRequest } from '../state/waiter-registry.ts';
+import { LongTimer } from './long-timer.ts';
 import type { LocalWaiter, Waiters } from './waiters.ts';
 
-const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
+export const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
 const waitingBytes = Buffer.from(`+${waitingReply}\r\n`);
 const retryBytes = Buffer.from(`+${retryReply}\r\n`);
-/** The longest delay that `setTimeout` supports. With a longer delay, the timer fires at once. */
-const timerMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead per key: a string header and a queue of waiters. */
-const keyOverheadBytes = 360;
+export const keyOverheadBytes = 360;
 /** Room for the RESP version and the length that precede an encoded command. */
 const bundleHeaderBytesMax = 8;
 const slab = new Slab();
 
-interface Server {
+export interface BlockingServer {
   readonly replica: Replica;
   readonly waiters: Waiters;
   readonly limits: { readonly timeoutMs: number };
@@ -38,8 +37,19 @@ export interface BlockedCommandListener {
   onWaiting(): void;
 }
 
-export class BlockedCommand implements LocalWaiter {
-  readonly #server: Server;
+/** A blocking command, as its connection sees it. */
+export interface BlockingCall {
+  readonly isWaiting: boolean;
+  readonly memoryBytes: number;
+  start(listener: BlockedCommandListener): void;
+  /** Ends the wait with `error` or, if there is none, with a null reply. Requires `isWaiting`. */
+  unblock(error: unknown): void;
+  /** Ends the command without a reply. */
+  abandon(): void;
+}
+
+export class BlockedCommand implements BlockingCall, LocalWaiter {
+  readonly #server: BlockingServer;
   readonly #request: BlockingRequest;
   /** The encoded command. */
   readonly #bundle: BundleWriter;
@@ -50,18 +60,18 @@ export class BlockedCommand implements LocalWaiter {
   #state: 'proposing' | 'waiting' | 'ending' | 'done' = 'proposing';
   /** The reply if the wait ends without an item. Undefined stands for the null reply. */
   #endError: unknown;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timer = new LongTimer();
   #hasTimedOut = false;
 
   constructor(
-    server: Server,
+    server: BlockingServer,
     request: BlockingRequest,
-    { id, args, version }: { id: number; args: Args; version: RespVersion },
+    { command, args, version }: { command: { id: number }; args: Args; version: RespVersion },
   ) {
     this.#server = server;
     this.#request = request;
     this.#bundle = new BundleWriter(version, commandLength(args) + bundleHeaderBytesMax);
-    this.#bundle.add(id, args);
+    this.#bundle.add(command.id, args);
   }
 
   get isWaiting(): boolean {
@@ -75,7 +85,8 @@ export class BlockedCommand implements LocalWaiter {
 
   start(listener: BlockedCommandListener): void {
     this.#listener = listener;
-    if (this.#request.timeoutMs > 0) this.#startTimer(this.#request.timeoutMs);
+    if (this.#request.timeoutMs > 0)
+      this.#timer.start(this.#request.timeoutMs, () => this.#onTimeout());
     this.#propose();
   }
 
@@ -87,8 +98,7 @@ export class BlockedCommand implements LocalWaiter {
     const { limits, waiters } = this.#server;
     this.#state = 'ending';
     this.#endError = error;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.onLost(), limits.timeoutMs);
+    this.#timer.start(limits.timeoutMs, () => this.onLost());
     waiters.cancel(this.#id);
   }
 
@@ -146,12 +156,6 @@ export class BlockedCommand implements LocalWaiter {
     else this.#listener?.onWaiting();
   }
 
-  #startTimer(ms: number): void {
-    const next = (): void =>
-      ms > timerMsMax ? this.#startTimer(ms - timerMsMax) : this.#onTimeout();
-    this.#timer = setTimeout(next, Math.min(ms, timerMsMax));
-  }
-
   #onTimeout(): void {
     const { waiters } = this.#server;
     this.#hasTimedOut = true;
@@ -175,7 +179,7 @@ export class BlockedCommand implements LocalWaiter {
   #finish(sendReply: (listener: BlockedCommandListener) => void): void {
     if (this.#state === 'done') return;
     this.#state = 'done';
-    clearTimeout(this.#timer);
+    this.#timer.stop();
     this.#server.waiters.remove(this.#id);
     queueMicrotask(() => (this.#listener === undefined ? undefined : sendReply(this.#listener)));
   }

@@ -9,7 +9,9 @@ import { type Replica, isRslError } from '@rsl/core';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../bundle/waiter-header.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
+import type { Keyspace } from '../state/keyspace.ts';
 import type { Registration, WaiterListener } from '../state/waiter-registry.ts';
+import { type Reader, Readers } from './readers.ts';
 
 /** How long a waiter leaves an item to an older waiter of another server. */
 const yieldMsMax = 50;
@@ -32,6 +34,8 @@ export interface LocalWaiter {
 }
 
 export class Waiters implements WaiterListener {
+  /** The blocked commands that only read. They are not in the replicated state. */
+  readonly readers = new Readers();
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #timeoutMs: number;
@@ -46,6 +50,8 @@ export class Waiters implements WaiterListener {
   readonly #canceled = new Map<number, number>();
   /** The registration as of the last check. A snapshot replaces this object. */
   #checkedRegistration: Registration | undefined;
+  /** The keyspace as of the last check. A snapshot replaces this object too. */
+  #checkedKeyspace: Keyspace;
   #isCheckScheduled = false;
   /** The update in flight, or the pause after it. Resolves to false if the update has failed. */
   #update: Promise<boolean> | undefined;
@@ -57,6 +63,7 @@ export class Waiters implements WaiterListener {
     this.#replica = replica;
     this.#machine = machine;
     this.#timeoutMs = timeoutMs;
+    this.#checkedKeyspace = machine.keyspace;
     machine.keyspace.waiters.listener = this;
   }
 
@@ -64,9 +71,13 @@ export class Waiters implements WaiterListener {
     return this.#byId.size > 0;
   }
 
+  get hasBlockedClients(): boolean {
+    return this.hasWaiters || this.readers.all.size > 0;
+  }
+
   /** The number of clients that are waiting for an item. */
   get blockedCount(): number {
-    let count = 0;
+    let count = this.readers.all.size;
     for (const waiter of this.#byId.values()) count += Number(waiter.isWaiting);
     return count;
   }
@@ -92,6 +103,11 @@ export class Waiters implements WaiterListener {
     this.#byId.set(this.#sequence, waiter);
     this.#scheduleQuorumCheck();
     return { id: this.#sequence, bytes };
+  }
+
+  addReader(reader: Reader): void {
+    this.readers.add(reader);
+    this.#scheduleQuorumCheck();
   }
 
   isRegistered(id: number): boolean {
@@ -125,7 +141,13 @@ export class Waiters implements WaiterListener {
     return (isLocal ? this.#byId.get(id)?.onServing() : undefined) ?? nullReplySink;
   }
 
+  onStreamChanged(key: string): void {
+    this.readers.onKeyChanged(key);
+  }
+
   onStateChanged(): void {
+    if (this.#checkedKeyspace !== this.#machine.keyspace) this.readers.onLoaded();
+    this.#checkedKeyspace = this.#machine.keyspace;
     const registration = this.#registration;
     const previous = this.#checkedRegistration;
     this.#checkedRegistration = registration;
@@ -231,12 +253,13 @@ export class Waiters implements WaiterListener {
   async #checkQuorum(): Promise<void> {
     try {
       const timeoutMs = this.#timeoutMs;
-      if (this.hasWaiters) await this.#replica.barrier('linearizable', { timeoutMs });
+      if (this.hasBlockedClients) await this.#replica.barrier('linearizable', { timeoutMs });
     } catch (error) {
       if (!isRslError(error, 'RSL_OVERLOADED'))
-        for (const waiter of [...this.#byId.values()]) waiter.onQuorumLost(error);
+        for (const waiter of [...this.#byId.values(), ...this.readers.all])
+          waiter.onQuorumLost(error);
     }
     this.#isCheckingQuorum = false;
-    if (this.hasWaiters) this.#scheduleQuorumCheck();
+    if (this.hasBlockedClients) this.#scheduleQuorumCheck();
   }
 }

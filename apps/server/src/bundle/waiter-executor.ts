@@ -132,11 +132,13 @@ export class WaiterExecutor {
     const keyspace = this.#keyspace;
     const command = stateCommandById[waiter.commandId] as StateCommand;
     const args = Args.of(waiter.request.argumentsFor(key));
-    const refusal = this.#tryCharge(command, args);
+    const failure = waiter.request.errorFor?.(keyspace.find(key)?.value);
+    const refusal = failure === undefined ? this.#tryCharge(command, args) : undefined;
     // Let the waiter keep its place. Its server proposes another bundle while the queue is ready.
     if (refusal?.refusal === 'busy') return void (this.#mayServe = false);
     keyspace.waiters.remove(registration, waiter.id);
     const reply = keyspace.waiters.listener?.onServing(registration, waiter.id) ?? nullReplySink;
+    if (failure !== undefined) return reply.error(failure);
     if (refusal?.refusal !== undefined) this.#onRefusal(refusal.refusal);
     try {
       if (refusal === undefined) command.execute(keyspace, args, reply);

@@ -1,6 +1,6 @@
 /** A run is one or more consecutive commands of a connection that are executed as a unit. */
 import type { ReadLevel } from '@rsl/core';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { BundleWriter, WatchedKey } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
@@ -76,7 +76,7 @@ export type CommandRun =
   | {
       readonly kind: 'blocking';
       readonly receivedAtMs: number;
-      readonly command: BlockedCommand;
+      readonly command: BlockingCall;
     }
   /** RSL.SLOT, which returns the last executed slot. */
   | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly respVersion: RespVersion }

@@ -4,7 +4,8 @@ import type { ReadLevel } from '@rsl/core';
 import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/client/internal';
 import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
-import { BlockedCommand } from '../blocking/blocked-command.ts';
+import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
+import { BlockedRead } from '../blocking/blocked-read.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { findBundleExcess } from '../bundle/inspect-bundle.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
@@ -181,7 +182,7 @@ export class Connection implements ClientContext {
   }
 
   /** The blocking command, such as BLPOP, that the client is waiting on, if any. */
-  get blocked(): BlockedCommand | undefined {
+  get blocked(): BlockingCall | undefined {
     return this.#pipeline.blocked;
   }
 
@@ -622,13 +623,14 @@ export class Connection implements ClientContext {
   }
 
   /** Returns false if the command's arguments do not make it wait. */
-  #tryEnqueueBlocking({ id, parseBlocking }: StateCommand): boolean {
+  #tryEnqueueBlocking(command: StateCommand): boolean {
     const { args } = this.#parser;
     try {
-      const request = parseBlocking?.(args);
+      const request = command.parseBlocking?.(args);
       if (request === undefined) return false;
-      const command = { id, args, version: this.respVersion };
-      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, request, command));
+      const call = { command, args, version: this.respVersion, level: this.readLevel };
+      const Blocked = command.kind === 'read' ? BlockedRead : BlockedCommand;
+      this.#pipeline.enqueueBlocking(new Blocked(this.server, request, call));
     } catch (error) {
       this.#replyError(formatErrorReply(error));
     }

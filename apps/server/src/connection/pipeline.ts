@@ -13,7 +13,7 @@ import {
 } from '@rsl/core';
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { bundleLimits } from '../bundle/inspect-bundle.ts';
@@ -117,7 +117,7 @@ export class Pipeline implements ResultListener {
    * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
    * later commands cannot time out while they wait for it.
    */
-  #blockingCommand: BlockedCommand | undefined;
+  #blockingCommand: BlockingCall | undefined;
 
   constructor(
     server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
@@ -144,7 +144,7 @@ export class Pipeline implements ResultListener {
   }
 
   /** The blocking command, if it is waiting for an item. */
-  get blocked(): BlockedCommand | undefined {
+  get blocked(): BlockingCall | undefined {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
 
@@ -186,7 +186,7 @@ export class Pipeline implements ResultListener {
     this.#addCommand(bundle, command.id, args);
   }
 
-  enqueueBlocking(command: BlockedCommand): void {
+  enqueueBlocking(command: BlockingCall): void {
     this.#blockingCommand = command;
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }

@@ -4,7 +4,7 @@ import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import {
   type CommandSpec,
@@ -105,7 +105,7 @@ export interface ClientContext {
   readonly principal: Principal;
   readonly subscriber: Subscriber;
   /** The blocking command, such as BLPOP, that is waiting for an item, if any. */
-  readonly blocked: BlockedCommand | undefined;
+  readonly blocked: BlockingCall | undefined;
   readonly server: ServerContext;
   /** Restores the state that the connection had when it was opened. */
   reset(): void;

@@ -24,7 +24,7 @@ export const configCommand: AsyncCommand = {
   differenceFromRedis:
     'Supports only `GET`, for a few settings, and `SET notify-keyspace-events`, ' +
     'which is durable. ' +
-    'Eviction (`e`), key-miss (`m`), stream (`t`) and module (`d`) events never fire.',
+    'Eviction (`e`), key-miss (`m`) and module (`d`) events never fire.',
   async run(server, args) {
     if (args.is(0, 'GET')) return await getSettings(server, args.texts(1));
     if (args.is(0, 'SET')) return await setSettings(server, args.texts(1));

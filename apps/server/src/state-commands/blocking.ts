@@ -52,7 +52,7 @@ function blockingPop<Request extends PopRequest>(
       const before = syntax === 'timeout-first' ? [timeoutOf(args), '1'] : [];
       const after = args.texts(before.length + keys.length);
       const argumentsFor = (key: string): string[] => [...before, key, ...after];
-      return { keys, count, timeoutMs, countItems, argumentsFor };
+      return { keys, source: group, count, timeoutMs, countItems, argumentsFor };
     },
     estimate(keyspace, args, work) {
       work.itemSteps += longDoubleSteps(timeoutOf(args)); // The cost of parsing the timeout.

@@ -1,5 +1,6 @@
 /** The stream commands. */
 import type { StateCommand } from './command.ts';
+import { parseBlockingGroupRead, parseBlockingRead, resolveLastIds } from './streams/blocking.ts';
 import { addEntry, deleteEntries, listEntries, setLastId, trimEntries } from './streams/entries.ts';
 import { manageGroup, xgroupSyntax } from './streams/groups.ts';
 import { describe, xinfoSyntax } from './streams/info.ts';
@@ -85,7 +86,11 @@ export const streamCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: ['readonly', 'blocking', 'movablekeys'],
     summary: 'Returns the entries after given IDs in several streams, or waits for such entries.',
+    differenceFromRedis:
+      'A blocked client can miss an entry that is removed right after it was added.',
     ...handlersFromRun(readStreams),
+    parseBlocking: parseBlockingRead,
+    resolveBlocking: resolveLastIds,
   },
   {
     ...write,
@@ -96,7 +101,10 @@ export const streamCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: ['write', 'blocking', 'movablekeys'],
     summary: 'Delivers new or pending entries to a consumer of a group, or waits for new ones.',
+    differenceFromRedis:
+      'Blocked clients of different servers are not always served in order of arrival.',
     ...handlersFromRun(readAsGroup),
+    parseBlocking: parseBlockingGroupRead,
   },
   {
     ...write,

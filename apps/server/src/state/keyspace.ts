@@ -21,6 +21,7 @@ import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
+import { Stream } from './streams/stream.ts';
 import { UndoLog } from './undo-log.ts';
 import { WaiterRegistry } from './waiter-registry.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
@@ -227,6 +228,7 @@ export class Keyspace {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
     this.waiters.onKeyChanged(entry.key);
+    if (entry.value instanceof Stream) this.waiters.listener?.onStreamChanged(entry.key);
   }
 
   /** Like `markChanged`, for a change that WATCH ignores. */

@@ -10,6 +10,11 @@ import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
 /** What a blocking command waits for. */
 export interface BlockingRequest {
   readonly keys: readonly string[];
+  /**
+   * Commands with the same source, such as a consumer group, see the same items in a key and compete
+   * for them. It is undefined if no other command is sure to see the same items.
+   */
+  readonly source: IndexKey | undefined;
   /** The most items that the command takes from other waiters: 0 if it only reads them. */
   readonly count: number;
   /** 0 means no timeout. */
@@ -21,6 +26,8 @@ export interface BlockingRequest {
    * is 0 for all of its keys. `value` is undefined if the key is missing. Must not throw.
    */
   countItems(value: unknown, key: string): number;
+  /** Returns the error that ends the wait, if `countItems` is above 0 only to report that error. */
+  errorFor?(value: unknown): string | undefined;
   /** The arguments with which the command executes once `key` has items. They name no other key. */
   argumentsFor(key: string): readonly string[];
 }
@@ -45,6 +52,8 @@ export interface Queue {
   readonly waiters: Set<Waiter>;
   /** The number of waiters with `isWokenByRemoval`. */
   removalWaiterCount: number;
+  /** The number of waiters for each `source`. */
+  readonly countsBySource: Map<BlockingRequest['source'], number>;
 }
 
 /** The waiters of one server. */
@@ -65,7 +74,10 @@ export interface Registration {
 
 /** This replica's server. It is called during execution, and must neither throw nor propose. */
 export interface WaiterListener {
-  readonly hasWaiters: boolean;
+  /** Whether the server has blocked clients, including those that wait without being waiters. */
+  readonly hasBlockedClients: boolean;
+  /** Called when a stream may have new entries, even if the change is later undone. */
+  onStreamChanged(key: string): void;
   /** Called before a waiter of any server executes. Returns the destination of its reply. */
   onServing(registration: Registration, id: number): ReplySink;
   /** Called after each slot, and after a snapshot has replaced the state. */
@@ -81,7 +93,7 @@ export const waiterLimits = {
 
 /** Estimates the heap that a waiter takes, assuming that each of its keys needs a new queue. */
 export const bytesOfWaiter = ({ args, request }: WaitingCommand): number =>
-  args.reduce((sum, text) => sum + 2 * (32 + text.length), 384 + 320 * request.keys.length);
+  args.reduce((sum, text) => sum + 2 * (32 + text.length), 384 + 512 * request.keys.length);
 
 /** To decide whether a waiter yields, at most this many waiters per server are inspected. */
 const inspectedWaitersMax = 64;
@@ -130,10 +142,12 @@ export class WaiterRegistry {
       const indexKey = indexKeyOf(key);
       const queue = registration.queues.get(indexKey) ?? {
         ...{ registration, key, waiters: new Set<Waiter>(), removalWaiterCount: 0 },
+        countsBySource: new Map(),
       };
       registration.queues.set(indexKey, queue);
       if (queue.waiters.has(waiter)) continue;
       queue.waiters.add(waiter);
+      countSource(queue, waiter, 1);
       if (waiter.request.isWokenByRemoval === true) queue.removalWaiterCount++;
     }
   }
@@ -148,6 +162,7 @@ export class WaiterRegistry {
     for (const key of waiter.request.keys) {
       const queue = registration.queues.get(indexKeyOf(key));
       if (queue?.waiters.delete(waiter) !== true) continue;
+      countSource(queue, waiter, -1);
       if (waiter.request.isWokenByRemoval === true) queue.removalWaiterCount--;
       if (queue.waiters.size === 0) registration.queues.delete(indexKeyOf(key));
       if (registration.readyQueues.has(queue)) this.#changedQueues.add(queue);
@@ -246,13 +261,21 @@ export class WaiterRegistry {
     return true;
   }
 
-  *#readyWaitersOf({ key, removalWaiterCount, waiters }: Queue): Generator<Waiter, void> {
+  *#readyWaitersOf(queue: Queue): Generator<Waiter, void> {
+    const { countsBySource, key, removalWaiterCount, waiters } = queue;
+    // A stream exists even while it has nothing new. Stop early, or each change would visit all of
+    // its waiters.
+    let emptySources: Set<IndexKey> | undefined;
     let value = this.#valueOf(key);
     for (const waiter of waiters) {
       if (typeof value !== 'object' && removalWaiterCount === 0) return;
-      if (waiter.request.countItems(value, key) === 0) continue;
-      yield waiter;
-      value = this.#valueOf(key);
+      const { request } = waiter;
+      if (request.countItems(value, key) > 0) {
+        yield waiter;
+        value = this.#valueOf(key);
+      } else if (request.source !== undefined) {
+        if ((emptySources ??= new Set()).add(request.source).size === countsBySource.size) return;
+      }
     }
   }
 
@@ -272,7 +295,7 @@ export class WaiterRegistry {
       let inspected = 0;
       for (const other of rival.waiters) {
         if (other.arrival > arrival || inspected++ === inspectedWaitersMax) break;
-        if (other.request.countItems(value, queue.key) > 0) spareItems -= other.request.count;
+        if (other.request.source === request.source) spareItems -= other.request.count;
         if (spareItems <= 0) return true;
       }
     }
@@ -283,4 +306,10 @@ export class WaiterRegistry {
     this.#count -= this.registrations.get(member)?.waiters.size ?? 0;
     this.registrations.delete(member);
   }
+}
+
+function countSource({ countsBySource }: Queue, { request }: Waiter, change: 1 | -1): void {
+  const count = (countsBySource.get(request.source) ?? 0) + change;
+  if (count === 0) countsBySource.delete(request.source);
+  else countsBySource.set(request.source, count);
 }

@@ -23,6 +23,19 @@ const others = `RPUSH K V; LPUSH K V V V; ZADD K 1 V; ZADD K 2 V 3 V; LMOVE K K 
   EVAL redis.pcall('rpush',KEYS[1],ARGV[1])return(redis.pcall('llen',KEYS[1])) 1 K V
   EVAL return(redis.pcall('lpop',KEYS[1])) 1 K`.split(/; |\n */);
 
+/**
+ * Each I stands for a new ID. Nothing here removes an entry, because XREAD can miss an entry that is
+ * removed in the slot that added it. COUNT 1 hides how many commands a slot has.
+ */
+const streamWaits = `XREAD COUNT 1 BLOCK 0 STREAMS K $; XREADGROUP GROUP g V BLOCK 0 STREAMS K >
+  XREADGROUP GROUP g V COUNT 1 BLOCK 0 STREAMS K K > >; XREADGROUP GROUP g V BLOCK 0 STREAMS K 0
+  XREADGROUP GROUP h V NOACK BLOCK 0 STREAMS K >`.split(/; |\n */);
+const streamOthers = `XADD K I f V; XADD K I f V; XGROUP CREATE K g $ MKSTREAM; XINFO GROUPS K
+  XGROUP CREATE a g $ MKSTREAM, XGROUP CREATE b g $ MKSTREAM; XGROUP CREATE K h 0 MKSTREAM
+  XGROUP DESTROY K g; XREADGROUP GROUP g V STREAMS K >; XPENDING K g
+  MULTI, XADD K I f V, XADD K I f V, EXEC; MULTI, XADD K I f V, XREADGROUP GROUP g V STREAMS K >, EXEC
+  MULTI, XGROUP DESTROY a g, XGROUP CREATE a g 0 MKSTREAM, EXEC`.split(/; |\n */);
+
 /** A step is either one blocking command from a new client, or a pipeline. */
 type Step = readonly string[][];
 
@@ -36,7 +49,7 @@ async function transcribe(port: number, steps: readonly Step[]): Promise<string[
     Number(/blocked_clients:(\d+)/.exec(textOf(await main.call('INFO', 'clients')))?.[1]);
   for (const step of steps) {
     const [first = []] = step;
-    if (first[0]?.startsWith('B') === true) {
+    if (first[0]?.startsWith('B') === true || first.includes('BLOCK')) {
       const index = clients.push(await RedisClient.connect(port)) - 1;
       void clients[index]?.call(...first).then((reply) => replies.set(index, reply));
     } else lines.push(JSON.stringify(await main.pipeline(...step)));
@@ -51,26 +64,34 @@ async function transcribe(port: number, steps: readonly Step[]): Promise<string[
   return lines;
 }
 
-test('blocked clients are served in the same order as in Redis', async () => {
-  const generator = new CommandGenerator(reference.grammar, 'blocking');
-  const server = await ServerUnderTest.start();
-  onTestFinished(() => server.close());
-  let values = 0;
-  const expand = (template: string): string[][] =>
-    template.split(', ').map((line) =>
-      line.split(' ').map((word) => {
-        if (word === 'K') return generator.pick(['a', 'b', 'c']);
-        return word === 'V' ? `v${values++}` : word;
-      }),
-    );
-  const generateStep = (): Step =>
-    generator.below(2) === 0
-      ? expand(generator.pick(waits))
-      : Array.from({ length: 1 + generator.below(5) }).flatMap(() =>
-          expand(generator.pick(others)),
-        );
-  for (let trial = 0; trial < 20 * Number(process.env['DIFFERENTIAL_ROUNDS'] ?? 1); trial++) {
-    const steps = Array.from({ length: 24 }, generateStep);
-    expect(await transcribe(server.port, steps)).toEqual(await transcribe(reference.port, steps));
-  }
-}, 120_000);
+test.each([
+  ['lists and sorted sets', waits, others],
+  ['streams', streamWaits, streamOthers],
+])(
+  'clients blocked on %s are served in the same order as in Redis',
+  async (_, blocking, rest) => {
+    const generator = new CommandGenerator(reference.grammar, 'blocking');
+    const server = await ServerUnderTest.start();
+    onTestFinished(() => server.close());
+    let values = 0;
+    const expand = (template: string): string[][] =>
+      template.split(', ').map((line) =>
+        line.split(' ').map((word) => {
+          if (word === 'K') return generator.pick(['a', 'b', 'c']);
+          if (word === 'I') return `${++values}-0`;
+          return word === 'V' ? `v${values++}` : word;
+        }),
+      );
+    const generateStep = (): Step =>
+      generator.below(2) === 0
+        ? expand(generator.pick(blocking))
+        : Array.from({ length: 1 + generator.below(5) }).flatMap(() =>
+            expand(generator.pick(rest)),
+          );
+    for (let trial = 0; trial < 20 * Number(process.env['DIFFERENTIAL_ROUNDS'] ?? 1); trial++) {
+      const steps = Array.from({ length: 24 }, generateStep);
+      expect(await transcribe(server.port, steps)).toEqual(await transcribe(reference.port, steps));
+    }
+  },
+  120_000,
+);

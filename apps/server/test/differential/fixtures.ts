@@ -50,7 +50,9 @@ const creators: Readonly<Record<string, readonly Words[]>> = {
     ['ZADD', 'lex-large', ...many.flatMap((member) => ['1', member])],
   ],
   stream: [
-    ...['1-1', '1-2', '2-0', '3-5', '7-0', '7-1'].map((id) => split(`XADD stream ${id} a ${id} b 7`)),
+    ...['1-1', '1-2', '2-0', '3-5', '7-0', '7-1'].map((id) =>
+      split(`XADD stream ${id} a ${id} b 7`),
+    ),
     ['XADD', 'stream', `${futureMs}-0`, '', binary],
     split('XGROUP CREATE stream g 0'),
     split('XGROUP CREATE stream h 2'),
@@ -131,7 +133,9 @@ export const values: Readonly<Record<string, Words>> = {
   'sort-pattern': split('w_* w_* h_*->f # nosort none_*'),
 };
 
-const ids = split(`0 0-1 1 1-1 1-2 1-2 2-0 3-5 7 7-0 7-1 13-2 ${futureMs} ${uint64Max}-${uint64Max}`);
+const ids = split(
+  `0 0-1 1 1-1 1-2 1-2 2-0 3-5 7 7-0 7-1 13-2 ${futureMs} ${uint64Max}-${uint64Max}`,
+);
 const idBounds = [...ids, ...split('- - - + + + (0-0 (1-1 (7 (7-0 (-')];
 const groups = split('g g g g h new');
 const consumers = split('a a b new');

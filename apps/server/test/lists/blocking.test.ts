@@ -285,7 +285,7 @@ test('the memory of the waiters is limited', async () => {
   const { block, other } = await start();
   const { bytesMax } = waiterLimits;
   onTestFinished(() => void Object.assign(waiterLimits, { bytesMax }));
-  waiterLimits.bytesMax = 1_000;
+  waiterLimits.bytesMax = 1_500;
   await block('BLPOP q 0');
   expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OVERLOADED');
 });

@@ -13,6 +13,7 @@ import {
   matchesArity,
   type StateCommand,
 } from '../command.ts';
+import { hasBlockOption } from '../streams/blocking.ts';
 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
@@ -109,6 +110,8 @@ export class ScriptCalls implements ScriptHost {
     if (command.kind === 'write' && this.#scriptFlags.includes('no-writes')) {
       throw new CommandError('ERR Write commands are not allowed from read-only scripts.');
     }
+    if (command.group === 'stream' && hasBlockOption(command.name, args))
+      throw new CommandError(`ERR ${name} command is not allowed with BLOCK option from scripts`);
     return command;
   }
 

@@ -1,4 +1,4 @@
-/** XREAD and XREADGROUP, which read several streams. In the state machine they never block. */
+/** XREAD and XREADGROUP, which read several streams. As defined here they never block. */
 import type { Args } from '../../args.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import {
@@ -100,7 +100,7 @@ export function resolveReadId(text: string, stream: Stream | undefined): StreamI
 }
 
 /** Returns `maxId` for `>`, which asks for new entries. Redis treats that ID itself alike. */
-export function resolveGroupReadId(text: string): StreamId {
+function resolveGroupReadId(text: string): StreamId {
   if (text !== '$') return text === '>' ? maxId : requireId(text);
   throw new CommandError(
     'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of ' +

@@ -182,7 +182,12 @@ export const handlersFromRun = (
   estimate: ignoreCommandErrors((keyspace, args, estimate) => {
     work = estimate;
     const dryRun = new DryRun(keyspace, args, measuringSink);
-    run(dryRun);
+    try {
+      run(dryRun);
+    } catch (error) {
+      if (error instanceof CommandError) estimate.addString(error.message);
+      throw error;
+    }
     estimate[growth] += Math.max(0, dryRun.growthBytes);
   }),
   execute: (keyspace, args, reply) => run(new StreamCall(keyspace, args, reply)),

@@ -4,7 +4,6 @@
  * ends a node: after 100 entries, or when the node's encoding (a *listpack*) would reach 4 KiB.
  */
 import type { Args } from '../../args.ts';
-import { parseInteger } from '../integers.ts';
 import { memoryModel, withHeapOverhead } from '../memory-model.ts';
 import { encodeEntry, type StreamEntry } from './stream-entry.ts';
 import { msOf, sequenceOf, type StreamId } from './stream-id.ts';
@@ -107,11 +106,22 @@ function hashFieldNames(args: Args, first: number): number {
 /** Returns the size of an argument in a listpack, which stores decimal integers in binary. */
 function bytesOfArgument(args: Args, index: number): number {
   const length = args.length(index);
-  const mayBeInteger =
-    length > 0 && length <= 20 && (args.bytes[args.start(index)] as number) <= 0x39;
-  const value = mayBeInteger ? parseInteger(args.text(index)) : undefined;
-  if (value !== undefined) return bytesOfInteger(Number(value));
+  const value = length > 20 ? NaN : readInteger(args.bytes, args.start(index), args.end(index));
+  if (Math.abs(value) <= 2 ** 63) return bytesOfInteger(value);
   return length + (length < 64 ? 2 : length < 126 ? 3 : 4);
+}
+
+/** Reads an integer in its shortest decimal form, or returns NaN. Allocates no string. */
+function readInteger(bytes: Buffer, start: number, end: number): number {
+  const first = bytes[start] === 0x2d ? start + 1 : start; // Skips a minus sign.
+  if (first >= end || (bytes[first] === 0x30 && end > start + 1)) return NaN;
+  let value = 0;
+  for (let i = first; i < end; i++) {
+    const digit = (bytes[i] as number) - 0x30;
+    if (digit < 0 || digit > 9) return NaN;
+    value = 10 * value + digit;
+  }
+  return first > start ? -value : value;
 }
 
 function bytesOfInteger(value: number): number {

@@ -96,8 +96,8 @@ function* decodeStream(): Decoder<Stream> {
 
 function* decodeBlock(): Decoder<Block> {
   const record = yield;
-  const key = idOf(record);
   const [lastId, ...counts] = fieldsOf(record, 5);
+  const key = idOf(record);
   const [count = 0, addedCount = 0, listpackBytes = 0, fieldsHash = 0] = counts.map(toCount);
   check(count > 0 && count <= addedCount && addedCount <= blockEntriesMax);
   check(listpackBytes < 2 ** 30 && fieldsHash < 2 ** 30);

@@ -1,0 +1,171 @@
+/**
+ * Handles one XREAD with BLOCK, from its start to its reply. It never enters the log. It starts as
+ * an ordinary read at the connection's level. If that read finds nothing, `$` is resolved in the
+ * same state, and the command waits until this replica has executed a slot that adds an entry.
+ */
+import type { ReadLevel } from '@rsl/core';
+import { Args } from '../args.ts';
+import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
+import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
+import { type ReadAllowance, readScheduler } from '../connection/read-scheduler.ts';
+import { Cursor } from '../encoding.ts';
+import type { KeyValueMachine } from '../key-value-machine.ts';
+import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
+import { Slab } from '../resp/slab.ts';
+import type { BlockingRequest } from '../state/waiter-registry.ts';
+import type { StateCommand } from '../state-commands/command.ts';
+import {
+  type BlockedCommandListener,
+  type BlockingCall,
+  type BlockingServer,
+  keyOverheadBytes,
+  nullArrayByVersion,
+} from './blocked-command.ts';
+import { LongTimer } from './long-timer.ts';
+import type { Reader } from './readers.ts';
+
+/** XREAD runs no script, and does not use the time. */
+const conditions = { hasCurrentTime: false, allowsCostlyScripts: false };
+/** The estimated memory overhead per argument: a string header and an array slot. */
+const argumentOverheadBytes = 32;
+// These objects serve all commands, because each use of them is synchronous.
+const cursor = new Cursor();
+const writer = new ReplyWriter(new Slab(), /* bytesMax */ Infinity); // The work limits bound it.
+
+type Server = BlockingServer & { readonly machine: KeyValueMachine };
+
+export class BlockedRead implements BlockingCall, Reader {
+  readonly memoryBytes: number;
+  readonly #server: Server;
+  readonly #command: StateCommand;
+  readonly #words: readonly string[];
+  readonly #version: RespVersion;
+  readonly #level: ReadLevel;
+  readonly #timer = new LongTimer();
+  /** Once the command waits, this request has IDs in place of `$`. */
+  #request: BlockingRequest;
+  #listener: BlockedCommandListener | undefined;
+  /** The state is `woken` from the arrival of an entry until the command has read it. */
+  #state: 'starting' | 'waiting' | 'woken' | 'done' = 'starting';
+  #hasTimedOut = false;
+
+  constructor(
+    server: Server,
+    request: BlockingRequest,
+    call: { command: StateCommand; args: Args; version: RespVersion; level: ReadLevel },
+  ) {
+    this.#server = server;
+    this.#request = request;
+    this.#command = call.command;
+    this.#words = call.args.texts(0);
+    this.#version = call.version;
+    this.#level = call.level;
+    // The arguments are held twice: in `#words` and in `#request`.
+    const argumentBytes = commandLength(call.args) + argumentOverheadBytes * call.args.count;
+    this.memoryBytes = 2 * argumentBytes + keyOverheadBytes * request.keys.length;
+  }
+
+  get keys(): readonly string[] {
+    return this.#request.keys;
+  }
+
+  get isWaiting(): boolean {
+    return this.#state === 'waiting' || this.#state === 'woken';
+  }
+
+  start(listener: BlockedCommandListener): void {
+    const { timeoutMs } = this.#request;
+    this.#listener = listener;
+    if (timeoutMs > 0) this.#timer.start(timeoutMs, () => this.#onTimeout());
+    void this.#read(this.#level, readScheduler, undefined);
+  }
+
+  unblock(error: unknown): void {
+    if (error === undefined) this.#reply(nullArrayByVersion[this.#version]);
+    else this.#finish((listener) => listener.error(0, error));
+  }
+
+  abandon(): void {
+    this.#listener = undefined;
+    this.unblock(undefined);
+  }
+
+  onKeyChanged(key: string): void {
+    if (this.#state !== 'waiting' || !this.#hasEntries(key)) return;
+    this.#state = 'woken';
+    void this.#read('local', readScheduler, key);
+  }
+
+  onQuorumLost(error: unknown): void {
+    this.unblock(error);
+  }
+
+  #hasEntries(key: string): boolean {
+    return this.#request.countItems(this.#server.machine.keyspace.find(key)?.value, key) > 0;
+  }
+
+  /**
+   * Reads the key that has woken the command, or at first all keys. Even a local barrier is needed,
+   * because it fails if the replica has diverged or stopped.
+   */
+  async #read(level: ReadLevel, allowance: ReadAllowance, key: string | undefined): Promise<void> {
+    const { limits, machine, replica } = this.#server;
+    try {
+      await replica.barrier(level, { timeoutMs: limits.timeoutMs });
+      if (this.#state === 'done') return;
+      if (key !== undefined && !this.#hasEntries(key)) return this.#waitAgain();
+      const args = Args.of(key === undefined ? this.#words : this.#request.argumentsFor(key));
+      const bundle = new BundleWriter(this.#version, 0);
+      bundle.add(this.#command.id, args);
+      cursor.reset(bundle.bytes, /* after the RESP version */ 1, bundle.bytes.length);
+      const estimate = machine.estimateRead(cursor);
+      if (!allowance.tryCharge(estimate))
+        return readScheduler.enqueue((later) => this.#read('local', later, key));
+      writer.version = this.#version;
+      const { steps } = machine.read(cursor, writer, conditions);
+      allowance.chargeResult(bundle.length, writer.length, Math.max(0, steps - estimate));
+      const reply = writer.take();
+      if (this.#hasTimedOut || !nullArrayByVersion[this.#version].equals(reply)) this.#reply(reply);
+      else this.#startWaiting(args);
+    } catch (error) {
+      this.unblock(error);
+    }
+  }
+
+  #startWaiting(args: Args): void {
+    const { machine, waiters } = this.#server;
+    const words = this.#command.resolveBlocking?.(machine.keyspace, args) ?? this.#words;
+    this.#request = parseWaitingCommand(this.#command.id, words).request;
+    this.#state = 'waiting';
+    waiters.addReader(this);
+    this.#listener?.onWaiting();
+  }
+
+  /** The entries that woke the command are gone, but another key may have changed since. */
+  #waitAgain(): void {
+    this.#state = 'waiting';
+    for (const key of this.keys) this.onKeyChanged(key);
+    if (this.#hasTimedOut) this.#onTimeout();
+  }
+
+  #onTimeout(): void {
+    this.#hasTimedOut = true;
+    if (this.#state === 'waiting') this.unblock(undefined);
+  }
+
+  #reply(bytes: Uint8Array): void {
+    this.#finish((listener) => listener.result(0, bytes));
+  }
+
+  /**
+   * Defers `sendReply`. Replying resumes this client's later commands, which must not run in the
+   * middle of another client's command.
+   */
+  #finish(sendReply: (listener: BlockedCommandListener) => void): void {
+    if (this.#state === 'done') return;
+    this.#state = 'done';
+    this.#timer.stop();
+    this.#server.waiters.readers.remove(this);
+    queueMicrotask(() => (this.#listener === undefined ? undefined : sendReply(this.#listener)));
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * Tracks this server's *readers*: blocked commands that only read, which are the calls of XREAD.
+ * Readers do not compete for entries, so they need neither an order nor replicated state.
+ */
+import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
+
+export interface Reader {
+  readonly keys: readonly string[];
+  /** Called between slots. The key may have changed. */
+  onKeyChanged(key: string): void;
+  onQuorumLost(error: unknown): void;
+}
+
+interface ReadersOfKey {
+  readonly key: string;
+  readonly readers: Set<Reader>;
+}
+
+export class Readers {
+  readonly all = new Set<Reader>();
+  readonly #byKey = new Map<IndexKey, ReadersOfKey>();
+  readonly #changed = new Set<ReadersOfKey>();
+
+  add(reader: Reader): void {
+    this.all.add(reader);
+    for (const key of reader.keys) {
+      const indexKey = indexKeyOf(key);
+      const ofKey = this.#byKey.get(indexKey) ?? { key, readers: new Set() };
+      ofKey.readers.add(reader);
+      this.#byKey.set(indexKey, ofKey);
+    }
+  }
+
+  /** Does nothing if the reader has not been added. */
+  remove(reader: Reader): void {
+    if (!this.all.delete(reader)) return;
+    for (const indexKey of reader.keys.map(indexKeyOf)) {
+      const readers = this.#byKey.get(indexKey)?.readers;
+      readers?.delete(reader);
+      if (readers?.size === 0) this.#byKey.delete(indexKey);
+    }
+  }
+
+  /** May be called during execution. */
+  onKeyChanged(key: string): void {
+    const ofKey = this.all.size === 0 ? undefined : this.#byKey.get(indexKeyOf(key));
+    if (ofKey === undefined) return;
+    // Defer the calls, so that readers do not see a half-executed transaction.
+    if (this.#changed.size === 0) queueMicrotask(() => this.#notify());
+    this.#changed.add(ofKey);
+  }
+
+  /** Called when a snapshot has replaced all keys. */
+  onLoaded(): void {
+    for (const { key } of this.#byKey.values()) this.onKeyChanged(key);
+  }
+
+  #notify(): void {
+    const changed = [...this.#changed];
+    this.#changed.clear();
+    for (const { key, readers } of changed) for (const reader of readers) reader.onKeyChanged(key);
+  }
+}

@@ -1,0 +1,80 @@
+/** Defines what XREAD and XREADGROUP wait for when they have the option BLOCK. */
+import type { Args } from '../../args.ts';
+import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { Stream } from '../../state/streams/stream.ts';
+import { boundAfter, formatId, maxId, type StreamId } from '../../state/streams/stream-id.ts';
+import { findItem } from '../../state/streams/tree.ts';
+import type { BlockingRequest } from '../../state/waiter-registry.ts';
+import { parseId } from './arguments.ts';
+import { parseRead, type ReadRequest, resolveReadId } from './read.ts';
+import { findStream } from './stream-call.ts';
+
+/** As in Redis, a command without COUNT gets at most this many entries once it has waited. */
+const defaultCountAfterWait = 1_000;
+
+/** No stream has more entries than 2^31, and a larger number might not survive formatting. */
+const countAfterWaitOf = ({ countMax }: ReadRequest): number =>
+  countMax === Infinity ? defaultCountAfterWait : Math.min(countMax, 2 ** 31);
+
+const countAfter = (stream: Stream, id: StreamId): number =>
+  id >= stream.lastId ? 0 : stream.entryCount - stream.countBefore(boundAfter(id));
+
+/** Whether a call of the stream command `name` has the option BLOCK. May throw CommandError. */
+export const hasBlockOption = (name: string, args: Args): boolean =>
+  (name === 'xread' || name === 'xreadgroup') && parseRead(args, name).timeoutMs !== undefined;
+
+/** Replaces each `$` in the arguments of XREAD with the last ID of its stream. */
+export function resolveLastIds(keyspace: Keyspace, args: Args): string[] {
+  const { ids, keys } = parseRead(args, 'xread');
+  const resolved = keys.map((key, i) => resolveReadId(ids[i] as string, findStream(keyspace, key)));
+  return [...args.texts(0).slice(0, -ids.length), ...resolved.map(formatId)];
+}
+
+export function parseBlockingRead(args: Args): BlockingRequest | undefined {
+  const request = parseRead(args, 'xread');
+  const { ids, keys, timeoutMs } = request;
+  if (timeoutMs === undefined) return undefined;
+  // If a key is repeated, its first ID counts. `maxId` stands for `$` and for an invalid ID.
+  const idByKey = new Map<IndexKey, StreamId>();
+  for (let i = keys.length - 1; i >= 0; i--)
+    idByKey.set(indexKeyOf(keys[i] as string), parseId(ids[i] as string) ?? maxId);
+  const idOf = (key: string): StreamId => idByKey.get(indexKeyOf(key)) ?? maxId;
+  const options = ['COUNT', String(countAfterWaitOf(request))];
+  return {
+    keys,
+    timeoutMs,
+    source: undefined,
+    count: 0,
+    countItems: (value, key) => (value instanceof Stream ? countAfter(value, idOf(key)) : 0),
+    argumentsFor: (key) => [...options, 'STREAMS', key, formatId(idOf(key))],
+  };
+}
+
+export function parseBlockingGroupRead(args: Args): BlockingRequest | undefined {
+  const request = parseRead(args, 'xreadgroup');
+  const { consumer, group: name, ids, keys, needsAck, timeoutMs } = request;
+  // A read of a consumer's pending entries always has a result.
+  const wantsOnlyNewEntries = ids.every((id) => id === '>' || parseId(id) === maxId);
+  if (timeoutMs === undefined || !wantsOnlyNewEntries) return undefined;
+  const count = countAfterWaitOf(request);
+  const options = ['GROUP', name, consumer, 'COUNT', String(count), ...(needsAck ? [] : ['NOACK'])];
+  return {
+    keys,
+    timeoutMs,
+    source: indexKeyOf(`group ${name}`),
+    count,
+    isWokenByRemoval: true,
+    countItems(value) {
+      const group = value instanceof Stream ? findItem(value.groups, name) : undefined;
+      // Without its group, the command ends with an error. That takes nothing from other waiters.
+      return group === undefined ? Infinity : countAfter(value as Stream, group.lastDeliveredId);
+    },
+    errorFor(value) {
+      if (!(value instanceof Stream)) return 'UNBLOCKED the stream key no longer exists';
+      if (findItem(value.groups, name) !== undefined) return undefined;
+      return 'NOGROUP the consumer group this client was blocked on no longer exists';
+    },
+    argumentsFor: (key) => [...options, 'STREAMS', key, '>'],
+  };
+}

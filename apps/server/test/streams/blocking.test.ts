@@ -1,0 +1,191 @@
+/** XREAD and XREADGROUP with BLOCK on one server, with a replica that the tests control. */
+import { Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { RslError } from '@rsl/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { addWaiterHeader, headerFlags } from '../../src/bundle/waiter-header.ts';
+import { Stream } from '../../src/state/streams/stream.ts';
+import { bundleOf, Database } from '../database.ts';
+import { respError, textOf } from '../resp-reader.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
+
+async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await condition())) await setImmediate();
+}
+
+/** Timers fire only when the test advances them. */
+async function start() {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  const server = await ServerUnderTest.start();
+  onTestFinished(async () => {
+    vi.useRealTimers();
+    vi.restoreAllMocks();
+    await server.close();
+  });
+  const { replica } = server;
+  const other = await server.client();
+  const countBlocked = async () =>
+    Number(/blocked_clients:(\d+)/.exec(textOf(await other.call('INFO', 'clients')))?.[1]);
+  const untilBlocked = (count: number) => until(async () => (await countBlocked()) === count);
+  async function block(...lines: string[]) {
+    const [client, before] = [await server.client(), await countBlocked()];
+    client.send(`${lines.join('\r\n')}\r\n`);
+    await untilBlocked(before + 1);
+    return client;
+  }
+  /** Executes commands as if another server had proposed them. */
+  const execute = (...lines: (string | string[])[]) => replica.executeNow(bundleOf(...lines));
+  return { server, replica, other, block, countBlocked, untilBlocked, execute };
+}
+
+const resultOf = (key: string, ...ids: string[]) => [[key, ids.map((id) => [id, ['a', 'b']])]];
+
+test('an entry wakes all blocked readers, and no reader enters the log', async () => {
+  const { block, execute, replica, server } = await start();
+  execute('XADD s 1 a b');
+  const readers = [
+    await block('XREAD BLOCK 0 STREAMS s $'),
+    await block('XREAD BLOCK 0 STREAMS t s 0 1'),
+  ];
+  const later = await block('XREAD BLOCK 0 STREAMS s 3');
+  expect(server.machine.hasWaitingClients).toBe(true);
+  execute('XADD s 2 a b', 'XADD s 3 a b');
+  for (const reader of readers) expect(await reader.reply()).toEqual(resultOf('s', '2-0', '3-0'));
+  execute('XADD s 4 a b');
+  expect(await later.reply()).toEqual(resultOf('s', '4-0'));
+  expect(replica.calls).not.toContain('propose');
+  expect(server.machine.hasWaitingClients).toBe(false);
+});
+
+test('$ is resolved after the read barrier, and only once', async () => {
+  const { block, countBlocked, execute, replica } = await start();
+  const barrier = replica.barrier.bind(replica);
+  vi.spyOn(replica, 'barrier').mockImplementationOnce((level) => {
+    expect(level).toBe('linearizable');
+    // The replica catches up with an entry that was acknowledged before the read began.
+    return setImmediate().then(() => {
+      execute('XADD s 5 a b');
+      return barrier(level);
+    });
+  });
+  const reader = await block('XREAD BLOCK 0 STREAMS s $');
+  execute('DEL s', 'XADD s 4 a b');
+  execute('SET s text');
+  execute('DEL s', ['XADD s 6 a b', 'DEL s']);
+  expect(await countBlocked()).toBe(1);
+  execute('XADD t 5 a b', 'XADD t 6 a b', 'RENAME t s');
+  expect(await reader.reply()).toEqual(resultOf('s', '6-0'));
+});
+
+test('a reader keeps waiting if its entry is deleted before it has read', async () => {
+  const { block, execute, replica } = await start();
+  const reader = await block('XREAD BLOCK 0 STREAMS s t $ $');
+  const barrier = replica.barrier.bind(replica);
+  vi.spyOn(replica, 'barrier').mockImplementationOnce(async (level) => {
+    execute('DEL s', 'XADD t 2 a b');
+    await setImmediate();
+    return await barrier(level);
+  });
+  execute('XADD s 1 a b');
+  expect(await reader.reply()).toEqual(resultOf('t', '2-0'));
+});
+
+test('a snapshot wakes a reader', async () => {
+  const { block, server } = await start();
+  const reader = await block('XREAD BLOCK 0 STREAMS s $');
+  const ahead = new Database();
+  ahead.run('XADD', 's', 1, 'a', 'b');
+  await server.machine.load(Readable.from(ahead.machine.save(1)));
+  expect(await reader.reply()).toEqual(resultOf('s', '1-0'));
+});
+
+test.each(['XREAD BLOCK 50 STREAMS s $', 'XREADGROUP GROUP g c BLOCK 50 STREAMS s >'])(
+  '%s ends at its timeout, by CLIENT UNBLOCK, or when its client leaves',
+  async (line) => {
+    const { block, execute, other, untilBlocked } = await start();
+    execute('XGROUP CREATE s g $ MKSTREAM');
+    const client = await block(line, 'CLIENT ID', line);
+    await vi.advanceTimersByTimeAsync(50);
+    expect(await client.reply()).toBeNull();
+    const id = Number(await client.reply());
+    await untilBlocked(1);
+    expect(await other.call('CLIENT', 'UNBLOCK', id, 'ERROR')).toBe(1);
+    expect(await client.reply()).toEqual(respError(expect.stringMatching(/^UNBLOCKED/)));
+    (await block(line)).close();
+    await untilBlocked(0);
+    expect(await other.pipeline(['XADD', 's', 1, 'a', 'b'], ['XPENDING', 's', 'g'])).toEqual([
+      '1-0',
+      [0, null, null, null],
+    ]);
+  },
+);
+
+test('a reader fails when its server loses the quorum', async () => {
+  const { block, replica } = await start();
+  const reader = await block('XREAD BLOCK 0 STREAMS s $');
+  vi.spyOn(replica, 'barrier').mockRejectedValue(new RslError('RSL_NOT_LEADER', 'no quorum'));
+  await vi.advanceTimersToNextTimerAsync();
+  expect(await reader.reply()).toEqual(respError(expect.stringMatching(/^RSL_NOT_LEADER/)));
+});
+
+test('a read that follows XADD in a pipeline does not overtake blocked consumers', async () => {
+  const { block, execute, other } = await start();
+  execute('XGROUP CREATE s g $ MKSTREAM', 'XGROUP CREATE s h $');
+  const first = await block('XREADGROUP GROUP g first BLOCK 0 STREAMS s >');
+  const second = await block('XREADGROUP GROUP g second BLOCK 0 STREAMS s >');
+  const otherGroup = await block('XREADGROUP GROUP h first BLOCK 0 STREAMS s >');
+  const add = (id: number) => ['XADD', 's', id, 'a', 'b'];
+  const read = 'XREADGROUP GROUP g late STREAMS s >'.split(' ');
+  const replies = await other.pipeline(add(1), read, add(2), read, add(3), read);
+  expect(replies).toEqual(['1-0', null, '2-0', null, '3-0', resultOf('s', '3-0')]);
+  expect(await first.reply()).toEqual(resultOf('s', '1-0'));
+  expect(await second.reply()).toEqual(resultOf('s', '2-0'));
+  expect(await otherGroup.reply()).toEqual(resultOf('s', '1-0'));
+});
+
+test("a consumer does not yield to another server's consumer of another group", async () => {
+  const { block, execute, replica } = await start();
+  execute('XGROUP CREATE s g $ MKSTREAM', 'XGROUP CREATE s h $');
+  const header = { member: 2, token: 7, sequence: 1, flags: headerFlags.blocks, canceledIds: [] };
+  replica.executeNow(addWaiterHeader(bundleOf('XREADGROUP GROUP h c BLOCK 0 STREAMS s >'), header));
+  const consumer = await block('XREADGROUP GROUP g c BLOCK 0 STREAMS s >');
+  execute('XADD s 1 a b');
+  expect(await consumer.reply()).toEqual(resultOf('s', '1-0'));
+});
+
+test.each([
+  ['DEL s', 'UNBLOCKED the stream key no longer exists'],
+  ['SET s a', 'UNBLOCKED the stream key no longer exists'],
+  ['FLUSHALL', 'UNBLOCKED the stream key no longer exists'],
+  ['PEXPIRE s 1', 'UNBLOCKED the stream key no longer exists'],
+  ['XGROUP DESTROY s g', 'NOGROUP the consumer group this client was blocked on no longer exists'],
+])('%s ends the wait of a consumer', async (line, error) => {
+  const { block, execute, replica } = await start();
+  execute('XGROUP CREATE s g $ MKSTREAM');
+  const consumer = await block('XREADGROUP GROUP g c BLOCK 0 STREAMS s >');
+  execute(line);
+  replica.advanceTime(1);
+  execute('PING');
+  expect(await consumer.reply()).toEqual(respError(error));
+});
+
+test('an entry does not visit all blocked consumers of a group', () => {
+  const database = new Database();
+  database.runBundle('XGROUP CREATE s g $ MKSTREAM');
+  let sequence = 0;
+  const execute = (flags: number, line: string): void => {
+    const header = { member: 2, token: 7, sequence: ++sequence, flags, canceledIds: [] };
+    database.replica.executeNow(addWaiterHeader(bundleOf(line), header));
+  };
+  for (let i = 0; i < 200; i++)
+    execute(headerFlags.blocks, `XREADGROUP GROUP g c${i} BLOCK 0 STREAMS s >`);
+  // Each visit checks the type of the value.
+  let visits = 0;
+  const isStream = (value: unknown): boolean =>
+    ++visits > 0 && Stream.prototype.isPrototypeOf(value as object);
+  Object.defineProperty(Stream, Symbol.hasInstance, { value: isStream, configurable: true });
+  onTestFinished(() => void Reflect.deleteProperty(Stream, Symbol.hasInstance));
+  execute(0, 'XADD s 1 a b');
+  expect(visits).toBeLessThan(50);
+  expect(database.run('XPENDING', 's', 'g')).toEqual([1, '1-0', '1-0', [['c0', '1']]]);
+});
