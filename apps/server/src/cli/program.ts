@@ -171,6 +171,11 @@ function addClientOptions(command: Command): void {
     .optionsGroup('Clients and memory:')
     .option('--session-listen <host:port>', 'listen address for library clients', parseHostPort)
     .option(
+      '--sentinel-names <names>',
+      'comma-separated master names for Sentinel clients such as redis-py (default: mymaster)',
+      (text) => text.split(',').flatMap((name) => name.trim() || []),
+    )
+    .option(
       '--max-memory <size>',
       'refuse writes once data reaches this size, such as 500mb (default: 1/4 of the usable heap)',
       parseMaxMemory,

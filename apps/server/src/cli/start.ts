@@ -216,6 +216,7 @@ function serveRedis(
   return RespServer.listen({
     listen: settings.client,
     advertise,
+    sentinelNames: settings.sentinelNames,
     tls: tlsAcceptor,
     users,
     limits,

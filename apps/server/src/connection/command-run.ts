@@ -88,15 +88,19 @@ export type CommandRun =
       readonly respVersion: RespVersion;
       readonly bytes: number;
     }
-  /** An EXEC with watched keys. `transaction` holds the commands since MULTI. */
+  /** An EXEC with watched keys or `complete`. `transaction` holds the commands since MULTI. */
   | {
       readonly kind: 'exec';
       readonly receivedAtMs: number;
       readonly transaction: BundleWriter;
+      readonly complete: CompleteExec | undefined;
       readonly watches: WatchedKeys;
       readonly respVersion: RespVersion;
       readonly bytes: number;
     };
+
+/** Turns the state machine's reply to EXEC into the client's. Must not reject. */
+export type CompleteExec = (result: Uint8Array) => Promise<Uint8Array>;
 
 export type ReadRun = CommandRun & { kind: 'read' };
 

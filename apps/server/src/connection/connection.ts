@@ -17,6 +17,7 @@ import { allCommands } from '../server-commands/command-table.ts';
 import {
   type AsyncCommand,
   type ClientContext,
+  type ConnectionCommand,
   type Login,
   type LoginCommand,
   type RedisCommand,
@@ -39,18 +40,16 @@ import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
+import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
+import { placeholderCommand, QueuedServerCommands } from './queued-server-commands.ts';
 import { SentScripts } from './sent-scripts.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const stalledChecksMax = 3;
 
 const serverFullMessage = 'ERR max number of clients reached';
-/**
- * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
- */
-const lingerPeriodsMax = 10;
 /** Size limits count each of these items as its length plus this many bytes. */
 const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
 
@@ -66,6 +65,7 @@ export interface SharedResources {
 export class Connection implements ClientContext {
   readonly id: number;
   readonly address: string;
+  readonly localAddress: string;
   readonly connectedAtMs = Date.now();
   readonly server: ServerContext;
   readonly subscriber: Subscriber = new Subscriber(this);
@@ -89,6 +89,7 @@ export class Connection implements ClientContext {
   readonly #deferredWriter: ReplyWriter;
   /** The commands queued since MULTI, or undefined outside a transaction. */
   #transaction: BundleWriter | undefined;
+  #serverCommands: QueuedServerCommands | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   readonly #sentScripts: SentScripts;
@@ -122,6 +123,7 @@ export class Connection implements ClientContext {
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
+    this.localAddress = `${socket.localAddress ?? ''}:${socket.localPort ?? 0}`;
     this.#socket = socket;
     this.#limiter = limiter;
     this.#access = new ClientAccess(limiter.principal, this.address, server, () => {
@@ -350,7 +352,8 @@ export class Connection implements ClientContext {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
     const heldBytes = this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
-    return inputBytes + heldBytes + this.#output.memoryBytes;
+    const queuedBytes = this.#serverCommands?.memoryBytes ?? 0;
+    return inputBytes + queuedBytes + heldBytes + this.#output.memoryBytes;
   }
 
   /**
@@ -391,26 +394,12 @@ export class Connection implements ClientContext {
     this.#socket.resume();
     // If the client has closed its sending side, let it keep reading its replies until
     // `closeIfStalled` times it out.
-    if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
+    if (!this.#inputHasEnded)
+      this.#lingerTimer ??= startLingering(this.#socket, this.#output, this.server.limits.lingerMs);
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.server.broker.remove(this.subscriber);
     this.#output.flush();
     this.#socket.end();
-  }
-
-  /** Starts a timer that destroys the socket, in case the client never reads or never closes. */
-  #startLingering(): NodeJS.Timeout {
-    let [idlePeriods, lastProgress] = [0, NaN];
-    const check = (): void => {
-      const { pendingBytes, progress } = this.#output;
-      const isAllSent = this.#socket.writableEnded && pendingBytes === 0;
-      const isWaiting = progress === lastProgress && (isAllSent || pendingBytes > 0);
-      lastProgress = progress;
-      idlePeriods = isWaiting ? idlePeriods + 1 : 0;
-      if (idlePeriods >= (isAllSent ? 1 : lingerPeriodsMax)) this.#socket.destroy();
-    };
-    process.nextTick(check);
-    return setInterval(check, this.server.limits.lingerMs).unref();
   }
 
   /**
@@ -504,23 +493,30 @@ export class Connection implements ClientContext {
         return this.#exec(queued);
       case 'slot':
       case 'subscription':
-      case 'async':
       case 'login':
+        return this.#rejectCommand(command, 'ERR Command not allowed inside a transaction');
+      case 'async':
       case 'connection':
         if (command.name === 'quit' || command.name === 'reset') return this.#handle(command);
-        this.#isTransactionAborted = true;
-        return this.#replyError('ERR Command not allowed inside a transaction');
+        return this.#addServerCommand(command, queued);
       case 'write':
       case 'read':
       case 'timed-read':
       case 'read-script':
       case 'pure':
-        return this.#addToTransaction(command, queued);
+        return this.#addToTransaction(command, this.#parser.args, queued);
     }
   }
 
-  #addToTransaction(command: StateCommand, queued: BundleWriter): void {
+  #addServerCommand(command: AsyncCommand | ConnectionCommand, queued: BundleWriter): void {
     const { args } = this.#parser;
+    const commands = (this.#serverCommands ??= new QueuedServerCommands());
+    const error = findSubcommandError(command, args) ?? commands.add(command, args);
+    if (error !== undefined) return this.#rejectCommand(command, error);
+    this.#addToTransaction(placeholderCommand, commands.placeholderArgs, queued);
+  }
+
+  #addToTransaction(command: StateCommand, args: Args, queued: BundleWriter): void {
     const { id } = this.#sentScripts.resolveQueued(command, args, queued.count);
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
@@ -538,18 +534,23 @@ export class Connection implements ClientContext {
 
   #exec(queued: BundleWriter): void {
     const watches = this.#watches;
+    const complete = this.#serverCommands?.complete.bind(
+      this.#serverCommands,
+      this,
+      queued.version,
+    );
     const sent = this.#isTransactionAborted ? undefined : this.#sentScripts.addSources(queued);
     this.#endTransaction();
     if (sent === undefined) {
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     }
     if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
-    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion);
+    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete);
   }
 
   #endTransaction(): void {
     this.#sentScripts.endTransaction();
-    this.#transaction = undefined;
+    this.#transaction = this.#serverCommands = undefined;
     this.#isTransactionAborted = false;
     this.#watches = new WatchedKeys();
   }

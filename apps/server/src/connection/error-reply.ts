@@ -1,6 +1,7 @@
 /** Formats the error replies that a connection sends. */
 import { isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
+import { unsupportedReasons } from '../server-commands/unsupported.ts';
 import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
@@ -12,12 +13,17 @@ export function formatErrorReply(error: unknown): string {
   return `ERR internal error: ${error instanceof Error ? error.message : String(error)}`;
 }
 
-/** Builds the same error as Redis, which quotes the command name and the start of `args`. */
+/**
+ * Builds the same error as Redis, which quotes the command name and the start of `args`. For a
+ * command that only Redis has, keeps the start of that error, which client libraries look for.
+ */
 export function formatUnknownCommand(name: string, args: Args = new Args()): string {
+  const shortName = name.slice(0, quotedLengthMax);
+  const reason = unsupportedReasons.get(shortName.toLowerCase());
+  if (reason !== undefined) return `ERR unknown command '${name}' in rsl-server. ${reason}`;
   let quoted = '';
   for (let i = 0; i < args.count && quoted.length < quotedLengthMax; i++) {
     quoted += `'${args.text(i).slice(0, quotedLengthMax - quoted.length)}' `;
   }
-  const shortName = name.slice(0, quotedLengthMax);
   return `ERR unknown command '${shortName}', with args beginning with: ${quoted}`;
 }

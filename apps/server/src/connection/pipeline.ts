@@ -26,6 +26,7 @@ import { formatDiscarded, overloaded } from '../state/error-messages.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import {
   type CommandRun,
+  type CompleteExec,
   createReadRun,
   memoryBytesOf,
   type ReadRun,
@@ -118,6 +119,8 @@ export class Pipeline implements ResultListener {
    * later commands cannot time out while they wait for it.
    */
   #blockingCommand: BlockedCommand | undefined;
+  /** Parsing also pauses for a transaction that may change the connection, as CLIENT SETNAME does. */
+  #isCompletingExec = false;
 
   constructor(
     server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
@@ -159,6 +162,7 @@ export class Pipeline implements ResultListener {
     const { fraction } = this.#workShare;
     return (
       this.#blockingCommand === undefined &&
+      !this.#isCompletingExec &&
       this.#directReplies < directRepliesPerTurn &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
@@ -240,8 +244,10 @@ export class Pipeline implements ResultListener {
     watches: WatchedKeys,
     level: ReadLevel,
     respVersion: RespVersion,
+    complete?: CompleteExec,
   ): void {
-    if (watches.isEmpty) {
+    this.#isCompletingExec = complete !== undefined;
+    if (watches.isEmpty && complete === undefined) {
       const { applicationVersion, hasWrites, length } = transaction;
       const bundle = hasWrites
         ? this.#writeBundleFor(respVersion, length, applicationVersion)
@@ -258,6 +264,7 @@ export class Pipeline implements ResultListener {
       kind: 'exec',
       receivedAtMs: performance.now(),
       transaction,
+      complete,
       watches,
       respVersion,
       bytes,
@@ -328,6 +335,16 @@ export class Pipeline implements ResultListener {
     // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
     if (start === end) return this.#callbacks.onReplyOverflow();
     if (this.#tryScheduleRetry(bytes, start, end)) return;
+    const run = this.#currentRun;
+    if (run?.kind !== 'exec' || run.complete === undefined) return this.#reply(bytes, start, end);
+    // Copy the bytes, because they are valid only during this call.
+    void run.complete(Buffer.from(bytes.subarray(start, end))).then((reply) => {
+      if (reply.length === 0) this.#callbacks.onReplyOverflow();
+      else if (!this.#isClosed) this.#reply(reply, 0, reply.length);
+    });
+  }
+
+  #reply(bytes: Uint8Array, start: number, end: number): void {
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
   }
@@ -588,7 +605,7 @@ export class Pipeline implements ResultListener {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    if (bundle.hasWrites) return this.#propose(bundle, receivedAtMs);
+    if (bundle.hasWrites || run.complete !== undefined) return this.#propose(bundle, receivedAtMs);
     const read = createReadRun(bundle, 'linearizable', receivedAtMs);
     this.#pendingBytes += memoryBytesOf(read) - memoryBytesOf(run);
     this.#currentRun = read;
@@ -635,6 +652,7 @@ export class Pipeline implements ResultListener {
     this.#currentRun = this.#retryable = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
+    if (run.kind === 'exec' && run.complete !== undefined) this.#isCompletingExec = false;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

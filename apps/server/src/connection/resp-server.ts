@@ -28,6 +28,7 @@ import {
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
+import { defaultSentinelName } from '../server-commands/discovery.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
 import { SocketPool } from './guest-pool.ts';
@@ -46,6 +47,7 @@ export interface RespServerOptions {
   readonly members?: MembersAdmin;
   readonly admin?: ServerContext['admin'];
   readonly advertise?: ServerContext['advertise'];
+  readonly sentinelNames?: readonly string[] | undefined;
   readonly limits: ClientLimits;
   readonly logger: Logger;
 }
@@ -129,6 +131,7 @@ export class RespServer {
       startedAtMs: Date.now(),
       address: formatAddress({ host: options.listen.host, port }),
       advertise: options.advertise ?? ((address) => address),
+      sentinelNames: options.sentinelNames ?? [defaultSentinelName],
       counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };

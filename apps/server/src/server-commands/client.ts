@@ -6,6 +6,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { parseInteger } from '../state/integers.ts';
 import { notAnInteger, syntaxError, formatWrongArity } from '../state/error-messages.ts';
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
+import { selectClientsToKill, selectClientsToList, userOf } from './client-filters.ts';
 import type { ClientContext, ConnectionCommand } from './command-types.ts';
 
 const textBytesMax = 256;
@@ -33,8 +34,8 @@ const subcommands: Readonly<Record<string, SubcommandSpec>> = {
     requiredArgs: 0,
     run: (context, _, reply) => reply.verbatim(formatClientInfo(context)),
   },
-  LIST: { role: 'admin', requiredArgs: 0, run: listClients },
-  KILL: { role: 'admin', requiredArgs: 2, run: killClients },
+  LIST: { role: 'admin', requiredArgs: 0, optionalArgs: Infinity, run: listClients },
+  KILL: { role: 'admin', requiredArgs: 1, optionalArgs: Infinity, run: killClients },
   // `unblockClient` rejects extra arguments itself.
   UNBLOCK: { role: 'admin', requiredArgs: 1, optionalArgs: Infinity, run: unblockClient },
   'NO-EVICT': { role: 'read-only', requiredArgs: 1, run: acceptOnOrOff },
@@ -47,6 +48,12 @@ export const clientCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'client',
   arity: -2,
+  subcommandArities: Object.fromEntries(
+    Object.entries(subcommands).map(([name, { optionalArgs, requiredArgs }]) => [
+      name.toLowerCase(),
+      (optionalArgs === undefined ? 1 : -1) * (2 + requiredArgs),
+    ]),
+  ),
   keys: [0, 0, 0],
   flags: ['noscript', 'loading', 'stale'],
   group: 'connection',
@@ -56,8 +63,8 @@ export const clientCommand: ConnectionCommand = {
     `Supports only ${Object.keys(subcommands)
       .map((name) => `\`${name}\``)
       .join(', ')}. ` +
-    '`KILL` takes one filter (`ID`, `ADDR` or `USER`), and `LIST` takes none. `LIST` and `INFO` ' +
-    'have fewer fields. A name has at most 256 characters.',
+    '`LIST` and `KILL` see only the clients of this server. `KILL USER` accepts an unknown ' +
+    'user. `LIST` and `INFO` have fewer fields. A name has at most 256 characters.',
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
     const subcommand = subcommands[name];
@@ -98,21 +105,16 @@ function validateText(text: string, label: string): string {
   return text;
 }
 
-function listClients({ server }: ClientContext, _: Args, reply: ReplySink): void {
-  let text = '';
-  for (const client of server.clients) text += formatClientInfo(client);
-  reply.verbatim(text);
+function listClients(context: ClientContext, args: Args, reply: ReplySink): void {
+  reply.verbatim(selectClientsToList(context, args).map(formatClientInfo).join(''));
 }
 
-/** Handles CLIENT KILL ID | ADDR | USER. As in Redis, the caller's own connection stays open. */
 function killClients(context: ClientContext, args: Args, reply: ReplySink): void {
-  const fieldOf = killFilterFields[args.text(1).toUpperCase()];
-  if (fieldOf === undefined) throw new CommandError(syntaxError);
-  const matches = [...context.server.clients].filter(
-    (client) => client !== context && fieldOf(client) === args.text(2),
-  );
+  const matches = selectClientsToKill(context, args);
+  if (args.count > 2) reply.integer(matches.length);
+  else if (matches.length > 0) reply.simple('OK');
+  else throw new CommandError('ERR No such client');
   for (const client of matches) client.closeAfterReplies();
-  reply.integer(matches.length);
 }
 
 /** Handles CLIENT UNBLOCK id [TIMEOUT | ERROR]. */
@@ -134,19 +136,6 @@ function unblockClient({ server }: ClientContext, args: Args, reply: ReplySink):
   );
 }
 
-const killFilterFields: Readonly<Record<string, (client: ClientContext) => string>> = {
-  ID: ({ id }) => String(id),
-  ADDR: ({ address }) => address,
-  USER: (client) => userOf(client),
-};
-
-/** Returns the user name, escaped because a name from a certificate may contain any character. */
-const userOf = ({ principal }: ClientContext): string =>
-  principal.name.replace(/[^!-~]+/g, (text) => encodeURIComponent(toWellFormed(text)));
-
-/** Replaces unpaired surrogates, on which `encodeURIComponent` would throw. */
-const toWellFormed = (text: string): string => Buffer.from(text).toString();
-
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
   const { counts, isSubscribed } = client.subscriber;
@@ -155,6 +144,7 @@ function formatClientInfo(client: ClientContext): string {
   const fields = {
     id: client.id,
     addr: client.address,
+    laddr: client.localAddress,
     name: client.name,
     age: ageSeconds,
     flags: `${flags}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',

@@ -95,6 +95,8 @@ export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
 export interface ClientContext {
   readonly id: number;
   readonly address: string;
+  /** The server's end of the connection. */
+  readonly localAddress: string;
   readonly connectedAtMs: number;
   name: string;
   libraryName: string;
@@ -140,6 +142,8 @@ export interface ServerContext {
   readonly address: string;
   /** Turns a listen address, whose host may be a wildcard, into one that clients can use. */
   readonly advertise: (listenAddress: string) => string;
+  /** The master names that SENTINEL MASTERS lists, besides the name of the group. */
+  readonly sentinelNames: readonly string[];
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
 }

@@ -16,6 +16,7 @@ export const configCommand: AsyncCommand = {
   kind: 'async',
   name: 'config',
   arity: -2,
+  subcommandArities: { get: -3, set: -4 },
   keys: noKeys,
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
@@ -23,7 +24,7 @@ export const configCommand: AsyncCommand = {
   summary: 'Returns settings, or sets `notify-keyspace-events` for the whole group.',
   differenceFromRedis:
     'Supports only `GET`, for a few settings, and `SET notify-keyspace-events`, ' +
-    'which is durable. ' +
+    'which is durable, and not allowed in a transaction. ' +
     'Eviction (`e`), key-miss (`m`), stream (`t`) and module (`d`) events never fire.',
   async run(server, args) {
     if (args.is(0, 'GET')) return await getSettings(server, args.texts(1));

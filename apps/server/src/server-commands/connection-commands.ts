@@ -70,8 +70,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     summary: 'Returns the number of voters guaranteed to have each acknowledged write, minus one.',
     differenceFromRedis:
       'Never waits, because a majority of the voters already has every acknowledged write. ' +
-      'Returns the size of that majority minus one: 1 for three voters, and 2 for five. ' +
-      'Not allowed in a transaction.',
+      'Returns the size of that majority minus one: 1 for three voters, and 2 for five.',
     run({ server }, args, reply) {
       // Both arguments are only validated, since this command never waits.
       requireInteger(args.text(0));

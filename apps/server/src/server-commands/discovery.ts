@@ -15,12 +15,15 @@ import type { AsyncCommand, ServerContext } from './command-types.ts';
 
 /** How long to wait for a majority: enough for an election, without delaying failover much. */
 const majorityWaitMsMin = 2_000;
+/** The name that Redis's own examples use, and so most existing configurations. */
+export const defaultSentinelName = 'mymaster';
 const hashSlotCount = 16_384;
 
 interface ServerInfo extends HostPort {
   /** 40 hexadecimal digits, like a Redis node ID. */
   readonly id: string;
-  readonly group: string;
+  /** The names for clients that look for their master in a list. */
+  readonly masterNames: readonly string[];
   readonly epoch: number;
   readonly offset: number;
   readonly hasTls: boolean;
@@ -35,6 +38,8 @@ interface Subcommand {
   readonly skipsMajorityCheck?: true;
   readonly format?: 'simple' | 'verbatim';
   answer(self: ServerInfo, argument: string): Value;
+  /** The reply if this server cannot serve clients. By default, the reply is an error. */
+  answerIfDown?(self: ServerInfo): Value;
 }
 
 const myId: Subcommand = { skipsMajorityCheck: true, answer: ({ id }) => id };
@@ -50,7 +55,11 @@ const sentinelSubcommands: Readonly<Record<string, Subcommand>> = {
     answer: ({ host, port }) => [host, `${port}`],
   },
   master: { argumentName: 'name', answer: describeMaster },
-  masters: { answer: (self) => [describeMaster(self, self.group)] },
+  masters: {
+    answer: (self) => self.masterNames.map((name) => describeMaster(self, name)),
+    // After an error, redis-py would give up instead of asking the next server.
+    answerIfDown: (self) => self.masterNames.map((name) => describeMaster(self, name, 'down')),
+  },
   ckquorum: { argumentName: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
   replicas: emptyListSubcommand('name'),
   slaves: emptyListSubcommand('name'),
@@ -92,7 +101,8 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     name: 'sentinel',
     summary: 'Names this server as the master, if it can reach a majority.',
     differenceFromRedis:
-      'Supports only server discovery. Accepts any master name, and lists no other servers.',
+      'Supports only server discovery, and lists no other servers. Accepts any master name, but ' +
+      '`MASTERS` lists only the name of the group and those of `--sentinel-names`.',
     run: createRunner('sentinel', sentinelSubcommands),
   },
   {
@@ -117,7 +127,13 @@ function createRunner(
   return async (server, args) => {
     const subcommand = findSubcommand(command, table, args);
     const argument = args.count > 1 ? args.text(1) : '';
-    if (!subcommand.skipsMajorityCheck) await checkCanServe(server);
+    try {
+      if (!subcommand.skipsMajorityCheck) await checkCanServe(server);
+    } catch (error) {
+      const value = subcommand.answerIfDown?.(describeSelf(server));
+      if (value === undefined) throw error;
+      return (reply) => write(value, reply);
+    }
     const value = subcommand.answer(describeSelf(server), argument);
     return (reply) => write(value, reply, subcommand.format);
   };
@@ -154,20 +170,24 @@ function describeSelf(server: ServerContext): ServerInfo {
   return {
     ...(parseAddress(server.advertise(server.address)) as HostPort),
     id: createHash('sha256').update(store).digest('hex').slice(0, 40),
-    group,
+    masterNames: [...new Set([group, ...server.sentinelNames])],
     epoch: configuration,
     offset: executedThrough,
     hasTls: server.tls !== undefined,
   };
 }
 
-function describeMaster({ host, port, id, epoch }: ServerInfo, name: string): Value {
+function describeMaster(
+  { host, port, id, epoch }: ServerInfo,
+  name: string,
+  state?: 'down',
+): Value {
   return {
     name,
     ip: host,
     port: `${port}`,
     runid: id,
-    flags: 'master',
+    flags: state === 'down' ? 's_down,master' : 'master',
     'role-reported': 'master',
     'config-epoch': `${epoch}`,
     'num-slaves': '0',

@@ -5,6 +5,7 @@ import { addInt64, type Integer, negateInt64 } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { wouldOverflow } from '../state/error-messages.ts';
 import { withHeapOverhead } from '../state/memory-model.ts';
+import type { StringValue } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import {
@@ -80,10 +81,16 @@ export const numberCommands: readonly StateCommand[] = [
   },
 ];
 
+/** Cuts off a value that is too long to be a number, so that it is not copied as a whole. */
+const numberTextOf = (value: StringValue): string => value.slice(0, longDoubleLengthMax + 1);
+
 function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink): void {
   const key = args.text(0);
   const oldValue = stringOf(keyspace.find(key));
-  const newValue = addInt64(oldValue === undefined ? 0 : requireInteger(oldValue), delta);
+  const newValue = addInt64(
+    oldValue === undefined ? 0 : requireInteger(numberTextOf(oldValue)),
+    delta,
+  );
   if (newValue === undefined) throw new CommandError(wouldOverflow);
   if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
   const digits = String(newValue);
@@ -94,7 +101,8 @@ function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink)
 
 function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   work.itemSteps +=
-    longDoubleSteps(stringOrEmpty(keyspace, args.text(0))) + longDoubleSteps(args.text(1));
+    longDoubleSteps(numberTextOf(stringOrEmpty(keyspace, args.text(0)))) +
+    longDoubleSteps(args.text(1));
   work.replyBytes += longDoubleLengthMax;
   work.growthBytes += withHeapOverhead(longDoubleLengthMax);
 }
@@ -102,7 +110,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
 function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const key = args.text(0);
   const oldValue = stringOf(keyspace.find(key));
-  const [a, b] = [parseLongDouble(oldValue ?? '0'), parseLongDouble(args.text(1))];
+  const [a, b] = [parseLongDouble(numberTextOf(oldValue ?? '0')), parseLongDouble(args.text(1))];
   if (a === undefined || b === undefined) throw new CommandError(notAFloat);
   const sum = addLongDoubles(a, b);
   if (oldValue === undefined) checkRoomForKeys(keyspace, 1);

@@ -3,6 +3,7 @@ import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { syntaxError } from '../state/error-messages.ts';
+import type { StringValue } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expireAt, persist } from './expiry.ts';
@@ -66,7 +67,7 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
     if (!keyExists) checkRoomForKeys(keyspace, 1);
     setString(keyspace, key, args.text(1), options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
   }
-  if (oldValue !== undefined) reply.bulk(oldValue);
+  if (oldValue !== undefined) reply.bulk(oldValue.toString());
   else if (isSkipped || options.returnsOldValue) reply.null();
   else reply.simple('OK');
 }
@@ -75,7 +76,7 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
 export function setString(
   keyspace: Keyspace,
   key: string,
-  value: string,
+  value: StringValue,
   expireAtMs: number | 'keep' = noExpiry,
 ): void {
   const entry = keyspace.put(key, value);
@@ -108,7 +109,7 @@ export function getEx(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const expireAtMs = parseExpiry(keyspace, options, 'getex');
   if (options.expiry === 'PERSIST') persist(keyspace, entry);
   else if (expireAtMs !== noExpiry) expireAt(keyspace, entry, expireAtMs);
-  reply.bulk(value);
+  reply.bulk(value.toString());
 }
 
 /** Returns the expiry time, or `noExpiry`. */

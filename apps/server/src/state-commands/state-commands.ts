@@ -1,4 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
+import { bitmapCommands } from './bitmaps.ts';
 import { blockingCommands } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
@@ -19,6 +20,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...pubsubCommands,
   ...stringCommands,
   ...numberCommands,
+  ...bitmapCommands,
   ...keyCommands,
   ...expiryCommands,
   ...listCommands,

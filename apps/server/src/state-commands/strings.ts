@@ -5,13 +5,21 @@
 import type { Args } from '../args.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
+import { isString } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expiryLimitNote } from './parsing/expiry-time.ts';
 import { createSetExHandler, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
-import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
-import { checkRoomForKeys, checkStringLimit, estimateStringReply, stringOf } from './values.ts';
+import {
+  append,
+  estimateAppend,
+  estimateGetRange,
+  estimateSetRange,
+  getRange,
+  setRange,
+} from './strings/ranges.ts';
+import { checkRoomForKeys, estimateStringReply, stringOf } from './values.ts';
 
 const write = {
   kind: 'write',
@@ -36,7 +44,7 @@ export const stringCommands: readonly StateCommand[] = [
     execute(keyspace, args, reply) {
       const value = stringOf(keyspace.find(args.text(0)));
       if (value === undefined) reply.null();
-      else reply.bulk(value);
+      else reply.bulk(value.toString());
     },
   },
   setStringCommand,
@@ -76,7 +84,7 @@ export const stringCommands: readonly StateCommand[] = [
       if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
       setString(keyspace, key, args.text(1));
       if (oldValue === undefined) reply.null();
-      else reply.bulk(oldValue);
+      else reply.bulk(oldValue.toString());
     },
   },
   {
@@ -89,24 +97,8 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Appends a string to the value of a key; creates the key if it does not exist.',
-    estimate: 'argument-size-only',
-    execute(keyspace, args, reply) {
-      const key = args.text(0);
-      const current = keyspace.find(key);
-      const oldValue = stringOf(current);
-      const length = (oldValue?.length ?? 0) + args.length(1);
-      checkStringLimit(length);
-      if (current === undefined || oldValue === undefined) {
-        checkRoomForKeys(keyspace, 1);
-        keyspace.put(key, args.text(1));
-      } else {
-        const entry = keyspace.makeWritable(current);
-        entry.append(args.text(1));
-        keyspace.markChanged(entry);
-      }
-      keyspace.notify('string', 'append', key);
-      reply.integer(length);
-    },
+    estimate: estimateAppend,
+    execute: append,
   },
   {
     name: 'strlen',
@@ -138,7 +130,7 @@ export const stringCommands: readonly StateCommand[] = [
       reply.array(args.count);
       for (let i = 0; i < args.count; i++) {
         const value = keyspace.find(args.text(i))?.value;
-        if (typeof value === 'string') reply.bulk(value);
+        if (isString(value)) reply.bulk(value.toString());
         else reply.null();
       }
     },
@@ -227,7 +219,7 @@ export const stringCommands: readonly StateCommand[] = [
       if (entry === undefined || value === undefined) return reply.null();
       keyspace.remove(entry);
       keyspace.notify('generic', 'del', entry.key);
-      reply.bulk(value);
+      reply.bulk(value.toString());
     },
   },
   {
@@ -256,7 +248,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 87,
     version: 1,
     arity: 4,
-    differenceFromRedis: 'Takes O(N) time for a string of N bytes. Strings are limited to 32 MiB.',
+    differenceFromRedis: 'Strings are limited to 32 MiB.',
     summary: 'Writes into a string at an offset, and fills any gap with zero bytes.',
     estimate: estimateSetRange,
     execute: setRange,

@@ -5,6 +5,7 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { HashValue, SetValue } from '../state/collections/item-table.ts';
 import { SortedSet } from '../state/collections/sorted-set.ts';
 import { List } from '../state/list.ts';
+import { isString, type StringValue } from '../state/paged-string.ts';
 import {
   stringTooLong,
   tooManyItems,
@@ -18,9 +19,9 @@ import type { Work } from '../state/work.ts';
 import { CommandError, LimitError } from './command.ts';
 
 // The accessors below return undefined for a missing key, and throw for the wrong type.
-export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
+export function stringOf(entry: ReadonlyEntry | undefined): StringValue | undefined {
   if (entry === undefined) return undefined;
-  if (typeof entry.value !== 'string') throw new CommandError(wrongType);
+  if (!isString(entry.value)) throw new CommandError(wrongType);
   return entry.value;
 }
 
@@ -52,9 +53,9 @@ export const sortedSetOf = (entry: ReadonlyEntry | undefined): SortedSet | undef
  * Returns the string at `key`, or '' if the key is missing or has another type. Work estimates use
  * this function because they must not throw.
  */
-export function stringOrEmpty(keyspace: Keyspace, key: string): string {
+export function stringOrEmpty(keyspace: Keyspace, key: string): StringValue {
   const value = keyspace.find(key)?.value;
-  return typeof value === 'string' ? value : '';
+  return isString(value) ? value : '';
 }
 
 /** Estimates the work of replying with the string whose key is the first argument. */

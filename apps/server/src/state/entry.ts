@@ -2,19 +2,15 @@
 import type { HashValue, ItemTable, SetValue } from './collections/item-table.ts';
 import type { SortedSet } from './collections/sorted-set.ts';
 import { List, type ListEnd } from './list.ts';
-import {
-  fitsEstimatedSize,
-  itemBytesByType,
-  memoryModel,
-  withHeapOverhead,
-} from './memory-model.ts';
+import { itemBytesByType, memoryModel, withHeapOverhead } from './memory-model.ts';
+import { isString, type PagedString, type StringValue } from './paged-string.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** A value whose items have unique names: the fields of a hash, or the members of a set. */
 export type Collection = HashValue | SetValue | SortedSet;
 
 /** The value of a key. Strings hold binary data as latin1, one character per byte. */
-export type Value = string | List | Collection;
+export type Value = StringValue | List | Collection;
 
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
 
@@ -23,7 +19,7 @@ export type ReadonlyList = Pick<List, 'at' | 'length'>;
  */
 export interface ReadonlyEntry {
   readonly key: string;
-  readonly value: string | ReadonlyList | Collection;
+  readonly value: StringValue | ReadonlyList | Collection;
   readonly version: number;
   readonly expireAtMs: number;
   readonly itemTextBytes: number;
@@ -47,8 +43,6 @@ export class Entry implements ReadonlyEntry {
   heapIndex = -1;
   /** The index in the entry table. */
   tableIndex = -1;
-  /** The number of APPENDs since the string was last copied into one contiguous piece. */
-  fragmentCount = 0;
   /** The total length of the strings in a list or collection. */
   itemTextBytes = 0;
   /** The number of bytes that `Keyspace.usedBytes` currently includes for this entry. */
@@ -75,22 +69,19 @@ export class Entry implements ReadonlyEntry {
   get estimatedBytes(): number {
     const { key, value } = this;
     const { keyBytes, collectionBytes } = memoryModel;
-    if (typeof value === 'string') return keyBytes + key.length + withHeapOverhead(value.length);
+    if (isString(value)) {
+      const pageTableBytes = typeof value === 'string' ? 0 : memoryModel.pagedStringBytes;
+      return keyBytes + key.length + withHeapOverhead(value.length) + pageTableBytes;
+    }
     const textBytes = key.length + withHeapOverhead(this.itemTextBytes);
     return keyBytes + collectionBytes + textBytes + itemOverheadBytesOf(value);
   }
 
-  append(text: string): void {
-    this.value = (this.value as string) + text;
-    flattenUnlessFits(this, ++this.fragmentCount);
-  }
-
-  /**
-   * Flattens a string that has half as many fragments as it may have. Call it before saving the
-   * entry for a rollback. Otherwise every transaction that is undone could flatten the same string.
-   */
-  flattenEarly(): void {
-    if (this.fragmentCount > 0) flattenUnlessFits(this, 2 * this.fragmentCount);
+  /** Overwrites a paged string from `offset`. Fills any gap with zero bytes. */
+  writeBytes(offset: number, text: string): void {
+    const paged = this.value as PagedString;
+    recordingLogOf(this)?.record(paged.undoOfWrite(offset, text.length), text.length);
+    paged.write(offset, text);
   }
 
   pushItem(end: ListEnd, item: string): void {
@@ -190,7 +181,6 @@ export class Entry implements ReadonlyEntry {
   revertTo(saved: Entry): void {
     this.value = saved.value;
     this.version = saved.version;
-    this.fragmentCount = saved.fragmentCount;
     this.itemTextBytes = saved.itemTextBytes;
     this.countedBytes = saved.countedBytes;
     // The generation determines whether a snapshot in progress shares the value.
@@ -212,25 +202,16 @@ export class Entry implements ReadonlyEntry {
     copy.expireAtMs = this.expireAtMs;
     copy.heapIndex = this.heapIndex;
     copy.tableIndex = this.tableIndex;
-    copy.fragmentCount = this.fragmentCount;
     copy.itemTextBytes = this.itemTextBytes;
     copy.countedBytes = this.countedBytes;
     return copy;
   }
 }
 
-/** V8 keeps a concatenated string as a tree of fragments. Flattening it limits the overhead. */
-function flattenUnlessFits(entry: Entry, fragmentCount: number): void {
-  const value = entry.value as string;
-  if (fitsEstimatedSize(value.length, fragmentCount)) return;
-  entry.value = Buffer.from(value, 'latin1').toString('latin1');
-  entry.fragmentCount = 0;
-}
-
 const recordingLogOf = ({ undoLog }: Entry): UndoLog | undefined =>
   undoLog?.isRecording === true ? undoLog : undefined;
 
-function itemOverheadBytesOf(value: Exclude<Value, string>): number {
+function itemOverheadBytesOf(value: Exclude<Value, StringValue>): number {
   if (value instanceof List) return value.length * memoryModel.listItemBytes;
   return value.size * itemBytesByType[value.type];
 }

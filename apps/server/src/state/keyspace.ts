@@ -159,10 +159,7 @@ export class Keyspace {
   /** Returns an entry that may be changed: `current`, or a copy of it if an open view shares it. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = this.#copyIfShared(current as Entry);
-    if (this.undoLog.isRecording && this.#isUnchanged(entry)) {
-      entry.flattenEarly();
-      this.#recordEntry(entry, entry);
-    }
+    if (this.undoLog.isRecording && this.#isUnchanged(entry)) this.#recordEntry(entry, entry);
     return entry;
   }
 
@@ -179,7 +176,6 @@ export class Keyspace {
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       if (this.undoLog.isRecording) this.#recordNewValue(entry, current);
       entry.value = value;
-      entry.fragmentCount = 0;
       entry.itemTextBytes = 0;
       this.markChanged(entry);
       return entry;
@@ -200,7 +196,6 @@ export class Keyspace {
   adopt(key: string, source: Entry, expireAtMs: number): void {
     const entry = this.put(key, '');
     entry.value = source.value;
-    entry.fragmentCount = source.fragmentCount;
     entry.itemTextBytes = source.itemTextBytes;
     const isRenamed = source.countedBytes > 0;
     if (isRenamed) {

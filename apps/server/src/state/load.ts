@@ -7,6 +7,7 @@ import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { PagedString } from './paged-string.ts';
 import { snapshotEntryKinds } from './save.ts';
 import type { ParseWaitingCommand } from './waiter-registry.ts';
 
@@ -136,6 +137,7 @@ class Loader {
     const { value } = entry;
     const text = this.#cursor.readString();
     if (value instanceof List) entry.pushItem('right', text);
+    else if (value instanceof PagedString) value.write(value.length, text);
     else if (value instanceof HashValue) entry.setField(text, this.#cursor.readString());
     else if (value instanceof SortedSet) {
       const score = Number(this.#cursor.readString());
@@ -167,6 +169,8 @@ function createCollection(kind: number): Value {
       return new SetValue();
     case snapshotEntryKinds.zset:
       return new SortedSet();
+    case snapshotEntryKinds.pagedString:
+      return new PagedString();
     default:
       throw new MalformedError(`unknown value kind ${kind} in snapshot`);
   }

@@ -17,6 +17,8 @@ export const memoryModel = {
    * expiry heap; and the string headers of the key and the value.
    */
   keyBytes: 192 + mapEntryBytes + 2 * stringHeaderBytes,
+  /** An empty `PagedString`, with the initial capacity of its array. */
+  pagedStringBytes: 256,
   /** An empty list, hash, set or sorted set. */
   collectionBytes: 768,
   /** A string header and four 8-byte array slots, because the array may be only a quarter full. */
@@ -33,16 +35,6 @@ export const itemBytesByType = {
   zset: memoryModel.sortedSetMemberBytes,
 } as const;
 
-/** Adds 1/16 to a size, to allow for partly used heap pages and for concatenated strings. */
+/** Adds 1/16 to a size, to allow for partly used heap pages and for a `PagedString`'s pages. */
 export const withHeapOverhead = (textBytes: number): number =>
   textBytes + Math.floor(textBytes / 16);
-
-/** V8 stores a concatenated string as a tree of fragments, each with this much overhead. */
-const fragmentBytes = 32 + stringHeaderBytes;
-
-/**
- * Returns whether a string with this many fragments still fits in its estimated size. If not, the
- * caller must copy the string into one piece.
- */
-export const fitsEstimatedSize = (length: number, fragmentCount: number): boolean =>
-  length + fragmentCount * fragmentBytes <= withHeapOverhead(length);

@@ -4,6 +4,7 @@ import type { Entry, Value } from './entry.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
 import { List } from './list.ts';
+import { PagedString, type StringValue } from './paged-string.ts';
 
 export const snapshotEntryKinds = {
   end: 0,
@@ -13,6 +14,7 @@ export const snapshotEntryKinds = {
   set: 4,
   zset: 7,
   removedKeys: 10,
+  pagedString: 29,
 } as const;
 
 const blockBytes = 64 * 1024;
@@ -28,7 +30,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     limits   a count, then that many pairs of member ID and memory limit in bytes
  *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
  *     value    a string; or an item count and the items (field and value for a hash, member and
- *              decimal score for a sorted set)
+ *              decimal score for a sorted set, pages for a `PagedString`)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
@@ -57,6 +59,7 @@ function* encodeBlocks(
     for (const entry of view.entries()) {
       writeEntryHeader(entry, writer);
       if (typeof entry.value === 'string') writer.text(entry.value);
+      else if (entry.value instanceof PagedString) yield* writePages(entry.value, writer);
       else yield* writeItems(entry.value, writer);
       if (writer.isFull) yield writer.take();
     }
@@ -84,8 +87,16 @@ function writeEntryHeader({ key, value, version, expireAtMs }: Entry, writer: Bl
   writer.number(expireAtMs);
 }
 
+function* writePages({ pages }: PagedString, writer: BlockWriter): Generator<Uint8Array, void> {
+  writer.number(pages.length);
+  for (const page of pages) {
+    if (writer.isFull) yield writer.take();
+    writer.text(page);
+  }
+}
+
 function* writeItems(
-  value: Exclude<Value, string>,
+  value: Exclude<Value, StringValue>,
   writer: BlockWriter,
 ): Generator<Uint8Array, void, undefined> {
   const count = value instanceof List ? value.length : value.size;
@@ -103,6 +114,7 @@ function* writeItems(
 
 function kindOf(value: Value): number {
   if (typeof value === 'string') return snapshotEntryKinds.string;
+  if (value instanceof PagedString) return snapshotEntryKinds.pagedString;
   if (value instanceof List) return snapshotEntryKinds.list;
   return snapshotEntryKinds[value.type];
 }

@@ -6,6 +6,7 @@
  */
 import type { ReadonlyEntry } from './entry.ts';
 import type { List } from './list.ts';
+import { isString } from './paged-string.ts';
 
 export const workLimits = {
   /**
@@ -90,7 +91,7 @@ export class Work {
 
   /** Adds the cost of replying with `value`, if it is a string. */
   addString(value: unknown): void {
-    if (typeof value === 'string') this.replyBytes += value.length + framingBytes;
+    if (isString(value)) this.replyBytes += value.length + framingBytes;
   }
 
   /** Adds the cost of replying with all items, if the entry is a hash or a set. */

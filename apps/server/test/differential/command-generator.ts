@@ -1,6 +1,6 @@
 /** Generates valid and invalid commands from the grammar that Redis reports. */
 import { createHash } from 'node:crypto';
-import { allKeys, badValues, keysOf, values } from './fixtures.ts';
+import { allKeys, badValues, bitmapValuesOf, keysOf, values } from './fixtures.ts';
 import { type Argument, type CommandDocs, type Grammar, tokensOf } from './reference.ts';
 import type { Words } from './typed-client.ts';
 
@@ -85,6 +85,7 @@ export class CommandGenerator {
   #valuesOf({ name, type }: Argument): Words | undefined {
     const command = this.#name;
     if (type === 'key') return this.below(5) === 0 ? allKeys : keysOf(this.#group);
+    if (this.#group === 'bitmap') return bitmapValuesOf(command, name);
     if (name === 'numkeys') return [String(this.#count)];
     if (command.startsWith('sort') && type === 'pattern') return values['sort-pattern'];
     if (command === 'zincrby' && name === 'increment') return values['double'];

@@ -40,6 +40,9 @@ export function isComparable(words: Words): boolean {
   if (mayCreateExpiredKey(words) && !allKeys.includes(key)) return false;
   // Both servers refuse a timeout that overflows a double, but with different errors.
   if (isBlocking(name) && words.includes('1e400')) return false;
+  // Redis would create a string that is longer than this server allows.
+  if (/^(setbit|bitfield)$/.test(name) && words.some((word) => /^#?\d{8,10}$/.test(word)))
+    return false;
   // A range of members is defined only if all scores are equal.
   if (isLexRange(words)) return !words.some((word) => word.startsWith('zset'));
   // A cursor other than 0 has a meaning only to the server that returned it.

@@ -90,6 +90,37 @@ test('subscriptions behave as in Redis', async () => {
   );
 });
 
+test('CLIENT LIST and CLIENT KILL parse their filters as in Redis', async () => {
+  await expectSame(
+    parse(`client list type master; client list type REPLICA; client list type x; client list type
+      client list x; client list id; client list id x; client list id 999998 999999
+      client list type slave x; client kill; client kill 1.2.3.4:5; client kill id 0
+      client kill id x; client kill type x; client kill type master; client kill id 999999 skipme
+      client kill id 999999 skipme x; client kill laddr x skipme no; client kill x y
+      client kill addr x type normal user default`),
+  );
+});
+
+test('server commands in a transaction behave as in Redis', async () => {
+  const commands = parse(`multi; client getname; set a 1; client setname x; get a; client getname
+    config get databases; select 0; wait 0 0; acl whoami; client setname é; ping; echo a; exec
+    client getname; multi; client setname y; discard; multi; client setname y; client nope; exec
+    multi; config get; exec; watch a; del a; multi; client setname y; exec; client getname
+    multi; save; exec; multi; command getkeys get a; client list type master; exec`);
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  for (const version of [2, 3]) {
+    const [actual, expected] = await Promise.all(
+      [server.port, reference.port].map(async (port) => {
+        const client = await TypedClient.connect(port, version);
+        onTestFinished(() => client.close());
+        return (await client.pipeline(commands)).map(formatFrame);
+      }),
+    );
+    expect(actual).toEqual(expected);
+  }
+});
+
 test('connection and configuration commands behave as in Redis', async () => {
   await expectSame(
     parse(`nosuch; nosuch a b; hello 4; hello x; auth; auth x; auth a b c; auth nobody x

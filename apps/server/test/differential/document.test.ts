@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { allCommands } from '../../src/server-commands/command-table.ts';
+import { unsupportedReasons } from '../../src/server-commands/unsupported.ts';
 import { useReference } from './reference.ts';
 
 const reference = useReference();
@@ -11,8 +12,7 @@ const path = fileURLToPath(
 );
 const generated = /(?<=<!-- generated from the command table -->\n)[^]*(?=<!-- end of generated)/;
 
-/** Each command of these groups must exist, or have an entry in `omissions`. */
-const completeGroups = {
+const titles = {
   string: 'Strings',
   generic: 'Keys and expiry',
   hash: 'Hashes',
@@ -23,9 +23,6 @@ const completeGroups = {
   pubsub: 'Pub/sub',
   scripting: 'Scripts',
   connection: 'Connections',
-};
-const titles = {
-  ...completeGroups,
   server: 'Server',
   cluster: 'Cluster',
   sentinel: 'Sentinel',
@@ -33,13 +30,6 @@ const titles = {
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
   stream: 'Streams',
-};
-const noFunctions = 'Functions are not implemented. Use `EVAL`.';
-const omissions: Readonly<Record<string, string>> = {
-  fcall: noFunctions,
-  fcall_ro: noFunctions,
-  function: noFunctions,
-  migrate: 'A replicated command cannot connect to another server.',
 };
 
 const exists = (name: string): boolean => allCommands.findByName(name) !== undefined;
@@ -54,7 +44,7 @@ const wrap = (text: string, indent = ''): string =>
 function renderGroup([group, title]: readonly [string, string]): string {
   const names = allNames().filter((name) => groupOf(name) === group);
   const noteOf = (name: string): string | undefined =>
-    allCommands.findByName(name)?.differenceFromRedis ?? omissions[name];
+    allCommands.findByName(name)?.differenceFromRedis ?? unsupportedReasons.get(name);
   const notes = [...new Set(names.flatMap((name) => noteOf(name) ?? []))].map((note) =>
     wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`, '  '),
   );
@@ -73,9 +63,9 @@ function renderGroup([group, title]: readonly [string, string]): string {
     .join('\n\n');
 }
 
-test('every command of the supported families exists, or is omitted for a stated reason', () => {
-  const missing = allNames().filter((name) => groupOf(name) in completeGroups && !exists(name));
-  expect(missing).toEqual(Object.keys(omissions));
+test('every command of Redis exists, or is omitted for a stated reason', () => {
+  const missing = allNames().filter((name) => groupOf(name) !== 'stream' && !exists(name));
+  expect(missing).toEqual([...unsupportedReasons.keys()].sort());
 });
 
 test('the compatibility page lists every command and difference', async () => {

@@ -18,6 +18,8 @@ const creators: Readonly<Record<string, readonly Words[]>> = {
     split('SET number-ttl 12'),
     split('SET float 10.1'),
     split('SET huge 9223372036854775800'),
+    ['SET', 'ones', '\xff'.repeat(1_030)],
+    ['SETRANGE', 'paged', '2040', `across a page${binary}`],
   ],
   list: [
     split('RPUSH list a b a c 7 a b'),
@@ -50,7 +52,9 @@ const allCreators = Object.values(creators).flat();
 
 /** Returns the keys whose type suits a command group. */
 export const keysOf = (group: string): string[] => [
-  ...(creators[group] ?? allCreators).map((words) => words[1] as string),
+  ...(creators[group === 'bitmap' ? 'string' : group] ?? allCreators).map(
+    (words) => words[1] as string,
+  ),
   'missing',
 ];
 export const allKeys = keysOf('generic');
@@ -108,6 +112,17 @@ export const values: Readonly<Record<string, Words>> = {
   'lex-bound': split('- - + + [a (a [b (c [m5 (m50 [ ( [é'),
   'sort-pattern': split('w_* w_* h_*->f # nosort none_*'),
 };
+
+/** Returns plausible values for an argument of a bitmap command. A page has 8,192 bits. */
+export function bitmapValuesOf(command: string, name: string): Words {
+  const offsets = split('0 1 7 8 13 63 100 8150 8191 8192 16380 40000');
+  if (name === 'operation') return split('AND OR XOR NOT and');
+  if (name === 'encoding') return split('u1 i1 u4 i5 u8 i8 i16 u31 u32 i53 u63 i64');
+  if (name === 'offset') return command.startsWith('bitfield') ? [...offsets, '#0', '#3'] : offsets;
+  if (name === 'start' || name === 'end') return [...offsets, ...split('0 2 -1 -1 -2 -9 -9000')];
+  if (!command.startsWith('bitfield')) return ['0', '1'];
+  return split('0 1 -1 15 127 -129 255 4294967296 -4611686018427387904 9223372036854775807');
+}
 
 export const badValues: Words = [
   ...split('x NOPE 0 -1 1.5 +1 01 -0 nan inf 1e400 0x10 ( [a 9223372036854775808'),

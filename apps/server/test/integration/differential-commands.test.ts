@@ -65,6 +65,22 @@ for (const { name, group } of generatedCommands) {
   });
 }
 
+test('a bad value in any argument of any command gets the same reply as in Redis', async () => {
+  const generator = new CommandGenerator(reference.grammar, 'bad values');
+  const names = generatedCommands.map(({ name }) => name);
+  for (const name of names.filter((one) => !isScan(one) && !isRandom(one))) {
+    const commands = Array.from({ length: rounds }, () => generator.wellFormed(name)).flatMap(
+      (words) =>
+        [...words.keys()]
+          .slice(name.split('|').length)
+          .flatMap((i) => ['0', '-1', 'x', '9223372036854775807'].map((bad) => words.with(i, bad))),
+    );
+    const wrap = (words: Words): Trial =>
+      isBlocking(name) ? [['multi'], words, ['exec']] : [words];
+    await check(2, commands.filter(isComparable).map(wrap));
+  }
+});
+
 /** Whether the outcome is specified whatever the earlier commands have left in the keys. */
 function fitsInSequence(words: Words): boolean {
   const [name = ''] = words;

@@ -28,8 +28,9 @@ const stepsPerArgument = 32;
 /** Hashing this many bytes of member names costs one step. */
 const hashedBytesPerStep = 32;
 
+const nameSuffixes = { members: '', store: 'store', count: 'card' };
 const commandNameOf = ({ operation, output, type }: CommandForm): string =>
-  `${type === 'set' ? 's' : 'z'}${operation}${output === 'members' ? '' : output}`;
+  `${type === 'set' ? 's' : 'z'}${operation}${nameSuffixes[output]}`;
 
 function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: CommandForm): Combination {
   const operands = keys.map((key) => {

@@ -7,6 +7,7 @@ import { SortedSet } from '../../state/collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from '../../state/entry.ts';
 import { List } from '../../state/list.ts';
 import { memoryModel } from '../../state/memory-model.ts';
+import { isString } from '../../state/paged-string.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import { CommandError } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
@@ -64,20 +65,20 @@ const stringValueSteps = 3;
 const textBytesPerStep = 32;
 
 export function typeOf({ value }: ReadonlyEntry): string {
-  if (typeof value === 'string') return 'string';
+  if (isString(value)) return 'string';
   // Among the collections, only a list has a `length`.
   return 'length' in value ? 'list' : value.type;
 }
 
 export function stringCountOf(entry: ReadonlyEntry): number {
   const { value } = entry;
-  if (typeof value === 'string') return 1;
+  if (isString(value)) return 1;
   if ('length' in value) return value.length;
   return typeOf(entry) === 'set' ? value.size : 2 * value.size;
 }
 
 export function stringsOf({ value }: ReadonlyEntry): string[] {
-  if (typeof value === 'string') return [value];
+  if (isString(value)) return [value.toString()];
   if ('length' in value) return Array.from({ length: value.length }, (_, i) => value.at(i));
   const strings: string[] = [];
   if (value.type === 'zset') {
@@ -113,7 +114,7 @@ const entryWithoutKey = (value: Value): Entry => new Entry('', value, 0);
 export function createEntry(type: string, strings: readonly string[]): Entry {
   const [text = ''] = strings;
   if (type === 'string' && strings.length === 1 && text.length <= stateLimits.stringBytesMax) {
-    // Copy the text into one piece, because V8 may store a string built by APPEND as fragments.
+    // Copy the text into one piece, because a slice would keep a larger string alive.
     return entryWithoutKey(Buffer.from(text, 'latin1').toString('latin1'));
   }
   const collection = collectionTypes.get(type);

@@ -5,6 +5,7 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import type { ReadonlyEntry } from '../../state/entry.ts';
 import { formatWrongArity, syntaxError } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
+import { isString } from '../../state/paged-string.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { requireInteger } from '../values.ts';
@@ -69,8 +70,8 @@ function helpOrReject(command: 'object' | 'memory', args: Args, reply: ReplySink
 
 function encodingOf(entry: ReadonlyEntry): string {
   const { value } = entry;
-  if (typeof value === 'string') {
-    if (parseInteger(value) !== undefined) return 'int';
+  if (isString(value)) {
+    if (typeof value === 'string' && parseInteger(value) !== undefined) return 'int';
     return value.length <= embeddedStringBytesMax ? 'embstr' : 'raw';
   }
   const type = typeOf(entry);

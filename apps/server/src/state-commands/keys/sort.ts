@@ -5,6 +5,7 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import type { ReadonlyEntry } from '../../state/entry.ts';
 import { syntaxError, wrongType } from '../../state/error-messages.ts';
 import { memoryModel, withHeapOverhead } from '../../state/memory-model.ts';
+import { isString, type StringValue } from '../../state/paged-string.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError, type StateCommand } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
@@ -131,7 +132,7 @@ function sort(keyspace: Keyspace, request: SortRequest, reply: ReplySink): void 
   else if (request.isDescending) items.reverse();
   const values = items
     .slice(offset, offset + count)
-    .flatMap((item) => getPatterns.map((pattern) => lookUp(keyspace, pattern, item)));
+    .flatMap((item) => getPatterns.map((pattern) => lookUp(keyspace, pattern, item)?.toString()));
   if (destination !== undefined) {
     store(keyspace, destination, values);
     return reply.integer(values.length);
@@ -156,7 +157,7 @@ function store(keyspace: Keyspace, key: string, values: readonly (string | undef
 
 function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRequest): string[] {
   const rows = items.map((item) => {
-    const weight = lookUp(keyspace, request.byPattern, item);
+    const weight = lookUp(keyspace, request.byPattern, item)?.toString();
     // An item's weight is the value that it is sorted by. ALPHA puts missing weights first, and
     // compares the others as text. A numeric sort breaks ties by comparing the items themselves.
     return request.isAlpha
@@ -184,7 +185,7 @@ function itemsOf(source: ReadonlyEntry): string[] {
   return typeOf(source) === 'zset' ? strings.filter((_, i) => i % 2 === 0) : strings;
 }
 
-function lookUp(keyspace: Keyspace, pattern: string, item: string): string | undefined {
+function lookUp(keyspace: Keyspace, pattern: string, item: string): StringValue | undefined {
   if (pattern === '#') return item;
   const star = pattern.indexOf('*');
   if (star < 0) return undefined;
@@ -193,6 +194,6 @@ function lookUp(keyspace: Keyspace, pattern: string, item: string): string | und
   const suffix = pattern.slice(star + 1, hasField ? arrow : undefined);
   const entry = keyspace.find(pattern.slice(0, star) + item + suffix);
   if (entry === undefined) return undefined;
-  if (!hasField) return typeof entry.value === 'string' ? entry.value : undefined;
+  if (!hasField) return isString(entry.value) ? entry.value : undefined;
   return typeOf(entry) === 'hash' ? hashOf(entry)?.get(pattern.slice(arrow + 2)) : undefined;
 }

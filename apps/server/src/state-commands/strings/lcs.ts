@@ -3,6 +3,7 @@ import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import { isString } from '../../state/paged-string.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { requireInteger, stringOrEmpty } from '../values.ts';
@@ -25,11 +26,12 @@ export function estimateLcs(keyspace: Keyspace, args: Args, work: Work): void {
 }
 
 export function lcs(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const [a, b] = [0, 1].map((i) => keyspace.find(args.text(i))?.value ?? '');
-  if (typeof a !== 'string' || typeof b !== 'string') {
+  const values = [0, 1].map((i) => keyspace.find(args.text(i))?.value ?? '');
+  if (!values.every(isString)) {
     throw new CommandError('ERR The specified keys must contain string values');
   }
   const { flags, matchLengthMin } = parseOptions(args);
+  const [a = '', b = ''] = values.map(String);
   const matches = findMatches(a, b);
   const text = matches.reduce(
     (rest, { startA, length }) => a.slice(startA, startA + length) + rest,

@@ -1,9 +1,10 @@
-/** GETRANGE and SETRANGE, which read and overwrite a part of a string. */
+/** Reads and overwrites parts of a string, for GETRANGE, SETRANGE, APPEND and the bitmap commands. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { withHeapOverhead } from '../../state/memory-model.ts';
+import { memoryModel, withHeapOverhead } from '../../state/memory-model.ts';
+import { overwrite, pageBytes, PagedString } from '../../state/paged-string.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
@@ -15,15 +16,62 @@ import {
   stringOrEmpty,
 } from '../values.ts';
 
-/** A command's cost is measured in steps. Copying this many bytes of a value costs one step. */
-const copiedBytesPerStep = 192;
+/** A command's cost is measured in steps. Building a page costs this many steps. */
+export const stepsPerPage = 8;
+
+/**
+ * Adds the cost of `writeBytes` for a write that ends at `end`. Leaves out the cost of the written
+ * bytes, which is proportional to the size of the arguments.
+ */
+export function estimateWrite(keyspace: Keyspace, key: string, end: number, work: Work): void {
+  if (end > stateLimits.stringBytesMax) return;
+  const value = stringOrEmpty(keyspace, key);
+  const addedBytes = Math.max(0, end - value.length);
+  work.growthBytes += withHeapOverhead(addedBytes) + memoryModel.pagedStringBytes;
+  work.itemSteps += Math.floor(addedBytes / pageBytes);
+  // A plain string is first split into pages.
+  if (typeof value === 'string')
+    work.itemSteps += stepsPerPage * Math.floor(value.length / pageBytes);
+}
+
+/**
+ * Overwrites the string from `offset`, and returns its length. Creates the key if it is missing,
+ * and fills any gap with zero bytes. Throws before it changes anything.
+ */
+export function writeBytes(keyspace: Keyspace, key: string, offset: number, text: string): number {
+  const current = keyspace.find(key);
+  const value = stringOf(current) ?? '';
+  const length = Math.max(value.length, offset + text.length);
+  checkStringLimit(length);
+  if (current === undefined) checkRoomForKeys(keyspace, 1);
+  if (typeof value === 'string' && length <= pageBytes) {
+    keyspace.put(key, overwrite(value, offset, text));
+    return length;
+  }
+  const entry =
+    current === undefined || typeof value === 'string'
+      ? keyspace.put(key, PagedString.of(value.toString()))
+      : keyspace.makeWritable(current);
+  entry.writeBytes(offset, text);
+  keyspace.markChanged(entry);
+  return length;
+}
+
+export function estimateAppend(keyspace: Keyspace, args: Args, work: Work): void {
+  estimateWrite(keyspace, args.text(0), /* end */ 0, work);
+}
+
+export function append(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const key = args.text(0);
+  const length = writeBytes(keyspace, key, stringOrEmpty(keyspace, key).length, args.text(1));
+  keyspace.notify('string', 'append', key);
+  reply.integer(length);
+}
 
 export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {
   const { length } = stringOrEmpty(keyspace, args.text(0));
   const indexAt = (i: number): number => Number(parseInteger(args.text(i)) ?? 0);
   const [start, end] = resolveRange(indexAt(1), indexAt(2), length);
-  // Charge for the whole string, because V8 copies it if APPEND has left it in fragments.
-  work.itemSteps += Math.floor(length / copiedBytesPerStep);
   work.replyBytes += Math.max(0, end - start);
 }
 
@@ -34,43 +82,31 @@ export function getRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
   reply.bulk(value.slice(...resolveRange(first, last, value.length)));
 }
 
+/** Like `clampRange`, but a reversed range of negative indexes, such as -1 to -5, is empty. */
+export function resolveRange(first: number, last: number, length: number): [number, number] {
+  return first < 0 && first > last ? [0, 0] : clampRange(first, last, length);
+}
+
 /**
- * Converts inclusive indexes, which may be negative, to arguments for `slice`. As in Redis, an
- * index before the start of the string selects the first byte.
+ * Converts inclusive indexes, which may be negative, to a start and an exclusive end. As in Redis,
+ * an index before the start of the string selects the first byte.
  */
-function resolveRange(first: number, last: number, length: number): [start: number, end: number] {
-  if (first < 0 && first > last) return [0, 0]; // A reversed range, such as -1 to -5.
+export function clampRange(first: number, last: number, length: number): [number, number] {
   const resolve = (index: number): number => (index < 0 ? Math.max(0, length + index) : index);
   return [resolve(first), Math.min(length, resolve(last) + 1)];
 }
 
 export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): void {
   const offset = Number(parseInteger(args.text(1)) ?? -1);
-  const end = offset + args.length(2);
-  const writesNothing = end === offset;
-  if (offset < 0 || writesNothing || end > stateLimits.stringBytesMax) return;
-  const { length } = stringOrEmpty(keyspace, args.text(0));
-  // `setRange` makes three passes over the value: it allocates a buffer, fills it, and decodes it.
-  work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
-  // Count only the zero padding. The caller counts the bytes of the arguments.
-  work.growthBytes += withHeapOverhead(Math.max(0, offset - length));
+  if (offset >= 0 && args.length(2) > 0) estimateWrite(keyspace, args.text(0), offset, work);
 }
 
 export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const offset = Number(requireInteger(args.text(1)));
   if (offset < 0) throw new CommandError('ERR offset is out of range');
   const key = args.text(0);
-  const existing = keyspace.find(key);
-  const oldValue = stringOf(existing) ?? '';
-  if (args.length(2) === 0) return reply.integer(oldValue.length);
-  const length = Math.max(oldValue.length, offset + args.length(2));
-  checkStringLimit(length);
-  if (existing === undefined) checkRoomForKeys(keyspace, 1);
-  // Build the value in a buffer. Concatenating string slices would keep the old value in memory.
-  const bytes = Buffer.alloc(length);
-  bytes.write(oldValue, 'latin1');
-  args.bytes.copy(bytes, offset, args.start(2), args.end(2));
-  keyspace.put(key, bytes.toString('latin1'));
+  if (args.length(2) === 0) return reply.integer(stringOf(keyspace.find(key))?.length ?? 0);
+  const length = writeBytes(keyspace, key, offset, args.text(2));
   keyspace.notify('string', 'setrange', key);
   reply.integer(length);
 }

@@ -1,0 +1,79 @@
+/**
+ * The commands of a transaction that the server answers itself, such as INFO and CLIENT SETNAME.
+ * The state machine cannot run them, because their replies differ between replicas. The replicated
+ * transaction therefore has a *placeholder* for each: an ECHO of a random text. Once the transaction
+ * has executed, the commands run in order, and their replies replace those of the placeholders.
+ */
+import { randomUUID } from 'node:crypto';
+import { Args } from '../args.ts';
+import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
+import { Slab } from '../resp/slab.ts';
+import type {
+  AsyncCommand,
+  ClientContext,
+  ConnectionCommand,
+} from '../server-commands/command-types.ts';
+import type { StateCommand } from '../state-commands/command.ts';
+import { stateCommandByName } from '../state-commands/state-commands.ts';
+import { formatErrorReply } from './error-reply.ts';
+
+/** The commands run without yielding, so their number is limited. */
+const [countMax, bytesMax] = [256, 64 * 1024];
+const argumentOverheadBytes = 16;
+const slab = new Slab();
+
+export const placeholderCommand = stateCommandByName.get('echo') as StateCommand;
+
+export class QueuedServerCommands {
+  memoryBytes = 0;
+  readonly placeholderArgs = Args.of([randomUUID()]);
+  readonly #commands: [AsyncCommand | ConnectionCommand, Args][] = [];
+
+  /** Returns the error if the command cannot be queued. */
+  add(command: AsyncCommand | ConnectionCommand, args: Args): string | undefined {
+    // These commands are slow, or change the group in a way that would not be atomic.
+    const isConfigSet = command.name === 'config' && args.is(0, 'SET');
+    if (isConfigSet || command.name === 'save' || command.name.startsWith('rsl.'))
+      return 'ERR Command not allowed inside a transaction';
+    // Copy the arguments, because the parser reuses its buffer.
+    const copy = Args.of(args.texts(0));
+    const bytes = this.memoryBytes + copy.bytes.length + argumentOverheadBytes * copy.count;
+    if (this.#commands.length === countMax || bytes > bytesMax) {
+      const limit = `${countMax} commands such as INFO and CLIENT, with ${bytesMax} bytes in all`;
+      return `ERR a transaction may have at most ${limit}; send them outside the transaction`;
+    }
+    this.#commands.push([command, copy]);
+    this.memoryBytes = bytes;
+    return undefined;
+  }
+
+  /**
+   * Returns the reply to EXEC, given the state machine's. A transaction that has been discarded has
+   * no placeholders in its reply, so no command runs. The result is empty if it is too large.
+   */
+  async complete(client: ClientContext, version: RespVersion, result: Uint8Array): Promise<Buffer> {
+    const text = this.placeholderArgs.text(0);
+    const placeholder = `$${text.length}\r\n${text}\r\n`;
+    const parts: Buffer[] = [];
+    let rest = Buffer.from(result.buffer, result.byteOffset, result.length);
+    let bytesLeft = client.server.limits.outputBytesMax;
+    for (const [command, args] of this.#commands) {
+      const index = rest.indexOf(placeholder);
+      if (index < 0) break;
+      const reply = new ReplyWriter(slab, bytesLeft);
+      reply.version = version;
+      try {
+        if (command.kind === 'connection') command.run(client, args, reply);
+        else (await command.run(client.server, args))(reply);
+      } catch (error) {
+        reply.truncate(0);
+        reply.error(formatErrorReply(error));
+      }
+      if (reply.overflowed) return Buffer.alloc(0);
+      bytesLeft -= reply.length;
+      parts.push(rest.subarray(0, index), reply.take());
+      rest = rest.subarray(index + placeholder.length);
+    }
+    return Buffer.concat([...parts, rest]);
+  }
+}
