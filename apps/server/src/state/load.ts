@@ -7,6 +7,7 @@ import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { PagedString } from './paged-string.ts';
 import { snapshotEntryKinds } from './save.ts';
 import { Stream } from './streams/stream.ts';
 import { StreamDecoder } from './streams/stream-records.ts';
@@ -143,6 +144,7 @@ class Loader {
     const text = this.#cursor.readString();
     if (this.#streamDecoder !== undefined) entry.value = this.#streamDecoder.add(text) ?? value;
     else if (value instanceof List) entry.pushItem('right', text);
+    else if (value instanceof PagedString) value.write(value.length, text);
     else if (value instanceof HashValue) entry.setField(text, this.#cursor.readString());
     else if (value instanceof SortedSet) {
       const score = Number(this.#cursor.readString());
@@ -176,6 +178,8 @@ function createCollection(kind: number): Value {
       return new SortedSet();
     case snapshotEntryKinds.stream:
       return Stream.empty;
+    case snapshotEntryKinds.pagedString:
+      return new PagedString();
     default:
       throw new MalformedError(`unknown value kind ${kind} in snapshot`);
   }

@@ -1,6 +1,6 @@
 /** Generates valid and invalid commands from the grammar that Redis reports. */
 import { createHash } from 'node:crypto';
-import { allKeys, badValues, keysOf, streamValues, values } from './fixtures.ts';
+import { allKeys, badValues, bitmapValuesOf, keysOf, streamValues, values } from './fixtures.ts';
 import { type Argument, type CommandDocs, type Grammar, tokensOf } from './reference.ts';
 import type { Words } from './typed-client.ts';
 
@@ -89,6 +89,7 @@ export class CommandGenerator {
       const lowerCase = name.toLowerCase();
       return streamValues[`${command} ${lowerCase}`] ?? streamValues[lowerCase] ?? values[type];
     }
+    if (this.#group === 'bitmap') return bitmapValuesOf(command, name);
     if (name === 'numkeys') return [String(this.#count)];
     if (command.startsWith('sort') && type === 'pattern') return values['sort-pattern'];
     if (command === 'zincrby' && name === 'increment') return values['double'];
