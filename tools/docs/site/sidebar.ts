@@ -17,6 +17,7 @@ const sections = {
     guide/redis-clients
     guide/bullmq
     guide/redis-blocking
+    guide/redis-streams
     guide/redis-scripts
     guide/redis-pubsub
     guide/simulation guide/tls`,

@@ -1,6 +1,6 @@
 /** A run is one or more consecutive commands of a connection that are executed as a unit. */
 import type { ReadLevel } from '@rsl/core';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { BundleWriter, WatchedKey } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
@@ -58,6 +58,8 @@ export type CommandRun =
       readonly receivedAtMs: number;
       readonly bundle: BundleWriter;
       readonly progress: WriteProgress;
+      /** Set if the bundle is the transaction of an `exec` run that has it. */
+      readonly complete?: CompleteExec | undefined;
     }
   | {
       readonly kind: 'read';
@@ -82,7 +84,7 @@ export type CommandRun =
   | {
       readonly kind: 'blocking';
       readonly receivedAtMs: number;
-      readonly command: BlockedCommand;
+      readonly command: BlockingCall;
     }
   /** RSL.SLOT, which returns the last executed slot. */
   | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly respVersion: RespVersion }
@@ -94,15 +96,19 @@ export type CommandRun =
       readonly respVersion: RespVersion;
       readonly bytes: number;
     }
-  /** An EXEC with watched keys. `transaction` holds the commands since MULTI. */
+  /** An EXEC with watched keys or `complete`. `transaction` holds the commands since MULTI. */
   | {
       readonly kind: 'exec';
       readonly receivedAtMs: number;
       readonly transaction: BundleWriter;
+      readonly complete: CompleteExec | undefined;
       readonly watches: WatchedKeys;
       readonly respVersion: RespVersion;
       readonly bytes: number;
     };
+
+/** Turns the state machine's reply to EXEC into the client's. Must not reject. */
+export type CompleteExec = (result: Uint8Array) => Promise<Uint8Array>;
 
 export type ReadRun = CommandRun & { kind: 'read' };
 

@@ -4,7 +4,8 @@ import type { ReadLevel } from '@rsl/core';
 import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/client/internal';
 import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
-import { BlockedCommand } from '../blocking/blocked-command.ts';
+import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
+import { BlockedRead } from '../blocking/blocked-read.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { findBundleExcess } from '../bundle/inspect-bundle.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
@@ -17,6 +18,7 @@ import { allCommands } from '../server-commands/command-table.ts';
 import {
   type AsyncCommand,
   type ClientContext,
+  type ConnectionCommand,
   type Login,
   type LoginCommand,
   type RedisCommand,
@@ -39,8 +41,10 @@ import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
+import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
+import { placeholderCommand, QueuedServerCommands } from './queued-server-commands.ts';
 import type { RetryQueue } from './retry-queue.ts';
 import { SentScripts } from './sent-scripts.ts';
 
@@ -48,10 +52,6 @@ import { SentScripts } from './sent-scripts.ts';
 export const stalledChecksMax = 3;
 
 const serverFullMessage = 'ERR max number of clients reached';
-/**
- * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
- */
-const lingerPeriodsMax = 10;
 /** Size limits count each of these items as its length plus this many bytes. */
 const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
 
@@ -68,6 +68,7 @@ export interface SharedResources {
 export class Connection implements ClientContext {
   readonly id: number;
   readonly address: string;
+  readonly localAddress: string;
   readonly connectedAtMs = Date.now();
   readonly server: ServerContext;
   readonly subscriber: Subscriber = new Subscriber(this);
@@ -91,6 +92,7 @@ export class Connection implements ClientContext {
   readonly #deferredWriter: ReplyWriter;
   /** The commands queued since MULTI, or undefined outside a transaction. */
   #transaction: BundleWriter | undefined;
+  #serverCommands: QueuedServerCommands | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   readonly #sentScripts: SentScripts;
@@ -124,6 +126,7 @@ export class Connection implements ClientContext {
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
+    this.localAddress = `${socket.localAddress ?? ''}:${socket.localPort ?? 0}`;
     this.#socket = socket;
     this.#limiter = limiter;
     this.#access = new ClientAccess(limiter.principal, this.address, server, () => {
@@ -185,7 +188,7 @@ export class Connection implements ClientContext {
   }
 
   /** The blocking command, such as BLPOP, that the client is waiting on, if any. */
-  get blocked(): BlockedCommand | undefined {
+  get blocked(): BlockingCall | undefined {
     return this.#pipeline.blocked;
   }
 
@@ -354,7 +357,8 @@ export class Connection implements ClientContext {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
     const heldBytes = this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
-    return inputBytes + heldBytes + this.#output.memoryBytes;
+    const queuedBytes = this.#serverCommands?.memoryBytes ?? 0;
+    return inputBytes + queuedBytes + heldBytes + this.#output.memoryBytes;
   }
 
   /**
@@ -395,26 +399,12 @@ export class Connection implements ClientContext {
     this.#socket.resume();
     // If the client has closed its sending side, let it keep reading its replies until
     // `closeIfStalled` times it out.
-    if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
+    if (!this.#inputHasEnded)
+      this.#lingerTimer ??= startLingering(this.#socket, this.#output, this.server.limits.lingerMs);
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.server.broker.remove(this.subscriber);
     this.#output.flush();
     this.#socket.end();
-  }
-
-  /** Starts a timer that destroys the socket, in case the client never reads or never closes. */
-  #startLingering(): NodeJS.Timeout {
-    let [idlePeriods, lastProgress] = [0, NaN];
-    const check = (): void => {
-      const { pendingBytes, progress } = this.#output;
-      const isAllSent = this.#socket.writableEnded && pendingBytes === 0;
-      const isWaiting = progress === lastProgress && (isAllSent || pendingBytes > 0);
-      lastProgress = progress;
-      idlePeriods = isWaiting ? idlePeriods + 1 : 0;
-      if (idlePeriods >= (isAllSent ? 1 : lingerPeriodsMax)) this.#socket.destroy();
-    };
-    process.nextTick(check);
-    return setInterval(check, this.server.limits.lingerMs).unref();
   }
 
   /**
@@ -508,23 +498,30 @@ export class Connection implements ClientContext {
         return this.#exec(queued);
       case 'slot':
       case 'subscription':
-      case 'async':
       case 'login':
+        return this.#rejectCommand(command, 'ERR Command not allowed inside a transaction');
+      case 'async':
       case 'connection':
         if (command.name === 'quit' || command.name === 'reset') return this.#handle(command);
-        this.#isTransactionAborted = true;
-        return this.#replyError('ERR Command not allowed inside a transaction');
+        return this.#addServerCommand(command, queued);
       case 'write':
       case 'read':
       case 'timed-read':
       case 'read-script':
       case 'pure':
-        return this.#addToTransaction(command, queued);
+        return this.#addToTransaction(command, this.#parser.args, queued);
     }
   }
 
-  #addToTransaction(command: StateCommand, queued: BundleWriter): void {
+  #addServerCommand(command: AsyncCommand | ConnectionCommand, queued: BundleWriter): void {
     const { args } = this.#parser;
+    const commands = (this.#serverCommands ??= new QueuedServerCommands());
+    const error = findSubcommandError(command, args) ?? commands.add(command, args);
+    if (error !== undefined) return this.#rejectCommand(command, error);
+    this.#addToTransaction(placeholderCommand, commands.placeholderArgs, queued);
+  }
+
+  #addToTransaction(command: StateCommand, args: Args, queued: BundleWriter): void {
     const { id } = this.#sentScripts.resolveQueued(command, args, queued.count);
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
@@ -542,18 +539,23 @@ export class Connection implements ClientContext {
 
   #exec(queued: BundleWriter): void {
     const watches = this.#watches;
+    const complete = this.#serverCommands?.complete.bind(
+      this.#serverCommands,
+      this,
+      queued.version,
+    );
     const sent = this.#isTransactionAborted ? undefined : this.#sentScripts.addSources(queued);
     this.#endTransaction();
     if (sent === undefined) {
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     }
     if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
-    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion);
+    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete);
   }
 
   #endTransaction(): void {
     this.#sentScripts.endTransaction();
-    this.#transaction = undefined;
+    this.#transaction = this.#serverCommands = undefined;
     this.#isTransactionAborted = false;
     this.#watches = new WatchedKeys();
   }
@@ -627,13 +629,14 @@ export class Connection implements ClientContext {
   }
 
   /** Returns false if the command's arguments do not make it wait. */
-  #tryEnqueueBlocking({ id, parseBlocking }: StateCommand): boolean {
+  #tryEnqueueBlocking(command: StateCommand): boolean {
     const { args } = this.#parser;
     try {
-      const request = parseBlocking?.(args);
+      const request = command.parseBlocking?.(args);
       if (request === undefined) return false;
-      const command = { id, args, version: this.respVersion };
-      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, request, command));
+      const call = { command, args, version: this.respVersion, level: this.readLevel };
+      const Blocked = command.kind === 'read' ? BlockedRead : BlockedCommand;
+      this.#pipeline.enqueueBlocking(new Blocked(this.server, request, call));
     } catch (error) {
       this.#replyError(formatErrorReply(error));
     }

@@ -13,7 +13,7 @@ import {
 } from '@rsl/core';
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { bundleLimits } from '../bundle/inspect-bundle.ts';
@@ -26,6 +26,7 @@ import type { StateCommand } from '../state-commands/command.ts';
 import {
   answeredCountOf,
   type CommandRun,
+  type CompleteExec,
   createReadRun,
   createWriteRun,
   memoryBytesOf,
@@ -116,7 +117,9 @@ export class Pipeline implements ResultListener, Retrier {
    * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
    * later commands cannot time out while they wait for it.
    */
-  #blockingCommand: BlockedCommand | undefined;
+  #blockingCommand: BlockingCall | undefined;
+  /** Parsing also pauses for a transaction that may change the connection, as CLIENT SETNAME does. */
+  #isCompletingExec = false;
 
   constructor(
     server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
@@ -144,7 +147,7 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   /** The blocking command, if it is waiting for an item. */
-  get blocked(): BlockedCommand | undefined {
+  get blocked(): BlockingCall | undefined {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
 
@@ -159,6 +162,7 @@ export class Pipeline implements ResultListener, Retrier {
     const { fraction } = this.#workShare;
     return (
       this.#blockingCommand === undefined &&
+      !this.#isCompletingExec &&
       this.#directReplies < directRepliesPerTurn &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
@@ -186,7 +190,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#addCommand(bundle, command.id, args);
   }
 
-  enqueueBlocking(command: BlockedCommand): void {
+  enqueueBlocking(command: BlockingCall): void {
     this.#blockingCommand = command;
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }
@@ -240,8 +244,10 @@ export class Pipeline implements ResultListener, Retrier {
     watches: WatchedKeys,
     level: ReadLevel,
     respVersion: RespVersion,
+    complete?: CompleteExec,
   ): void {
-    if (watches.isEmpty) {
+    this.#isCompletingExec = complete !== undefined;
+    if (watches.isEmpty && complete === undefined) {
       const { applicationVersion, hasWrites, length } = transaction;
       const bundle = hasWrites
         ? this.#writeBundleFor(respVersion, length, applicationVersion)
@@ -258,6 +264,7 @@ export class Pipeline implements ResultListener, Retrier {
       kind: 'exec',
       receivedAtMs: performance.now(),
       transaction,
+      complete,
       watches,
       respVersion,
       bytes,
@@ -328,6 +335,10 @@ export class Pipeline implements ResultListener, Retrier {
     if (start === end) return this.#callbacks.onReplyOverflow();
     const run = this.#currentRun;
     if (run?.kind === 'write') return this.#onWriteResult(run, bytes, start, end);
+    this.#reply(bytes, start, end);
+  }
+
+  #reply(bytes: Uint8Array, start: number, end: number): void {
     this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
   }
@@ -339,6 +350,9 @@ export class Pipeline implements ResultListener, Retrier {
     if (!isComplete || run.bundle.scriptCount > 0) this.#resumedAtMs = performance.now();
     if (acceptedEnd === start) return this.#retries.wait(this);
     this.#retries.leave(this);
+    // Copy the bytes, because they are valid only during this call.
+    if (run.complete)
+      return this.#completeExec(run.complete, Buffer.from(bytes.subarray(start, end)));
     this.#output.appendCopy(bytes, start, acceptedEnd);
     if (isComplete) return this.#finishRun();
     // Queue the rest, so that it waits if the client is not reading its replies.
@@ -346,6 +360,13 @@ export class Pipeline implements ResultListener, Retrier {
     this.#runs.unshift(run);
     this.#queuedRuns++;
     this.advance();
+  }
+
+  #completeExec(complete: CompleteExec, result: Buffer): void {
+    void complete(result).then((reply) => {
+      if (reply.length === 0) this.#callbacks.onReplyOverflow();
+      else if (!this.#isClosed) this.#reply(reply, 0, reply.length);
+    });
   }
 
   /** Called by the retry queue. */
@@ -594,9 +615,10 @@ export class Pipeline implements ResultListener, Retrier {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    const next = bundle.hasWrites
-      ? createWriteRun(bundle, receivedAtMs)
-      : createReadRun(bundle, 'linearizable', receivedAtMs);
+    const next =
+      bundle.hasWrites || run.complete !== undefined
+        ? { ...createWriteRun(bundle, receivedAtMs), complete: run.complete }
+        : createReadRun(bundle, 'linearizable', receivedAtMs);
     this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
     this.#currentRun = next;
     this.#startRun(next);
@@ -648,6 +670,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
+    if ('complete' in run && run.complete !== undefined) this.#isCompletingExec = false;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

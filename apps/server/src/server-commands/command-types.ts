@@ -4,7 +4,7 @@ import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import {
   type CommandSpec,
@@ -96,6 +96,8 @@ export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
 export interface ClientContext {
   readonly id: number;
   readonly address: string;
+  /** The server's end of the connection. */
+  readonly localAddress: string;
   readonly connectedAtMs: number;
   name: string;
   libraryName: string;
@@ -106,7 +108,7 @@ export interface ClientContext {
   readonly principal: Principal;
   readonly subscriber: Subscriber;
   /** The blocking command, such as BLPOP, that is waiting for an item, if any. */
-  readonly blocked: BlockedCommand | undefined;
+  readonly blocked: BlockingCall | undefined;
   readonly server: ServerContext;
   /** Restores the state that the connection had when it was opened. */
   reset(): void;
@@ -142,6 +144,8 @@ export interface ServerContext {
   readonly address: string;
   /** Turns a listen address, whose host may be a wildcard, into one that clients can use. */
   readonly advertise: (listenAddress: string) => string;
+  /** The master names that SENTINEL MASTERS lists, besides the name of the group. */
+  readonly sentinelNames: readonly string[];
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
 }

@@ -16,7 +16,6 @@ import { jsonReply } from './json-reply.ts';
 type InfoFields = Readonly<Record<string, string | number>>;
 
 const commonSpec = {
-  kind: 'connection',
   keys: [0, 0, 0], // These commands have no key arguments.
   flags: ['loading', 'stale'],
   group: 'server',
@@ -25,6 +24,7 @@ const commonSpec = {
 export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   {
     ...commonSpec,
+    kind: 'connection',
     name: 'info',
     arity: -1,
     role: 'read-only',
@@ -42,6 +42,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   },
   {
     ...commonSpec,
+    kind: 'connection',
     name: 'role',
     flags: ['noscript', 'loading', 'stale', 'fast'],
     arity: 1,
@@ -52,6 +53,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   },
   {
     ...commonSpec,
+    kind: 'connection',
     name: 'rsl.status',
     arity: 1,
     role: 'member', // Allows the group's members, and clients with any role.
@@ -79,6 +81,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   },
   {
     ...commonSpec,
+    kind: 'connection',
     name: 'rsl.member-ids',
     arity: 1,
     // A client calls this before it sends a password, to find out whom it may send it to.
@@ -115,6 +118,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   },
   {
     ...commonSpec,
+    kind: 'connection',
     name: 'rsl.metrics',
     arity: -1,
     role: (args) => (args.count === 0 ? 'read-only' : 'admin'),

@@ -21,6 +21,7 @@ import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
+import { Stream } from './streams/stream.ts';
 import { UndoLog } from './undo-log.ts';
 import { WaiterRegistry } from './waiter-registry.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
@@ -162,10 +163,7 @@ export class Keyspace {
   /** Returns an entry that may be changed: `current`, or a copy of it if an open view shares it. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = this.#copyIfShared(current as Entry);
-    if (this.undoLog.isRecording && this.#isUnchanged(entry)) {
-      entry.flattenEarly();
-      this.#recordEntry(entry, entry);
-    }
+    if (this.undoLog.isRecording && this.#isUnchanged(entry)) this.#recordEntry(entry, entry);
     return entry;
   }
 
@@ -182,7 +180,6 @@ export class Keyspace {
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       if (this.undoLog.isRecording) this.#recordNewValue(entry, current);
       entry.value = value;
-      entry.fragmentCount = 0;
       entry.itemTextBytes = 0;
       this.markChanged(entry);
       return entry;
@@ -203,7 +200,6 @@ export class Keyspace {
   adopt(key: string, source: Entry, expireAtMs: number): void {
     const entry = this.put(key, '');
     entry.value = source.value;
-    entry.fragmentCount = source.fragmentCount;
     entry.itemTextBytes = source.itemTextBytes;
     const isRenamed = source.countedBytes > 0;
     if (isRenamed) {
@@ -226,6 +222,7 @@ export class Keyspace {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
     this.waiters.onKeyChanged(entry.key);
+    if (entry.value instanceof Stream) this.waiters.listener?.onStreamChanged(entry.key);
   }
 
   /** Like `markChanged`, for a change that WATCH ignores. */

@@ -136,7 +136,7 @@ test('a rate limit applies to the workers of all replicas together', async () =>
 test('a job scheduler produces jobs up to its limit, and can be removed', async () => {
   await queue.upsertJobScheduler('tick', { every: 50, limit: 3 });
   const jobs = await completions(3, work(succeed));
-  expect(jobs.map(({ opts }) => opts.repeat?.count)).toEqual([1, 2, 3]);
+  expect(jobs).toMatchObject([1, 2, 3].map((count) => ({ opts: { repeat: { count } } })));
   await queue.upsertJobScheduler('later', { pattern: '0 0 * * *', startDate: Date.now() + hourMs });
   expect(await queue.getDelayedCount()).toBe(1);
   expect(await queue.removeJobScheduler('later')).toBe(true);
