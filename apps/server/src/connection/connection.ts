@@ -43,7 +43,7 @@ import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
-import { Pipeline } from './pipeline.ts';
+import { noReply, Pipeline } from './pipeline.ts';
 import { placeholderCommand, QueuedServerCommands } from './queued-server-commands.ts';
 import type { RetryQueue } from './retry-queue.ts';
 import { SentScripts } from './sent-scripts.ts';
@@ -297,7 +297,7 @@ export class Connection implements ClientContext {
   /**
    * Fails a blocked command if too much input is queued behind it, or if the connection is closing.
    * A half-closed connection counts as closing: its client may be gone, and an item popped for that
-   * client would be lost.
+   * client would be lost. It gets no error, because ioredis half-closes in order to disconnect.
    */
   #checkBlocked(): void {
     const { blocked } = this;
@@ -309,9 +309,8 @@ export class Connection implements ClientContext {
       ? 'the connection is closing'
       : `more than ${bytesMax} bytes of commands are waiting behind this one`;
     this.#isEnding = true;
-    blocked.unblock(
-      new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`),
-    );
+    const message = `UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`;
+    blocked.unblock(this.#inputHasEnded ? noReply : new CommandError(message));
   }
 
   /**

@@ -51,6 +51,9 @@ export interface PipelineCallbacks {
   readonly onUnavailable?: (() => void) | undefined;
 }
 
+/** An error that ends a command without a reply. Only for the last command of a connection. */
+export const noReply = Symbol('noReply');
+
 const initialBundleBytes = 128;
 /** Room for a bundle's RESP version and the length of its first command. */
 const bundlePrefixBytesMax = 8;
@@ -650,6 +653,7 @@ export class Pipeline implements ResultListener, Retrier {
   #failRun(error: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
+    if (error === noReply) return this.#finishRun();
     const { onUnavailable } = this.#callbacks;
     // Discovery and admin commands keep their errors, and a blocking command may wait for long.
     if (onUnavailable !== undefined && run.kind !== 'async') {

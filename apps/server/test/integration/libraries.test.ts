@@ -1,6 +1,8 @@
 /** Runs unmodified Redis libraries and redis-cli against different replicas of one group. */
 import { execFile, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { createKeyv } from '@keyv/redis';
@@ -13,7 +15,7 @@ import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { createClient } from 'redis';
 import { Mutex, Semaphore } from 'redis-semaphore';
 import Redlock from 'redlock';
-import { Server } from 'socket.io';
+import { Server, type Socket } from 'socket.io';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../cluster.ts';
 
@@ -114,21 +116,54 @@ test('@socket.io/redis-adapter collects answers from other replicas', async () =
   expect(new Set(await first.serverSideEmitWithAck('who'))).toEqual(new Set([2, 3]));
 });
 
-test('@socket.io/redis-streams-adapter delivers events to other replicas', async () => {
-  const received: string[] = [];
-  const [first] = [1, 2, 3].map((id) => {
-    const io = new Server(createServer(), { adapter: createStreamsAdapter(ioredis(id)) });
-    io.on('news', (text: string) => received.push(`${id} ${text}`));
-    onTestFinished(() => io.of('/').adapter.close());
-    return io;
-  });
-  // An adapter reads only the entries that follow its first XREAD, so repeat the event until then.
-  const emit = (text: string): string[] => (first?.serverSideEmit('news', text), received);
-  await expect.poll(() => emit('early')).toEqual(expect.arrayContaining(['2 early', '3 early']));
-  emit('last');
-  await expect.poll(() => received).toEqual(expect.arrayContaining(['2 last', '3 last']));
-  expect(await ioredis(2).type('socket.io')).toBe('stream');
+test('@socket.io/redis-streams-adapter replays the events that a client has missed', async () => {
+  const start = async (id: number): Promise<[Server, url: string]> => {
+    const http = createServer().listen(0, '127.0.0.1');
+    const adapter = createStreamsAdapter(ioredis(id));
+    const io = new Server(http, { adapter, connectionStateRecovery: {} });
+    onTestFinished(() => io.close());
+    await once(http, 'listening');
+    const { port } = http.address() as AddressInfo;
+    return [io, `http://127.0.0.1:${port}/socket.io/?EIO=4&transport=polling`];
+  };
+  const [[sender], [first, firstUrl], [, secondUrl]] = await Promise.all([
+    start(1),
+    start(2),
+    start(3),
+  ]);
+  const connected = once(first, 'connection');
+  const readFirst = await connectByPolling(firstUrl, {});
+  // An adapter reads only the entries that follow its first XREAD, so repeat the first event.
+  const timer = setInterval(() => sender.emit('early'), 20);
+  const received = await readFirst('"early"').finally(() => clearInterval(timer));
+  const [, pid, offset] = /"pid":"(.+?)".*"early","(.+?)"/s.exec(received) ?? [];
+
+  const [socket] = (await connected) as [Socket];
+  const client = ioredis(3);
+  socket.conn.close(/* discard */ true);
+  await expect.poll(() => client.exists(`sio:session:${pid}`)).toBe(1);
+  sender.emit('missed');
+  await expect
+    .poll(async () => String(await client.xrange('socket.io', '-', '+')))
+    .toContain('missed');
+  const readSecond = await connectByPolling(secondUrl, { pid, offset });
+  expect(await readSecond('"pid"')).toContain('"missed"');
 });
+
+/** Connects to Socket.IO. Returns a function that reads packets until they contain a text. */
+async function connectByPolling(url: string, auth: object) {
+  const { sid } = JSON.parse((await (await fetch(url)).text()).slice(1)) as { sid: string };
+  await fetch(`${url}&sid=${sid}`, { method: 'POST', body: `40${JSON.stringify(auth)}` });
+  return async (text: string): Promise<string> => {
+    let packets = '';
+    while (!packets.includes(text)) {
+      const response = await fetch(`${url}&sid=${sid}`);
+      expect(response.status).toBe(200);
+      packets += await response.text();
+    }
+    return packets;
+  };
+}
 
 /** Debian's Python, which sees the package python3-rq. */
 const python = '/usr/bin/python3';

@@ -224,6 +224,16 @@ test.each(['end', 'destroy', 'resetAndDestroy'] as const)(
   },
 );
 
+test.each(['BLPOP q 0', 'XREAD BLOCK 0 STREAMS s $'])(
+  'a client that half-closes during %s gets only its earlier replies',
+  async (line) => {
+    const { block } = await start();
+    const client = await block('INCR a', line, 'PING');
+    client.socket.end();
+    expect(await client.replies(2)).toEqual([1, undefined]);
+  },
+);
+
 test.each(['a drain', 'too much input'])('%s ends the wait and the connection', async (cause) => {
   const { block, server } = await start({ blockedInputBytesMax: 100 });
   const client = await block('BLPOP q 0');
