@@ -41,6 +41,16 @@ test.for(families)(
   },
 );
 
+test.for(families)('$scan ignores COUNT only for the items that Redis packs', ({ add, scan }) => {
+  const cursorFor = (prefix: string): unknown => {
+    const database = fill(new Database(), add, namesOf(20, prefix));
+    return (database.run(scan, 'key', 0, 'COUNT', 5) as unknown[])[0];
+  };
+  expect(cursorFor('1')).toBe('0');
+  expect(cursorFor('m'.repeat(62))).toBe(scan === 'SSCAN' ? '15' : '0');
+  expect(cursorFor('m'.repeat(63))).toBe('15');
+});
+
 test.for(families)('$add and $remove do not affect an open save', async ({ add, remove }) => {
   const original = fill(new Database(), add, namesOf(2_100));
   const loaded = await original.copy();

@@ -8,6 +8,7 @@ import type { ReplySink } from '../../resp/reply-sink.ts';
 import { smallTableSizeMax } from '../../state/collections/item-table.ts';
 import { compareScored } from '../../state/collections/sorted-set.ts';
 import type { Collection } from '../../state/entry.ts';
+import { parseInteger } from '../../state/integers.ts';
 import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
@@ -16,6 +17,7 @@ import { tryChargeSteps, type Planner, zeroCostPlan, scoreReplyBytes, stepsTo } 
 
 /** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
+const compactNameBytesMax = 64;
 const stepsPerIntegerScore = 2;
 const stepsPerScannedItem = 2;
 
@@ -73,7 +75,7 @@ export const planScan =
     }
     const { count, pattern } = parseScanOptions(args, 'collection');
     // As in Redis, a small collection is returned whole and in order.
-    const isSmall = items.size <= smallTableSizeMax && entry.itemTextBytes <= smallTextBytesMax;
+    const isSmall = entry.itemTextBytes <= smallTextBytesMax && isCompactInRedis(items);
     const end = cursor === 0 ? items.size : Math.min(cursor, items.size);
     const first = isSmall ? 0 : Math.max(0, end - count);
     return {
@@ -98,6 +100,17 @@ export const planScan =
       },
     };
   };
+
+/** Whether the items are few and their names are short, or are integers in the case of a set. */
+function isCompactInRedis(items: Collection): boolean {
+  if (items.size > smallTableSizeMax) return false;
+  for (let i = 0; i < items.size; i++) {
+    const name = items.nameAt(i);
+    if (name.length > compactNameBytesMax) return false;
+    if (items.type === 'set' && parseInteger(name) === undefined) return false;
+  }
+  return true;
+}
 
 function writePage(reply: ReplySink, cursor: number, items: Collection, positions: number[]): void {
   reply.array(2);
