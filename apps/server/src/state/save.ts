@@ -34,7 +34,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *              decimal score for a sorted set, a record of `encodeStream` for a stream)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
- *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
+ *     scripts  the records of `ScriptState`, which have the kinds 16 to 19
  *     waiters  the records of `WaiterRegistry`, which have the kinds 30 to 32
  *     end      kind 0, key count
  */
