@@ -3,7 +3,7 @@
  * strings. A value is a tag, a length or item count, and the content. Lengths and counts are
  * 32-bit.
  */
-import type { Args } from '../args.ts';
+import { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { memoryPages, pageBytes } from './engine-layout.ts';
 
@@ -21,7 +21,9 @@ const tags = {
 const headerBytes = 5;
 const numberBytes = 8;
 const loopCopyLengthMax = 32;
-const nameLengthMax = 32;
+const recentLengthMax = 64;
+/** A direct-mapped cache for `readText`. Its size is a power of two. */
+const recentTexts = Array<string>(1_024).fill('');
 
 /** Stops a script, with the same reason on every replica. Lua code cannot catch it. */
 export class ScriptAbort extends Error {
@@ -50,19 +52,44 @@ export function checkRange(bytes: Buffer, start: number, length: number): number
 const readLength = (bytes: Buffer, offset: number): number =>
   bytes.readUInt32LE(checkRange(bytes, offset, 4));
 
-export function encodeArguments(words: readonly string[]): Buffer {
-  const bytes = Buffer.allocUnsafe(words.reduce((sum, word) => sum + 4 + word.length, 4));
-  let offset = bytes.writeUInt32LE(words.length);
+export const argumentsLengthOf = (words: readonly string[]): number =>
+  words.reduce((sum, word) => sum + 4 + word.length, 4);
+
+export function writeArguments(bytes: Buffer, start: number, words: readonly string[]): void {
+  let offset = bytes.writeUInt32LE(words.length, start);
   for (const word of words) {
     offset = bytes.writeUInt32LE(word.length, offset);
     offset = writeText(bytes, offset, word);
   }
-  return bytes;
+}
+
+/**
+ * Reads latin1 text. Scripts use the same keys and field names again and again, and finding a
+ * recent string is much faster than creating it and then hashing it for a lookup.
+ */
+function readText(bytes: Buffer, start: number, end: number): string {
+  const length = end - start;
+  if (length > recentLengthMax) return bytes.toString('latin1', start, end);
+  let hash = length;
+  for (let i = Math.max(start, end - 6); i < end; i++)
+    hash = (31 * hash + (bytes[i] as number)) | 0;
+  const index = hash & (recentTexts.length - 1);
+  const recent = recentTexts[index] as string;
+  let isEqual = recent.length === length;
+  for (let i = 0; isEqual && i < length; i++) isEqual = recent.charCodeAt(i) === bytes[start + i];
+  return isEqual ? recent : (recentTexts[index] = bytes.toString('latin1', start, end));
+}
+
+/** The arguments of a command that a script calls. */
+export class CallArgs extends Args {
+  override text(i: number): string {
+    return readText(this.bytes, this.start(i), this.end(i));
+  }
 }
 
 /**
  * Decodes the command in a range of `bytes`. Returns its name, if it has one, and puts the other
- * words in `args`.
+ * words in `args`. A name that is too long for any command is truncated.
  */
 export function decodeCommand(
   bytes: Buffer,
@@ -77,17 +104,9 @@ export function decodeCommand(
     const start = end + 4;
     end = start + readLength(bytes, end);
     if (end > rangeEnd) throw new ScriptAbort('fault');
-    if (name === undefined) name = readName(bytes, start, end);
+    if (name === undefined) name = readText(bytes, start, Math.min(end, start + recentLengthMax));
     else args.add(start, end);
   }
-  return name;
-}
-
-/** Truncates a name that is too long for a command. A loop is faster than a call into C++. */
-function readName(bytes: Buffer, start: number, end: number): string {
-  let name = '';
-  for (let i = start; i < end && name.length < nameLengthMax; i++)
-    name += String.fromCharCode(bytes[i] as number);
   return name;
 }
 
@@ -107,9 +126,7 @@ export function decodeList(bytes: Buffer): string[] {
     const length = isInteger ? numberBytes : readLength(bytes, offset + 1);
     const start = checkRange(bytes, offset + headerBytes, length);
     offset = start + length;
-    items.push(
-      isInteger ? String(bytes.readBigInt64LE(start)) : bytes.toString('latin1', start, offset),
-    );
+    items.push(isInteger ? String(bytes.readBigInt64LE(start)) : readText(bytes, start, offset));
   }
   return items;
 }

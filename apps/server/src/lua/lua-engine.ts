@@ -8,11 +8,12 @@ import { RslError } from '@rsl/core';
 import type { CompiledScripts, MemoryImage } from './compiled-scripts.ts';
 import { loadEngineBinary } from './engine-binary.ts';
 import {
+  argumentsLengthOf,
   checkRange,
   decodeList,
-  encodeArguments,
   type LuaReplyWriter,
   ScriptAbort,
+  writeArguments,
   writeText,
 } from './engine-codec.ts';
 import { badArgumentError, engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
@@ -237,17 +238,19 @@ export class LuaEngine {
   }
 
   #evaluate(code: string, keysAndArgs: readonly string[], keyCount: number): string[] {
-    const encoded = encodeArguments(keysAndArgs);
     // The engine stores the address and length of its output here, as two u32 values.
     const resultAddress = this.#wasm.alloc(8);
-    const codeAddress = this.#copyIn(Buffer.from(code));
-    const argumentsAddress = this.#copyIn(encoded);
+    const codeAddress = this.#allocate(code.length);
+    writeText(this.#memory, codeAddress, code);
+    const argumentsLength = argumentsLengthOf(keysAndArgs);
+    const argumentsAddress = this.#allocate(argumentsLength);
+    writeArguments(this.#memory, argumentsAddress, keysAndArgs);
     this.#wasm.eval_with_args(
       resultAddress,
       codeAddress,
       code.length,
       argumentsAddress,
-      encoded.length,
+      argumentsLength,
       keyCount,
     );
     this.#wasm.free_mem(argumentsAddress); // Otherwise an image would waste room on its source.
@@ -260,10 +263,11 @@ export class LuaEngine {
     return this.#memory.subarray(checkRange(this.#memory, address, length), address + length);
   }
 
-  #copyIn(bytes: Buffer): number {
-    const address = this.#wasm.alloc(bytes.length);
-    this.#view(address, bytes.length).set(bytes);
-    return address;
+  /** Allocates room for a copy, and charges for the copying. May replace `#memory`. */
+  #allocate(length: number): number {
+    this.spend(length / copiedBytesPerStep);
+    const address = this.#wasm.alloc(length);
+    return checkRange(this.#memory, address, length);
   }
 
   /** Allocates a result, and stores its address and length at `resultAddress`. */

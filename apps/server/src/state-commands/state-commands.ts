@@ -28,10 +28,15 @@ export const stateCommands: readonly StateCommand[] = [
   ...setCommands,
   ...sortedSetCommands,
   ...streamCommands,
-  ...createScriptCommands((name) => stateCommandByName.get(name)),
+  ...createScriptCommands((name) => stateCommandByEitherCase.get(name)),
 ];
 
 export const stateCommandByName = new Map(stateCommands.map((command) => [command.name, command]));
+
+const stateCommandByEitherCase = new Map<string, StateCommand>([
+  ...stateCommandByName,
+  ...stateCommands.map((command) => [command.name.toUpperCase(), command] as const),
+]);
 
 /** All commands, indexed by ID. Includes the internal commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(

@@ -1,6 +1,5 @@
 /** Executes the commands that one script calls, and enforces the script's limits and flags. */
-import { Args } from '../../args.ts';
-import { decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
+import { CallArgs, decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
 import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
 import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
@@ -14,7 +13,7 @@ import {
   type StateCommand,
 } from '../command.ts';
 
-/** Looks up a command that clients may send, by its lower-case name. */
+/** Looks up a command that clients may send, by its name in lower or in upper case. */
 export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
@@ -35,7 +34,7 @@ const extraStepsByName = new Map(Object.entries({ append: 20, hdel: 50, zrank: 4
 const sortedSetBytesPerStep = 8;
 
 /** All scripts share these two objects. That is safe because scripts cannot be nested. */
-const args = new Args();
+const args = new CallArgs();
 const work = new Work();
 
 export class ScriptCalls implements ScriptHost {
@@ -88,7 +87,7 @@ export class ScriptCalls implements ScriptHost {
   #requireCommand(name: string | undefined): StateCommand {
     if (name === undefined)
       throw new CommandError('ERR Please specify at least one argument for this redis lib call');
-    const command = this.#findCommand(name.toLowerCase());
+    const command = this.#findCommand(name) ?? this.#findCommand(name.toLowerCase());
     // Treat a command that is newer than the group's version as unknown. A replica with older code
     // lacks the command, and all replicas must give the same reply.
     if (command === undefined || command.version > this.#keyspace.groupVersion) {
