@@ -77,6 +77,7 @@ export class BlockedRead implements BlockingCall, Reader {
     const { timeoutMs } = this.#request;
     this.#listener = listener;
     if (timeoutMs > 0) this.#timer.start(timeoutMs, () => this.#onTimeout());
+    this.#server.waiters.startReader(this);
     void this.#read(this.#level, readScheduler, undefined);
   }
 
@@ -88,6 +89,21 @@ export class BlockedRead implements BlockingCall, Reader {
   abandon(): void {
     this.#listener = undefined;
     this.unblock(undefined);
+  }
+
+  /**
+   * Starts to wait without the read barrier, so that `$` does not include an entry that this server
+   * received later. This is linearizable too, because the write was proposed after the read began.
+   */
+  beforeLaterWrite(): void {
+    try {
+      const request = this.#resolve();
+      const { keyspace } = this.#server.machine;
+      if (request.keys.every((key) => request.countItems(keyspace.find(key)?.value, key) === 0))
+        this.#startWaiting(request);
+    } catch (error) {
+      this.unblock(error);
+    }
   }
 
   onKeyChanged(key: string): void {
@@ -112,7 +128,7 @@ export class BlockedRead implements BlockingCall, Reader {
     const { limits, machine, replica } = this.#server;
     try {
       await replica.barrier(level, { timeoutMs: limits.timeoutMs });
-      if (this.#state === 'done') return;
+      if (this.#state !== (key === undefined ? 'starting' : 'woken')) return;
       if (key !== undefined && !this.#hasEntries(key)) return this.#waitAgain();
       const args = Args.of(key === undefined ? this.#words : this.#request.argumentsFor(key));
       const bundle = new BundleWriter(this.#version, 0);
@@ -125,20 +141,26 @@ export class BlockedRead implements BlockingCall, Reader {
       const { steps } = machine.read(cursor, writer, conditions);
       allowance.chargeResult(bundle.length, writer.length, Math.max(0, steps - estimate));
       const reply = writer.take();
-      if (this.#hasTimedOut || !nullArrayByVersion[this.#version].equals(reply)) this.#reply(reply);
-      else this.#startWaiting(args);
+      if (nullArrayByVersion[this.#version].equals(reply)) this.#startWaiting(this.#resolve());
+      else this.#reply(reply);
     } catch (error) {
       this.unblock(error);
     }
   }
 
-  #startWaiting(args: Args): void {
-    const { machine, waiters } = this.#server;
-    const words = this.#command.resolveBlocking?.(machine.keyspace, args) ?? this.#words;
-    this.#request = parseWaitingCommand(this.#command.id, words).request;
+  /** Resolves `$` in the current state. Throws CommandError for a wrong type or an invalid ID. */
+  #resolve(): BlockingRequest {
+    const { keyspace } = this.#server.machine;
+    const words = this.#command.resolveBlocking?.(keyspace, Args.of(this.#words)) ?? this.#words;
+    return parseWaitingCommand(this.#command.id, words).request;
+  }
+
+  #startWaiting(request: BlockingRequest): void {
+    if (this.#hasTimedOut) return this.unblock(undefined);
+    this.#request = request;
     this.#state = 'waiting';
-    waiters.addReader(this);
-    this.#listener?.onWaiting();
+    this.#server.waiters.addReader(this);
+    queueMicrotask(() => (this.isWaiting ? this.#listener?.onWaiting() : undefined));
   }
 
   /** The entries that woke the command are gone, but another key may have changed since. */

@@ -6,6 +6,8 @@ import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
 
 export interface Reader {
   readonly keys: readonly string[];
+  /** Called during execution, before the first write that this server received after the reader. */
+  beforeLaterWrite(): void;
   /** Called between slots. The key may have changed. */
   onKeyChanged(key: string): void;
   onQuorumLost(error: unknown): void;
@@ -17,11 +19,18 @@ interface ReadersOfKey {
 }
 
 export class Readers {
+  /** The readers that are waiting. */
   readonly all = new Set<Reader>();
+  /**
+   * The readers that have not looked at their keys yet. Each has the sequence number of the server's
+   * last bundle header at its arrival.
+   */
+  readonly starting = new Map<Reader, number>();
   readonly #byKey = new Map<IndexKey, ReadersOfKey>();
   readonly #changed = new Set<ReadersOfKey>();
 
   add(reader: Reader): void {
+    this.starting.delete(reader);
     this.all.add(reader);
     for (const key of reader.keys) {
       const indexKey = indexKeyOf(key);
@@ -33,11 +42,21 @@ export class Readers {
 
   /** Does nothing if the reader has not been added. */
   remove(reader: Reader): void {
+    this.starting.delete(reader);
     if (!this.all.delete(reader)) return;
     for (const indexKey of reader.keys.map(indexKeyOf)) {
       const readers = this.#byKey.get(indexKey)?.readers;
       readers?.delete(reader);
       if (readers?.size === 0) this.#byKey.delete(indexKey);
+    }
+  }
+
+  /** Called before this server's bundle with the header `sequence` executes. */
+  beforeBundle(sequence: number): void {
+    for (const [reader, sequenceAtArrival] of this.starting) {
+      if (sequenceAtArrival >= sequence) return;
+      this.starting.delete(reader);
+      reader.beforeLaterWrite();
     }
   }
 

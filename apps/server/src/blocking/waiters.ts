@@ -94,7 +94,8 @@ export class Waiters implements WaiterListener {
 
   /** Returns the bytes to propose for a client's bundle. They must be proposed at once, and once. */
   addHeader(bundle: Uint8Array): Uint8Array {
-    return this.hasWaiters ? this.#addHeader(bundle, /* flags */ 0) : bundle;
+    const needsHeader = this.hasWaiters || this.readers.starting.size > 0;
+    return needsHeader ? this.#addHeader(bundle, /* flags */ 0) : bundle;
   }
 
   /** Like `addHeader`, for the bundle of a blocking command. Also returns the waiter's ID. */
@@ -103,6 +104,10 @@ export class Waiters implements WaiterListener {
     this.#byId.set(this.#sequence, waiter);
     this.#scheduleQuorumCheck();
     return { id: this.#sequence, bytes };
+  }
+
+  startReader(reader: Reader): void {
+    this.readers.starting.set(reader, this.#sequence);
   }
 
   addReader(reader: Reader): void {
@@ -139,6 +144,10 @@ export class Waiters implements WaiterListener {
   onServing({ member, token }: Registration, id: number): ReplySink {
     const isLocal = token === this.#token && member === this.#replica.id;
     return (isLocal ? this.#byId.get(id)?.onServing() : undefined) ?? nullReplySink;
+  }
+
+  onHeader({ member, token }: Registration, sequence: number): void {
+    if (token === this.#token && member === this.#replica.id) this.readers.beforeBundle(sequence);
   }
 
   onStreamChanged(key: string): void {

@@ -67,6 +67,7 @@ export class WaiterExecutor {
     this.#onRefusal = onRefusal;
     const { waiters } = keyspace;
     const registration = waiters.open(header.member, header.token);
+    waiters.listener?.onHeader(registration, header.sequence);
     // The server may since have told a client that its command has ended without an item.
     if (header.sequence <= registration.sequence) return;
     this.#registration = registration;

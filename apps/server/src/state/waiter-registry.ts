@@ -78,6 +78,8 @@ export interface WaiterListener {
   readonly hasBlockedClients: boolean;
   /** Called when a stream may have new entries, even if the change is later undone. */
   onStreamChanged(key: string): void;
+  /** Called before a bundle with a header of any server executes. */
+  onHeader(registration: Registration, sequence: number): void;
   /** Called before a waiter of any server executes. Returns the destination of its reply. */
   onServing(registration: Registration, id: number): ReplySink;
   /** Called after each slot, and after a snapshot has replaced the state. */

@@ -77,6 +77,16 @@ test('$ is resolved after the read barrier, and only once', async () => {
   expect(await reader.reply()).toEqual(resultOf('s', '6-0'));
 });
 
+test('$ excludes an entry that the same server receives during the read barrier', async () => {
+  const { other, replica, server } = await start();
+  const barrier = vi.spyOn(replica, 'barrier').mockReturnValueOnce(new Promise(() => {}));
+  const reading = (await server.client()).call('XREAD', 'BLOCK', 0, 'STREAMS', 's', '$');
+  await until(() => barrier.mock.calls.length > 0);
+  replica.executeNow(bundleOf('XADD s 1 a b'));
+  await other.call('XADD', 's', 2, 'a', 'b');
+  expect(await reading).toEqual(resultOf('s', '2-0'));
+});
+
 test('a reader keeps waiting if its entry is deleted before it has read', async () => {
   const { block, execute, replica } = await start();
   const reader = await block('XREAD BLOCK 0 STREAMS s t $ $');

@@ -13,8 +13,8 @@ const realLimits = { ...workLimits };
 afterEach(() => void Object.assign(workLimits, realLimits));
 
 const repeat = (count: number, line: string): string[] => Array.from({ length: count }, () => line);
-const describeAll = (database: Database, key = 's') =>
-  database.run('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0);
+const describeAll = (database: Database, key = 's'): string =>
+  Buffer.from(database.replica.executeNow(bundleOf(`XINFO STREAM ${key} FULL COUNT 0`))).toString();
 
 /** Returns a database whose stream `s` has `count` entries, and a group `g` that has read none. */
 function createDatabase(count: number): Database {
