@@ -182,7 +182,7 @@ test('a transaction with a command that cannot be queued is not executed', async
       ['GET'],
       ['EXEC'],
       ['MULTI'],
-      ['INFO'],
+      ['CONFIG', 'SET', 'notify-keyspace-events', ''],
       ['EXEC'],
       ['GET', 'a'],
       ['EXEC'],

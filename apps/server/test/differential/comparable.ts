@@ -38,6 +38,8 @@ export function isComparable(words: Words): boolean {
   if (/^p?(expire|setex|restore)$/.test(name) && isShort(words[2])) return false;
   if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
   if (mayCreateExpiredKey(words) && !allKeys.includes(key)) return false;
+  // This server reduces an expiry time that is so far away.
+  if (/^(restore|pexpireat)$/.test(name) && words[2] === '9223372036854775807') return false;
   // Both servers refuse a timeout that overflows a double, but with different errors.
   if (isBlocking(name) && words.includes('1e400')) return false;
   // Redis would create a string that is longer than this server allows.

@@ -4,6 +4,7 @@ import { isFastCommandById } from '../../src/bundle/estimate.ts';
 import { indexKeyOf } from '../../src/state/collections/index-key.ts';
 import { NameIndex } from '../../src/state/collections/name-index.ts';
 import { EntryTable } from '../../src/state/entry-table.ts';
+import { PagedString } from '../../src/state/paged-string.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
 import { RemovedKeys } from '../../src/state/watch/removed-keys.ts';
 import { Database, stateCommandNamed } from '../database.ts';
@@ -128,18 +129,14 @@ test('a FLUSHALL that is undone does not visit the keys', () => {
   expect(at).not.toHaveBeenCalled();
 });
 
-test('APPENDs that are undone do not copy the same string again and again', () => {
-  const [database, length] = [new Database(), 896 * 100];
+test('APPENDs that are undone do not copy the string', () => {
+  const [database, length] = [new Database(), 100_000];
   database.run('SETRANGE', 'k', length - 1, 'a');
-  // One more fragment would make the string exceed its estimated size.
-  for (let i = 0; i < 100; i++) database.run('APPEND', 'k', '');
-  let copies = 0;
-  const restore = observe(Buffer, 'from', (value) => {
-    if (typeof value === 'string' && value.length >= length) copies++;
-  });
-  onTestFinished(restore);
+  const toString = vi.spyOn(PagedString.prototype, 'toString');
+  const of = vi.spyOn(PagedString, 'of');
+  onTestFinished(() => void vi.restoreAllMocks());
   for (let i = 0; i < 10; i++) database.runBundle(['APPEND k a', 'APPEND k b', lateFailure]);
-  expect([copies, database.run('STRLEN', 'k')]).toEqual([1, length]);
+  expect([toString.mock.calls, of.mock.calls, database.run('STRLEN', 'k')]).toEqual([[], [], length]);
 });
 
 test.each([

@@ -1,0 +1,74 @@
+/** The cost of changing a part of a long string, and how such changes meet saves and rollbacks. */
+import { Readable } from 'node:stream';
+import { expect, test } from 'vitest';
+import { estimateCommand } from '../../src/bundle/estimate.ts';
+import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
+import { outOfMemory, stringTooLong } from '../../src/state/error-messages.ts';
+import type { PagedString } from '../../src/state/paged-string.ts';
+import { stateLimits } from '../../src/state/state-limits.ts';
+import { Work, workLimits } from '../../src/state/work.ts';
+import { Database, parseStateCommand, stateCommandNamed } from '../database.ts';
+import { respError } from '../resp-reader.ts';
+
+const lastBit = 8 * stateLimits.stringBytesMax - 1;
+
+test.each(['SETBIT k 9 1', 'BITFIELD k INCRBY u8 #9 1', 'SETRANGE k 9 a', 'APPEND k a'])(
+  '%s on the largest string is cheap, and replaces one page',
+  (line) => {
+    const database = new Database();
+    database.run('SETBIT', 'k', lastBit - 8, 1);
+    const { keyspace } = database.machine;
+    const pagesOf = (): readonly string[] => (keyspace.find('k')?.value as PagedString).pages;
+    const [words, before, work] = [line.split(' '), [...pagesOf()], new Work().reset(Infinity)];
+    estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
+    expect(work.steps).toBeLessThanOrEqual(workLimits.cheapStepsMax);
+    database.run(...words);
+    expect(pagesOf().filter((page, i) => page !== before[i])).toHaveLength(1);
+  },
+);
+
+test('the largest bitmap can be counted, searched and combined, but cannot grow', () => {
+  const database = new Database();
+  const run = (line: string): unknown => {
+    database.advanceTime(1_000);
+    return database.run(...line.split(' '));
+  };
+  expect(run(`SETBIT k ${lastBit} 1`)).toBe(0);
+  expect(run(`SETBIT k ${lastBit + 1} 1`)).toEqual(respError(stringTooLong));
+  expect(run(`BITFIELD k SET u1 0 1 SET u2 ${lastBit} 0`)).toEqual(respError(stringTooLong));
+  expect(run('BITOP OR copy k k')).toBe(stateLimits.stringBytesMax);
+  expect([run('BITCOUNT copy'), run('BITPOS copy 1')]).toEqual([1, lastBit]);
+  expect(JSON.stringify(run('BITOP OR copy k k k k'))).toContain('too much work');
+});
+
+test('a bit far beyond the end is refused if the gap does not fit in memory', () => {
+  const database = new Database();
+  database.replica.executeNow(encodeMemoryLimit(1, 1_000_000, [1]));
+  expect(database.run('SETBIT', 'k', lastBit, 1)).toEqual(respError(outOfMemory));
+  expect(database.run('BITFIELD', 'k', 'SET', 'u1', lastBit, 1)).toEqual(respError(outOfMemory));
+  expect(database.run('EXISTS', 'k')).toBe(0);
+});
+
+test.each([10, 5_000])('a rollback restores a bitmap of %i bytes, plain or paged', (length) => {
+  const database = new Database();
+  database.run('SET', 'plain', 'a'.repeat(length));
+  database.run('SETRANGE', 'paged', 0, 'a'.repeat(length));
+  const observe = (key: string) => [database.run('GET', key), database.run('MEMORY', 'USAGE', key)];
+  for (const key of ['plain', 'paged']) {
+    const before = observe(key);
+    const writes = ['SETBIT $ 0 1', 'BITFIELD $ SET i64 70000 -1', 'APPEND $ b', 'BITOP NOT $ $'];
+    const lines = [...writes, `SETBIT $ ${lastBit + 1} 1`].map((line) => line.replaceAll('$', key));
+    expect(JSON.stringify(database.runBundle(lines))).toContain('EXECABORT');
+    expect(observe(key)).toEqual(before);
+  }
+});
+
+test('a save in progress does not see later bits', async () => {
+  const [database, copy] = [new Database(), new Database()];
+  database.run('SETBIT', 'k', 2_000_000, 1);
+  const save = database.machine.save(1);
+  database.run('SETBIT', 'k', 1_000_000, 1);
+  await copy.machine.load(Readable.from(save));
+  expect([copy.run('BITCOUNT', 'k'), database.run('BITCOUNT', 'k')]).toEqual([1, 2]);
+  expect(copy.machine.keyspace.usedBytes).toBe(database.machine.keyspace.usedBytes);
+});
