@@ -39,7 +39,10 @@ test('a transaction has a limited number of server commands', async () => {
 test('CLIENT LIST and CLIENT KILL select clients by type and ID', async () => {
   const { client, server } = await start();
   const subscriber = await server.client();
-  const [ownId, otherId] = [await client.call('CLIENT', 'ID'), await subscriber.call('CLIENT', 'ID')];
+  const [ownId, otherId] = [
+    await client.call('CLIENT', 'ID'),
+    await subscriber.call('CLIENT', 'ID'),
+  ];
   await subscriber.call('SUBSCRIBE', 'a');
   const list = async (...words: (string | number)[]) =>
     textOf(await client.call('CLIENT', 'LIST', ...words))

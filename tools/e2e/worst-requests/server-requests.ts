@@ -88,7 +88,6 @@ const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 
 const slowGlob = `*${'a'.repeat(56)}b`;
 /** Exceeds a limit, but only once it executes, so that its transaction is undone. */
 const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
-const appendScript = "for i = 1, 10011 do redis.call('append', 'k', 'a') end";
 let cachedFnvKeys: Words | undefined;
 const fnvKeys = (): Words => (cachedFnvKeys ??= keysWithCollidingFnvHashes(16_000));
 
@@ -141,8 +140,7 @@ const bundles: readonly Row[] = [
   [
     'bundle: undone APPENDs',
     proposal(() => bundleOf({ multi: [['APPEND', 'k', 'a'], lateFailure] }, 1_000)),
-    // The next APPEND makes the server copy the string's fragments into one piece.
-    () => [...string(896 * 10_000)(), ['EVAL', appendScript, '0']],
+    string(9_000_000),
   ],
   ['query: missing arguments', query(() => rawBundleOf('010a', 500_000))],
   ['query: truncated arguments', query(() => rawBundleOf('020a01', 340_000))],
@@ -220,6 +218,8 @@ const collisions: readonly Row[] = [
 
 const largeEffects: readonly Row[] = [
   ['SETRANGE', transaction('SETRANGE k 33554431 a', 2)],
+  ['BITOP', line('BITOP XOR other k k'), string(32 * MiB)],
+  ['BITFIELD', line(`BITFIELD k${' INCRBY i64 8190 1'.repeat(3_500)}`), string(MiB)],
   ['MGET of one key', command(() => ['MGET', ...copies(60_000, 'k')]), string(MiB)],
   ['LCS', line('LCS k k'), string(4_200)],
   ['SRANDMEMBER', line('SRANDMEMBER k -158000'), set(100_000)],

@@ -1,6 +1,11 @@
 /** Implements Redis' `COMMAND`, with which clients discover the commands that a server supports. */
 import type { Args } from '../args.ts';
-import { CommandError, type CommandSpec, matchesArity } from '../state-commands/command.ts';
+import {
+  CommandError,
+  findSubcommandError,
+  type CommandSpec,
+  matchesArity,
+} from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { syntaxError } from '../state/error-messages.ts';
 import { hasKeys, keysOfCommand } from './command-keys.ts';
@@ -12,6 +17,7 @@ export const commandCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'command',
   arity: -1,
+  subcommandArities: { count: 2, list: -2, info: -2, docs: -2, getkeys: -4, help: 2 },
   keys: [0, 0, 0],
   flags: ['loading', 'stale'],
   group: 'server',
@@ -23,13 +29,14 @@ export const commandCommand: ConnectionCommand = {
   run({ server }, args, reply) {
     const { commands } = server;
     if (args.count === 0) return describeAll(commands, reply);
+    const error = findSubcommandError(commandCommand, args);
+    if (error !== undefined) throw new CommandError(error);
     if (args.is(0, 'COUNT')) reply.integer(commands.length);
     else if (args.is(0, 'LIST')) listNames(commands, args, reply);
     else if (args.is(0, 'INFO')) describeNamed(commands, args, reply);
     else if (args.is(0, 'DOCS')) writeDocs(commands, args, reply);
     else if (args.is(0, 'GETKEYS')) listKeys(commands, args, reply);
-    else if (args.is(0, 'HELP')) help(reply);
-    else throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try COMMAND HELP.`);
+    else help(reply);
   },
 };
 

@@ -121,7 +121,7 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
 /** Returns the error for an unknown subcommand, or for a wrong number of arguments to it. */
 export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
   const { name, subcommandArities } = command;
-  if (subcommandArities === undefined) return undefined;
+  if (subcommandArities === undefined || args.count === 0) return undefined;
   const quotedLengthMax = 128;
   const given = args.text(0).slice(0, quotedLengthMax);
   const subcommand = given.toLowerCase();

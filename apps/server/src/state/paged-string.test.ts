@@ -16,7 +16,8 @@ test('writes match those to a plain string, leave copies alone, and can be undon
       const [before, copy] = [plain, paged.cloneForWriting()];
       const undo = paged.undoOfWrite(offset, text.length);
       paged.write(offset, text);
-      plain = plain.padEnd(offset, '\0').slice(0, offset) + text + plain.slice(offset + text.length);
+      plain =
+        plain.padEnd(offset, '\0').slice(0, offset) + text + plain.slice(offset + text.length);
       expect([paged.length, paged.toString()]).toEqual([plain.length, plain]);
       expect(paged.slice(length, offset + 9)).toBe(plain.slice(length, offset + 9));
       expect(paged.charCodeAt(offset)).toBe(plain.charCodeAt(offset));

@@ -128,6 +128,7 @@ test('connection and configuration commands behave as in Redis', async () => {
       client getname; client id x; client no-evict on; client no-evict x; client unblock 999999
       client unblock x; client unblock 999999 x; client kill id 999999; wait 0 0; wait x 0
       wait 0 -1; command nope; command info nosuch; command list x; config get
+      command count x; command help x; command getkeys; command getkeys get
       config get databases; config get nosuch; config set notify-keyspace-events ?
       config set notify-keyspace-events KEA; config get notify-keyspace-events; object
       object nope; object encoding; object encoding missing; object refcount missing

@@ -41,6 +41,17 @@ test('the largest bitmap can be counted, searched and combined, but cannot grow'
   expect(JSON.stringify(run('BITOP OR copy k k k k'))).toContain('too much work');
 });
 
+test('BITOP pads sources that end in different pages with zeros', () => {
+  const database = new Database();
+  for (const [key, length] of Object.entries({ a: 40_001, b: 16_384, c: 20_003 }))
+    database.run('SET', key, '\xff'.repeat(length));
+  const counts = ['AND', 'OR', 'XOR'].map((operation) => {
+    expect(database.run('BITOP', operation, 'result', 'b', 'a', 'c')).toBe(40_001);
+    return Number(database.run('BITCOUNT', 'result')) / 8;
+  });
+  expect(counts).toEqual([16_384, 40_001, 40_001 - 20_003 + 16_384]);
+});
+
 test('a bit far beyond the end is refused if the gap does not fit in memory', () => {
   const database = new Database();
   database.replica.executeNow(encodeMemoryLimit(1, 1_000_000, [1]));

@@ -136,7 +136,11 @@ test('APPENDs that are undone do not copy the string', () => {
   const of = vi.spyOn(PagedString, 'of');
   onTestFinished(() => void vi.restoreAllMocks());
   for (let i = 0; i < 10; i++) database.runBundle(['APPEND k a', 'APPEND k b', lateFailure]);
-  expect([toString.mock.calls, of.mock.calls, database.run('STRLEN', 'k')]).toEqual([[], [], length]);
+  expect([toString.mock.calls, of.mock.calls, database.run('STRLEN', 'k')]).toEqual([
+    [],
+    [],
+    length,
+  ]);
 });
 
 test.each([

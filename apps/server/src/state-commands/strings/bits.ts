@@ -182,6 +182,7 @@ export function bitPos(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 const operations = ['AND', 'OR', 'XOR', 'NOT'] as const;
+type Operation = (typeof operations)[number];
 const firstSourceIndex = 2;
 
 export function estimateBitOp(keyspace: Keyspace, args: Args, work: Work): void {
@@ -206,7 +207,7 @@ export function bitOp(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const current = keyspace.find(key);
   if (result.length > 0) {
     if (current === undefined) checkRoomForKeys(keyspace, 1);
-    setString(keyspace, key, result.length > pageBytes ? PagedString.of(result) : result);
+    setString(keyspace, key, result.length > pageBytes ? result : result.toString());
   } else if (current !== undefined) {
     keyspace.remove(current);
     keyspace.notify('generic', 'del', key);
@@ -214,26 +215,40 @@ export function bitOp(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.integer(result.length);
 }
 
-function combine(operation: (typeof operations)[number], sources: readonly StringValue[]): string {
-  const lengths = sources.map(({ length }) => length);
-  const length = lengths.reduce((a, b) => Math.max(a, b));
-  const words = new Int32Array(Math.ceil(length / 4));
-  const bytes = Buffer.from(words.buffer);
-  // NOT is XOR with ones. AND yields zeros after the end of its shortest source.
-  if (operation === 'NOT') bytes.fill(0xff);
-  if (operation === 'AND')
-    bytes.fill(
-      0xff,
-      0,
-      lengths.reduce((a, b) => Math.min(a, b)),
-    );
-  for (const value of sources) {
-    for (const [bitOffset, count] of loadChunks({ value, start: 0, end: 8 * value.length }, 0)) {
-      for (let i = 0, at = bitOffset / 32; i < count; i++, at++) {
-        const [a, b] = [words[at] as number, chunkWords[i] as number];
-        words[at] = operation === 'AND' ? a & b : operation === 'OR' ? a | b : a ^ b;
-      }
+const resultWords = new Int32Array(chunkBytes / 4);
+const resultChunk = Buffer.from(resultWords.buffer);
+
+/** Each function merges the first words of `chunk` into `resultChunk`. */
+const mergeByOperation: Record<Operation, (wordCount: number) => void> = {
+  NOT(wordCount) {
+    for (let i = 0; i < wordCount; i++) resultWords[i] = ~(chunkWords[i] as number);
+  },
+  AND(wordCount) {
+    for (let i = 0; i < wordCount; i++) (resultWords[i] as number) &= chunkWords[i] as number;
+    resultWords.fill(0, wordCount);
+  },
+  OR(wordCount) {
+    for (let i = 0; i < wordCount; i++) (resultWords[i] as number) |= chunkWords[i] as number;
+  },
+  XOR(wordCount) {
+    for (let i = 0; i < wordCount; i++) (resultWords[i] as number) ^= chunkWords[i] as number;
+  },
+};
+
+function combine(operation: Operation, sources: readonly StringValue[]): PagedString {
+  const result = new PagedString();
+  const length = sources.reduce((max, source) => Math.max(max, source.length), 0);
+  // A source that has ended is dropped, so that the work is proportional to the sources' lengths.
+  let remaining = sources;
+  for (let index = 0; index < length; index += chunkBytes) {
+    const end = Math.min(length, index + chunkBytes);
+    remaining = remaining.filter((source) => source.length > index);
+    resultWords.fill(operation === 'AND' && remaining.length === sources.length ? -1 : 0);
+    for (const value of remaining) {
+      const range = { value, start: 8 * index, end: 8 * Math.min(end, value.length) };
+      for (const [, wordCount] of loadChunks(range, 0)) mergeByOperation[operation](wordCount);
     }
+    result.write(index, resultChunk.toString('latin1', 0, end - index));
   }
-  return bytes.toString('latin1', 0, length);
+  return result;
 }
