@@ -13,7 +13,7 @@ import {
 } from '@rsl/core';
 import type { WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
-import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { bundleLimits } from '../bundle/inspect-bundle.ts';
@@ -118,7 +118,7 @@ export class Pipeline implements ResultListener {
    * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
    * later commands cannot time out while they wait for it.
    */
-  #blockingCommand: BlockedCommand | undefined;
+  #blockingCommand: BlockingCall | undefined;
   /** Parsing also pauses for a transaction that may change the connection, as CLIENT SETNAME does. */
   #isCompletingExec = false;
 
@@ -147,7 +147,7 @@ export class Pipeline implements ResultListener {
   }
 
   /** The blocking command, if it is waiting for an item. */
-  get blocked(): BlockedCommand | undefined {
+  get blocked(): BlockingCall | undefined {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
 
@@ -190,7 +190,7 @@ export class Pipeline implements ResultListener {
     this.#addCommand(bundle, command.id, args);
   }
 
-  enqueueBlocking(command: BlockedCommand): void {
+  enqueueBlocking(command: BlockingCall): void {
     this.#blockingCommand = command;
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }

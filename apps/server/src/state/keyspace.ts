@@ -21,6 +21,7 @@ import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
+import { Stream } from './streams/stream.ts';
 import { UndoLog } from './undo-log.ts';
 import { WaiterRegistry } from './waiter-registry.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
@@ -37,6 +38,7 @@ export type EventClass =
   | 'set'
   | 'hash'
   | 'zset'
+  | 'stream'
   | 'expired'
   | 'new';
 
@@ -72,6 +74,8 @@ export class Keyspace {
   /** The value of `changes` when the current script or transaction began. */
   #changesAtBegin = 0;
   #bytesMaxWithUndoLog = Infinity;
+  /** The entries that the current script or transaction has changed without a new version. */
+  readonly #unwatchedChanges = new Set<Entry>();
 
   get size(): number {
     return this.#table.size;
@@ -118,6 +122,7 @@ export class Keyspace {
       throw error;
     } finally {
       // Clearing allocates, even if there is nothing to clear.
+      if (this.#unwatchedChanges.size > 0) this.#unwatchedChanges.clear();
       if (scripts.compiled.size > 0) scripts.compiled.clear();
     }
   }
@@ -164,8 +169,8 @@ export class Keyspace {
   }
 
   /**
-   * Creates the key, or replaces its value and keeps its expiry. `value` must be a string, or an
-   * empty list, hash, set or sorted set.
+   * Creates the key, or replaces its value and keeps its expiry. `value` must be a string, a
+   * stream, or an empty list, hash, set or sorted set.
    */
   put(key: string, value: Value): Entry {
     const current = this.#index.get(key);
@@ -217,6 +222,15 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.updateUsedBytes(entry);
+    this.waiters.onKeyChanged(entry.key);
+    if (entry.value instanceof Stream) this.waiters.listener?.onStreamChanged(entry.key);
+  }
+
+  /** Like `markChanged`, for a change that WATCH ignores. */
+  markChangedUnwatched(entry: Entry): void {
+    this.changes++;
+    this.updateUsedBytes(entry);
+    if (this.undoLog.isRecording) this.#unwatchedChanges.add(entry);
     this.waiters.onKeyChanged(entry.key);
   }
 
@@ -357,7 +371,7 @@ export class Keyspace {
 
   /** Whether the current script or transaction has neither created nor changed the entry. */
   #isUnchanged(entry: Entry): boolean {
-    return entry.version <= this.#changesAtBegin;
+    return entry.version <= this.#changesAtBegin && !this.#unwatchedChanges.has(entry);
   }
 
   /**

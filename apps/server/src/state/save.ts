@@ -5,6 +5,8 @@ import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
 import { List } from './list.ts';
 import { PagedString, type StringValue } from './paged-string.ts';
+import { Stream } from './streams/stream.ts';
+import { encodeStream, recordCountOf } from './streams/stream-records.ts';
 
 export const snapshotEntryKinds = {
   end: 0,
@@ -13,6 +15,7 @@ export const snapshotEntryKinds = {
   hash: 3,
   set: 4,
   zset: 7,
+  stream: 8,
   removedKeys: 10,
   pagedString: 29,
 } as const;
@@ -30,7 +33,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     limits   a count, then that many pairs of member ID and memory limit in bytes
  *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
  *     value    a string; or an item count and the items (field and value for a hash, member and
- *              decimal score for a sorted set, pages for a `PagedString`)
+ *              decimal score for a sorted set, pages for a `PagedString`, records for a stream)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 to 18
@@ -58,9 +61,13 @@ function* encodeBlocks(
     for (const number of [...view.memoryLimits.byMember].flat()) writer.number(number);
     for (const entry of view.entries()) {
       writeEntryHeader(entry, writer);
-      if (typeof entry.value === 'string') writer.text(entry.value);
-      else if (entry.value instanceof PagedString) yield* writePages(entry.value, writer);
-      else yield* writeItems(entry.value, writer);
+      const { value } = entry;
+      if (typeof value === 'string') writer.text(value);
+      else if (value instanceof PagedString)
+        yield* writeTexts(value.pages.length, value.pages, writer);
+      else if (value instanceof Stream)
+        yield* writeTexts(recordCountOf(value), encodeStream(value), writer);
+      else yield* writeItems(value, writer);
       if (writer.isFull) yield writer.take();
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
@@ -87,16 +94,20 @@ function writeEntryHeader({ key, value, version, expireAtMs }: Entry, writer: Bl
   writer.number(expireAtMs);
 }
 
-function* writePages({ pages }: PagedString, writer: BlockWriter): Generator<Uint8Array, void> {
-  writer.number(pages.length);
-  for (const page of pages) {
+function* writeTexts(
+  count: number,
+  texts: Iterable<string>,
+  writer: BlockWriter,
+): Generator<Uint8Array, void> {
+  writer.number(count);
+  for (const text of texts) {
     if (writer.isFull) yield writer.take();
-    writer.text(page);
+    writer.text(text);
   }
 }
 
 function* writeItems(
-  value: Exclude<Value, StringValue>,
+  value: Exclude<Value, StringValue | Stream>,
   writer: BlockWriter,
 ): Generator<Uint8Array, void, undefined> {
   const count = value instanceof List ? value.length : value.size;

@@ -19,6 +19,7 @@ const titles = {
   list: 'Lists',
   set: 'Sets',
   'sorted-set': 'Sorted sets',
+  stream: 'Streams',
   transactions: 'Transactions',
   pubsub: 'Pub/sub',
   scripting: 'Scripts',
@@ -29,7 +30,6 @@ const titles = {
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
-  stream: 'Streams',
 };
 
 const exists = (name: string): boolean => allCommands.findByName(name) !== undefined;
@@ -64,7 +64,7 @@ function renderGroup([group, title]: readonly [string, string]): string {
 }
 
 test('every command of Redis exists, or is omitted for a stated reason', () => {
-  const missing = allNames().filter((name) => groupOf(name) !== 'stream' && !exists(name));
+  const missing = allNames().filter((name) => !exists(name));
   expect(missing).toEqual([...unsupportedReasons.keys()].sort());
 });
 

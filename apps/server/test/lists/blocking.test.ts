@@ -144,6 +144,25 @@ test('a snapshot keeps the waiters, their order and their ready keys', async () 
   ]);
 });
 
+test('a replica that has loaded a snapshot readies the same keys in the same order', async () => {
+  const original = new Database();
+  const send = (sequence: number, canceledIds: number[], key: string): void => {
+    const header = { member: 2, token: 7, sequence, flags: headerFlags.blocks, canceledIds };
+    const bundle = bundleOf(`XREADGROUP GROUP g c BLOCK 0 STREAMS ${key} >`);
+    original.replica.executeNow(addWaiterHeader(bundle, header));
+  };
+  for (const key of ['a', 'b']) original.run('XGROUP', 'CREATE', key, 'g', '$', 'MKSTREAM');
+  // The queue of `a` is older than that of `b`, but its only remaining waiter is younger.
+  for (const [i, key] of ['a', 'b', 'a'].entries()) send(i + 1, [], key);
+  send(4, [1], 'b');
+  const [expected, actual] = [original, await original.copy()].map((database) => {
+    database.run('FLUSHALL');
+    return database.machine.keyspace.waiters.toRecords();
+  });
+  expect(actual).toEqual(expected);
+  expect(original.machine.keyspace.waiters.registrations.get(2)?.readyQueues.size).toBe(2);
+});
+
 test('a waiter that is missing from a snapshot has an unknown outcome', async () => {
   const { block, server } = await start();
   const client = await block('BLPOP q 0');
@@ -285,7 +304,7 @@ test('the memory of the waiters is limited', async () => {
   const { block, other } = await start();
   const { bytesMax } = waiterLimits;
   onTestFinished(() => void Object.assign(waiterLimits, { bytesMax }));
-  waiterLimits.bytesMax = 1_000;
+  waiterLimits.bytesMax = 1_500;
   await block('BLPOP q 0');
   expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OVERLOADED');
 });

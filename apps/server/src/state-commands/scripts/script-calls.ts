@@ -13,6 +13,7 @@ import {
   matchesArity,
   type StateCommand,
 } from '../command.ts';
+import { hasBlockOption } from '../streams/blocking.ts';
 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
@@ -109,6 +110,8 @@ export class ScriptCalls implements ScriptHost {
     if (command.kind === 'write' && this.#scriptFlags.includes('no-writes')) {
       throw new CommandError('ERR Write commands are not allowed from read-only scripts.');
     }
+    if (command.group === 'stream' && hasBlockOption(command.name, args))
+      throw new CommandError(`ERR ${name} command is not allowed with BLOCK option from scripts`);
     return command;
   }
 
@@ -135,13 +138,14 @@ export class ScriptCalls implements ScriptHost {
   #checkMemory(): void {
     const keyspace = this.#keyspace;
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
-    if (work.growthBytes === 0) return;
+    const growthBytes = work.growthBytes + work.drainingGrowthBytes;
+    if (growthBytes === 0) return;
     const { memoryLimits, usedBytes } = keyspace;
     // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.
     const mayOvershoot =
       this.#hasWritten || keyspace.hasUncommittedChanges || this.#scriptFlags.includes('allow-oom');
-    const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
-    if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
+    const isFull = work.growthBytes > 0 && usedBytes > memoryLimits.bytesMax && !mayOvershoot;
+    if (isFull || usedBytes + growthBytes > memoryLimits.hardLimitBytes)
       throw new LimitError(outOfMemory, 'memory');
   }
 }
