@@ -67,6 +67,9 @@ export interface Registration {
   isLate: boolean;
   bytes: number;
   readonly waiters: Map<number, Waiter>;
+  /** The waiters with `isWokenByRemoval`, in order of arrival. */
+  readonly removalWaiters: Set<Waiter>;
+  /** A snapshot does not preserve this map's order, so that order must not affect anything. */
   readonly queues: Map<IndexKey, Queue>;
   /** In the order in which they became ready. */
   readonly readyQueues: Set<Queue>;
@@ -124,8 +127,15 @@ export class WaiterRegistry {
     const { registrations } = this;
     if (registrations.get(member)?.token !== token) this.#drop(member);
     const registration = registrations.get(member) ?? {
-      ...{ member, token, sequence: 0, isLate: false, bytes: 0 },
-      ...{ waiters: new Map(), queues: new Map(), readyQueues: new Set<Queue>() },
+      member,
+      token,
+      sequence: 0,
+      isLate: false,
+      bytes: 0,
+      waiters: new Map(),
+      removalWaiters: new Set(),
+      queues: new Map(),
+      readyQueues: new Set(),
     };
     registrations.delete(member);
     registrations.set(member, registration);
@@ -138,12 +148,16 @@ export class WaiterRegistry {
   add(registration: Registration, id: number, command: WaitingCommand): void {
     const waiter = { ...command, id, arrival: this.#arrivals++ };
     registration.waiters.set(id, waiter);
+    if (waiter.request.isWokenByRemoval === true) registration.removalWaiters.add(waiter);
     registration.bytes += bytesOfWaiter(waiter);
     this.#count++;
     for (const key of waiter.request.keys) {
       const indexKey = indexKeyOf(key);
       const queue = registration.queues.get(indexKey) ?? {
-        ...{ registration, key, waiters: new Set<Waiter>(), removalWaiterCount: 0 },
+        registration,
+        key,
+        waiters: new Set(),
+        removalWaiterCount: 0,
         countsBySource: new Map(),
       };
       registration.queues.set(indexKey, queue);
@@ -159,6 +173,7 @@ export class WaiterRegistry {
     const waiter = registration.waiters.get(id);
     if (waiter === undefined) return;
     registration.waiters.delete(id);
+    registration.removalWaiters.delete(waiter);
     registration.bytes -= bytesOfWaiter(waiter);
     this.#count--;
     for (const key of waiter.request.keys) {
@@ -183,9 +198,10 @@ export class WaiterRegistry {
 
   /** Called when all keys have been removed. */
   onCleared(): void {
-    for (const { queues, readyQueues } of this.registrations.values()) {
-      for (const queue of queues.values())
-        if (queue.removalWaiterCount > 0 || readyQueues.has(queue)) this.#changedQueues.add(queue);
+    for (const { readyQueues, removalWaiters } of this.registrations.values()) {
+      for (const queue of readyQueues) this.#changedQueues.add(queue);
+      for (const { request } of removalWaiters)
+        for (const key of request.keys) this.onKeyChanged(key);
     }
   }
 

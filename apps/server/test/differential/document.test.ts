@@ -64,7 +64,7 @@ function renderGroup([group, title]: readonly [string, string]): string {
 }
 
 test('every command of Redis exists, or is omitted for a stated reason', () => {
-  const missing = allNames().filter((name) => groupOf(name) !== 'stream' && !exists(name));
+  const missing = allNames().filter((name) => !exists(name));
   expect(missing).toEqual([...unsupportedReasons.keys()].sort());
 });
 
