@@ -22,8 +22,8 @@ export class Readers {
   /** The readers that are waiting. */
   readonly all = new Set<Reader>();
   /**
-   * The readers that have not looked at their keys yet. Each has the sequence number of the server's
-   * last bundle header at its arrival.
+   * The readers that have not looked at their keys yet. Each has the sequence number of the
+   * server's last bundle header at its arrival.
    */
   readonly starting = new Map<Reader, number>();
   readonly #byKey = new Map<IndexKey, ReadersOfKey>();

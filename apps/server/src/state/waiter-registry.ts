@@ -11,8 +11,8 @@ import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
 export interface BlockingRequest {
   readonly keys: readonly string[];
   /**
-   * Commands with the same source, such as a consumer group, see the same items in a key and compete
-   * for them. It is undefined if no other command is sure to see the same items.
+   * Commands with the same source, such as a consumer group, see the same items in a key and
+   * compete for them. It is undefined if no other command is sure to see the same items.
    */
   readonly source: IndexKey | undefined;
   /** The most items that the command takes from other waiters: 0 if it only reads them. */

@@ -24,8 +24,8 @@ const others = `RPUSH K V; LPUSH K V V V; ZADD K 1 V; ZADD K 2 V 3 V; LMOVE K K 
   EVAL return(redis.pcall('lpop',KEYS[1])) 1 K`.split(/; |\n */);
 
 /**
- * Each I stands for a new ID. Nothing here removes an entry, because XREAD can miss an entry that is
- * removed in the slot that added it. COUNT 1 hides how many commands a slot has.
+ * Each I stands for a new ID. Nothing here removes an entry, because XREAD can miss an entry that
+ * is removed in the slot that added it. COUNT 1 hides how many commands a slot has.
  */
 const streamWaits = `XREAD COUNT 1 BLOCK 0 STREAMS K $; XREADGROUP GROUP g V BLOCK 0 STREAMS K >
   XREADGROUP GROUP g V COUNT 1 BLOCK 0 STREAMS K K > >; XREADGROUP GROUP g V BLOCK 0 STREAMS K 0
@@ -33,7 +33,8 @@ const streamWaits = `XREAD COUNT 1 BLOCK 0 STREAMS K $; XREADGROUP GROUP g V BLO
 const streamOthers = `XADD K I f V; XADD K I f V; XGROUP CREATE K g $ MKSTREAM; XINFO GROUPS K
   XGROUP CREATE a g $ MKSTREAM, XGROUP CREATE b g $ MKSTREAM; XGROUP CREATE K h 0 MKSTREAM
   XGROUP DESTROY K g; XREADGROUP GROUP g V STREAMS K >; XPENDING K g
-  MULTI, XADD K I f V, XADD K I f V, EXEC; MULTI, XADD K I f V, XREADGROUP GROUP g V STREAMS K >, EXEC
+  MULTI, XADD K I f V, XADD K I f V, EXEC
+  MULTI, XADD K I f V, XREADGROUP GROUP g V STREAMS K >, EXEC
   MULTI, XGROUP DESTROY a g, XGROUP CREATE a g 0 MKSTREAM, EXEC`.split(/; |\n */);
 
 /** A step is either one blocking command from a new client, or a pipeline. */

@@ -126,7 +126,7 @@ test('long sequences of stream commands behave as in Redis', async () => {
   }
 });
 
-test('approximate trimming removes the same entries as in Redis, whatever their sizes', async () => {
+test('approximate trimming removes the same entries as in Redis, at any size', async () => {
   const generator = new CommandGenerator(reference.grammar, 'trimming');
   const numbers = ['0', '127', '128', '-1', '4096', '-40000', '9000000', '3000000000', '007'];
   const generateTrial = (lengthMax: number): Trial => {

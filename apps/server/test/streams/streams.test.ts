@@ -173,6 +173,16 @@ test('a command that would do too much work has no effect, but trimming is alway
   expect(describeAll(database)).toEqual(before);
 });
 
+test('an undo log counts the entries that XADD trims, but not each change to a group', () => {
+  const database = createDatabase(500);
+  const { undoLog } = database.machine.keyspace;
+  database.runBundle(repeat(500, 'XREADGROUP GROUP g c COUNT 1 STREAMS s >'));
+  expect(undoLog.retainedBytes).toBeLessThan(1_000);
+  const replace = `XADD s MAXLEN 1 * a ${'x'.repeat(100_000)}`;
+  database.runBundle(replace, [replace]);
+  expect(undoLog.retainedBytes).toBeGreaterThan(100_000);
+});
+
 test('a script cannot block on a stream', () => {
   const script = "EVAL return(redis.pcall('xread','BLOCK',0,'STREAMS','s','$')) 0";
   expect(new Database().runBundle(script)).toEqual([

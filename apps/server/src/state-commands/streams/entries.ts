@@ -99,6 +99,11 @@ function trim(stream: Stream, options: Options): Stream {
   return count === 0 ? stream : stream.withoutFirst(count);
 }
 
+function storeTrimmed(keyspace: Keyspace, key: string, stream: Stream): void {
+  storeStream(keyspace, key, stream, 'entries');
+  keyspace.notify('stream', 'xtrim', key);
+}
+
 /** The ID argument of XADD. `*` leaves the whole ID to the server, and `ms-*` the sequence. */
 type IdRequest = 'any' | { readonly id: StreamId; readonly hasSequence: boolean };
 
@@ -146,9 +151,10 @@ export function addEntry(keyspace: Keyspace, args: Args, reply: ReplySink): void
   const extended = stream.withEntry(id, args, first);
   const trimmed = trim(extended, options);
   checkItemLimit(trimmed.entryCount);
-  storeStream(keyspace, key, trimmed, 'entries');
+  // Store both changes separately, so that an undo log counts the trimmed entries that it keeps.
+  storeStream(keyspace, key, extended, 'entries');
   keyspace.notify('stream', 'xadd', key);
-  if (trimmed !== extended) keyspace.notify('stream', 'xtrim', key);
+  if (trimmed !== extended) storeTrimmed(keyspace, key, trimmed);
   reply.bulk(formatId(id));
 }
 
@@ -159,10 +165,7 @@ export function trimEntries(keyspace: Keyspace, args: Args, reply: ReplySink): v
   const key = args.text(0);
   const stream = findStream(keyspace, key) ?? Stream.empty;
   const trimmed = trim(stream, options);
-  if (trimmed !== stream) {
-    storeStream(keyspace, key, trimmed, 'entries');
-    keyspace.notify('stream', 'xtrim', key);
-  }
+  if (trimmed !== stream) storeTrimmed(keyspace, key, trimmed);
   reply.integer(stream.entryCount - trimmed.entryCount);
 }
 

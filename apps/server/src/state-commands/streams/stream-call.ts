@@ -139,13 +139,16 @@ const measuringSink: ReplySink = {
   map: measureHeader,
 };
 
+/** Ends a dry run. The estimate then exceeds its budget, so the command will be refused. */
+const overBudget = new Error('the dry run has exceeded its budget');
+
 class DryRun extends StreamCall {
   /** What the command has stored. It may name a key twice. */
   #stored: Map<IndexKey, Stream> | undefined;
   growthBytes = 0;
 
   override charge(steps: number): void {
-    if (!tryChargeSteps(work, steps)) throw new CommandError('ERR too much work');
+    if (!tryChargeSteps(work, steps)) throw overBudget;
   }
 
   override find(key: string): Stream | undefined {
@@ -185,6 +188,7 @@ export const handlersFromRun = (
     try {
       run(dryRun);
     } catch (error) {
+      if (error === overBudget) return;
       if (error instanceof CommandError) estimate.addString(error.message);
       throw error;
     }
