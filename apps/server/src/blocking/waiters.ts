@@ -1,6 +1,6 @@
 /**
  * Connects this server's blocked commands (*waiters*) with their copies in the replicated state.
- * The state machine executes a waiter only in a bundle that carries this server's header. This class
+ * The state machine executes a waiter only in a bundle with this server's header. This class
  * adds that header to the bundles of all local clients. If a key is ready or a waiter has been
  * canceled, it also proposes an *update*: a bundle with only a header.
  */
@@ -92,7 +92,7 @@ export class Waiters implements WaiterListener {
     return registration?.token === this.#token ? registration : undefined;
   }
 
-  /** Returns the bytes to propose for a client's bundle. They must be proposed at once, and once. */
+  /** Returns the bytes to propose for a client's bundle. Propose them at once, and only once. */
   addHeader(bundle: Uint8Array): Uint8Array {
     const needsHeader = this.hasWaiters || this.readers.starting.size > 0;
     return needsHeader ? this.#addHeader(bundle, /* flags */ 0) : bundle;
@@ -229,7 +229,7 @@ export class Waiters implements WaiterListener {
     this.#isOverdue = false;
   }
 
-  /** It is safe to repeat an update whose outcome is unknown, because a waiter executes only once. */
+  /** An update whose outcome is unknown is safe to repeat: a waiter executes only once. */
   #proposeUpdate(flags: number): Promise<boolean> {
     const end = (): void => {
       this.#update = undefined;

@@ -87,7 +87,7 @@ export class WaiterExecutor {
     this.#serve(/* mayYield */ !this.#hasFlag('isUrgent'));
   }
 
-  /** Executes a blocking command, and makes it a waiter if the header says so and it has no item. */
+  /** Executes a blocking command. If it has no item and the header says so, it becomes a waiter. */
   executeBlocking(command: StateCommand, args: Args, reply: ReplySink): void {
     const keyspace = this.#keyspace;
     const registration = this.#registration;

@@ -52,7 +52,7 @@ export interface StartSettings extends SecuritySettings {
   readonly isolation: 'inline' | 'thread';
   /** The memory limit for keys and values, in bytes. The default depends on the heap limit. */
   readonly maxMemory?: number;
-  /** The master names that SENTINEL MASTERS lists, besides the name of the group. */
+  /** The master names that SENTINEL MASTERS lists after the name of the group. */
   readonly sentinelNames?: readonly string[];
   readonly logLevel: string;
   readonly logFormat: LogFormat;

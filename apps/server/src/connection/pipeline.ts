@@ -119,7 +119,7 @@ export class Pipeline implements ResultListener {
    * later commands cannot time out while they wait for it.
    */
   #blockingCommand: BlockingCall | undefined;
-  /** Parsing also pauses for a transaction that may change the connection, as CLIENT SETNAME does. */
+  /** Parsing also pauses for a transaction that may change the connection, such as its name. */
   #isCompletingExec = false;
 
   constructor(

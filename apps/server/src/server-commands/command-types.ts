@@ -142,7 +142,7 @@ export interface ServerContext {
   readonly address: string;
   /** Turns a listen address, whose host may be a wildcard, into one that clients can use. */
   readonly advertise: (listenAddress: string) => string;
-  /** The master names that SENTINEL MASTERS lists, besides the name of the group. */
+  /** The master names that SENTINEL MASTERS lists after the name of the group. */
   readonly sentinelNames: readonly string[];
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;

@@ -1,6 +1,6 @@
 /**
  * A long string that can be changed in place. JavaScript strings are immutable, so changing one
- * byte of a plain string would copy all of it. Here, a change copies only the pages that it touches.
+ * byte of a plain string would copy all of it. Here, a change copies only the affected pages.
  */
 
 /** All replicas must agree on this size, because it affects the cost and memory of commands. */

@@ -41,7 +41,7 @@ export interface WaitingCommand {
 export interface Waiter extends WaitingCommand {
   /** Unique within a registration. */
   readonly id: number;
-  /** Orders the waiters of all servers. Its value differs between replicas, but the order does not. */
+  /** Orders the waiters of all servers. Replicas agree on the order, but not on the values. */
   readonly arrival: number;
 }
 
@@ -61,7 +61,7 @@ export interface Registration {
   readonly member: number;
   /** A random number that the server replaces when it restarts. */
   readonly token: number;
-  /** The highest sequence number of the server's executed headers; see `bundle/waiter-header.ts`. */
+  /** The number of the server's newest executed header; see `bundle/waiter-header.ts`. */
   sequence: number;
   /** True if the server has left items untaken for too long. Nobody yields to its waiters then. */
   isLate: boolean;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { estimateCommand } from '../../src/bundle/estimate.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory, stringTooLong } from '../../src/state/error-messages.ts';
-import type { PagedString } from '../../src/state/paged-string.ts';
+import { PagedString } from '../../src/state/paged-string.ts';
 import { stateLimits } from '../../src/state/state-limits.ts';
 import { Work, workLimits } from '../../src/state/work.ts';
 import { Database, parseStateCommand, stateCommandNamed } from '../database.ts';
@@ -18,7 +18,10 @@ test.each(['SETBIT k 9 1', 'BITFIELD k INCRBY u8 #9 1', 'SETRANGE k 9 a', 'APPEN
     const database = new Database();
     database.run('SETBIT', 'k', lastBit - 8, 1);
     const { keyspace } = database.machine;
-    const pagesOf = (): readonly string[] => (keyspace.find('k')?.value as PagedString).pages;
+    const pagesOf = (): readonly string[] => {
+      const value = keyspace.find('k')?.value;
+      return value instanceof PagedString ? value.pages : [];
+    };
     const [words, before, work] = [line.split(' '), [...pagesOf()], new Work().reset(Infinity)];
     estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
     expect(work.steps).toBeLessThanOrEqual(workLimits.cheapStepsMax);

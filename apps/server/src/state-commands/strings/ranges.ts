@@ -1,4 +1,4 @@
-/** Reads and overwrites parts of a string, for GETRANGE, SETRANGE, APPEND and the bitmap commands. */
+/** Reads and overwrites parts of a string, for commands such as GETRANGE, APPEND and SETBIT. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { parseInteger } from '../../state/integers.ts';
