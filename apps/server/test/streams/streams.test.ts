@@ -94,7 +94,7 @@ test('RESTORE refuses a forged stream, unless the stream is consistent', () => {
   database.runBundle('XREADGROUP GROUP g d COUNT 1 STREAMS stream >', 'XDEL stream 1 6');
   const { strings } = decodePayload(Buffer.from(textOf(database.run('DUMP', 'stream')), 'latin1'));
   const random = new ReplicatedRandom();
-  const outcomes = new Set<unknown>();
+  const outcomes = new Set<string>();
   for (let i = 0; i < 1_000; i++) {
     const index = random.below(strings.length);
     const record = strings[index] as string;
