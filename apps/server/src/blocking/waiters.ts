@@ -15,6 +15,8 @@ import { type Reader, Readers } from './readers.ts';
 
 /** How long a waiter leaves an item to an older waiter of another server. */
 const yieldMsMax = 50;
+/** After its waiters have taken this many items in a row, a server pauses in order to yield. */
+const servedBeforePause = 2;
 /** The pause after an update that has failed. */
 const retryDelayMs = 50;
 /** A read waits for at most this many updates, because other servers may keep adding items. */
@@ -57,6 +59,10 @@ export class Waiters implements WaiterListener {
   #update: Promise<boolean> | undefined;
   #yieldTimer: NodeJS.Timeout | undefined;
   #isOverdue = false;
+  /** The waiters that have executed since this server last paused for those of another server. */
+  #servedCount = 0;
+  /** The callbacks of `tryPause`. There is at most one per connection. */
+  readonly #paused: (() => void)[] = [];
   #isCheckingQuorum = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
@@ -134,6 +140,26 @@ export class Waiters implements WaiterListener {
     if (this.isRegistered(id) && this.#isCancelCertain(id)) this.#byId.get(id)?.onCanceled();
   }
 
+  /**
+   * Returns true if a client's next commands must wait for `resume`, for at most `yieldMsMax`. They
+   * would make a local waiter take an item that is being left to another server. Without such
+   * pauses, a producer that sends one command after another could starve the other servers.
+   */
+  tryPause(resume: () => void): boolean {
+    const shouldStart = this.#servedCount >= servedBeforePause && this.#isYielding;
+    if (this.#paused.length === 0 && !shouldStart) return false;
+    this.#paused.push(resume);
+    this.#scheduleCheck();
+    return true;
+  }
+
+  /** True if all ready items are being left to older waiters of other servers. */
+  get #isYielding(): boolean {
+    const registration = this.#registration;
+    if (registration === undefined || !this.hasReadyKeys || this.#isOverdue) return false;
+    return this.#machine.keyspace.waiters.findServable(registration, true).next().done === true;
+  }
+
   /** Lets the waiters take the items that are there, so that a read does not see those items. */
   async serveReadyKeys(): Promise<void> {
     for (let i = 0; i < updatesPerReadMax && this.hasReadyKeys; i++) {
@@ -143,6 +169,7 @@ export class Waiters implements WaiterListener {
 
   onServing({ member, token }: Registration, id: number): ReplySink {
     const isLocal = token === this.#token && member === this.#replica.id;
+    if (isLocal) this.#servedCount++;
     return (isLocal ? this.#byId.get(id)?.onServing() : undefined) ?? nullReplySink;
   }
 
@@ -207,6 +234,10 @@ export class Waiters implements WaiterListener {
     const isReady = registration !== undefined && registration.readyQueues.size > 0;
     if (isReady) this.#yieldTimer ??= setTimeout(() => this.#onYieldEnded(), yieldMsMax).unref();
     else this.#stopYielding();
+    if (this.#paused.length > 0 && !this.#isYielding) {
+      this.#servedCount = 0;
+      for (const resume of this.#paused.splice(0)) queueMicrotask(resume);
+    }
     if (this.#update !== undefined || this.#replica.ended.aborted) return;
     if (this.#isOverdue) {
       this.#stopYielding();

@@ -282,7 +282,7 @@ export class Pipeline implements ResultListener {
       if (next === undefined) break;
       if (next.kind !== 'reply') this.#queuedRuns--;
       this.#currentRun = next;
-      this.#startRun(next);
+      if (!this.#tryPause(next)) this.#startRun(next);
     }
     this.#isAdvancing = false;
     this.#updateBusy();
@@ -428,6 +428,13 @@ export class Pipeline implements ResultListener {
     this.#pendingBytes += memoryBytesOf(run);
     this.#pendingCommands += replyCountOf(run);
     this.#updateBusy();
+  }
+
+  /** Returns true if the run will start later, after a blocked client of another server. */
+  #tryPause(run: CommandRun): boolean {
+    const isLocalRead = run.kind === 'read' && run.level !== 'linearizable';
+    if (run.kind === 'reply' || isLocalRead || !this.#waiters.hasWaiters) return false;
+    return this.#waiters.tryPause(() => (this.#isClosed ? undefined : this.#startRun(run)));
   }
 
   #startRun(run: CommandRun): void {

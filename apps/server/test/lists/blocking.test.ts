@@ -281,6 +281,29 @@ test('an item is left to an older waiter of another server', async () => {
   expect(await other.call('LRANGE', 'taken', 0, -1)).toEqual(['1']);
 });
 
+test.each(['takes the item', 'is dead'])(
+  'a server that keeps winning pauses its commands for a server that %s',
+  async (outcome) => {
+    const { block, executeOn2, other, replica, untilBlocked } = await start();
+    executeOn2(headerFlags.blocks, 'BLPOP q 0');
+    const client = await block('BLPOP q 0', 'BLPOP q 0', 'BLPOP q 0');
+    for (const item of ['1', '2']) {
+      await other.pipeline(['RPUSH', 'q', item], ['SET', 'a', 1]);
+      expect(await client.reply()).toEqual(['q', item]);
+      await untilBlocked(1);
+    }
+    replica.calls.length = 0;
+    const [pushed, length] = [other.reply(), other.reply()];
+    other.send('RPUSH q 3\r\nLLEN q\r\n');
+    await pushed;
+    expect(replica.calls).toEqual(['propose']);
+    if (outcome === 'is dead') vi.advanceTimersByTime(50);
+    else executeOn2(/* flags */ 0);
+    expect(await length).toBe(0);
+    await untilBlocked(outcome === 'is dead' ? 0 : 1);
+  },
+);
+
 test('the waiters of a dead server take nothing, and delay only the first item', async () => {
   const { block, execute, executeOn2 } = await start();
   for (let i = 0; i < 3; i++) executeOn2(headerFlags.blocks, 'BLPOP q 0');
