@@ -88,7 +88,7 @@ export const bitmapCommands: readonly StateCommand[] = [
   {
     ...read,
     name: 'bitfield_ro',
-    id: 255,
+    id: 248,
     arity: -2,
     flags: ['readonly', 'fast'],
     summary: 'Reads integers of up to 64 bits within a string.',
