@@ -1,6 +1,6 @@
 /**
  * Connects this server's blocked commands (*waiters*) with their copies in the replicated state.
- * The state machine executes a waiter only in a bundle that carries this server's header. This class
+ * The state machine executes a waiter only in a bundle with this server's header. This class
  * adds that header to the bundles of all local clients. If a key is ready or a waiter has been
  * canceled, it also proposes an *update*: a bundle with only a header.
  */
@@ -15,6 +15,8 @@ import { type Reader, Readers } from './readers.ts';
 
 /** How long a waiter leaves an item to an older waiter of another server. */
 const yieldMsMax = 50;
+/** After its waiters have taken this many items in a row, a server pauses in order to yield. */
+const servedBeforePause = 2;
 /** The pause after an update that has failed. */
 const retryDelayMs = 50;
 /** A read waits for at most this many updates, because other servers may keep adding items. */
@@ -57,6 +59,10 @@ export class Waiters implements WaiterListener {
   #update: Promise<boolean> | undefined;
   #yieldTimer: NodeJS.Timeout | undefined;
   #isOverdue = false;
+  /** The waiters that have executed since this server last paused for those of another server. */
+  #servedCount = 0;
+  /** The callbacks of `tryPause`. There is at most one per connection. */
+  readonly #paused: (() => void)[] = [];
   #isCheckingQuorum = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
@@ -92,9 +98,10 @@ export class Waiters implements WaiterListener {
     return registration?.token === this.#token ? registration : undefined;
   }
 
-  /** Returns the bytes to propose for a client's bundle. They must be proposed at once, and once. */
+  /** Returns the bytes to propose for a client's bundle. Propose them at once, and only once. */
   addHeader(bundle: Uint8Array): Uint8Array {
-    return this.hasWaiters ? this.#addHeader(bundle, /* flags */ 0) : bundle;
+    const needsHeader = this.hasWaiters || this.readers.starting.size > 0;
+    return needsHeader ? this.#addHeader(bundle, /* flags */ 0) : bundle;
   }
 
   /** Like `addHeader`, for the bundle of a blocking command. Also returns the waiter's ID. */
@@ -103,6 +110,10 @@ export class Waiters implements WaiterListener {
     this.#byId.set(this.#sequence, waiter);
     this.#scheduleQuorumCheck();
     return { id: this.#sequence, bytes };
+  }
+
+  startReader(reader: Reader): void {
+    this.readers.starting.set(reader, this.#sequence);
   }
 
   addReader(reader: Reader): void {
@@ -129,6 +140,26 @@ export class Waiters implements WaiterListener {
     if (this.isRegistered(id) && this.#isCancelCertain(id)) this.#byId.get(id)?.onCanceled();
   }
 
+  /**
+   * Returns true if a client's next commands must wait for `resume`, for at most `yieldMsMax`. They
+   * would make a local waiter take an item that is being left to another server. Without such
+   * pauses, a producer that sends one command after another could starve the other servers.
+   */
+  tryPause(resume: () => void): boolean {
+    const shouldStart = this.#servedCount >= servedBeforePause && this.#isYielding;
+    if (this.#paused.length === 0 && !shouldStart) return false;
+    this.#paused.push(resume);
+    this.#scheduleCheck();
+    return true;
+  }
+
+  /** True if all ready items are being left to older waiters of other servers. */
+  get #isYielding(): boolean {
+    const registration = this.#registration;
+    if (registration === undefined || !this.hasReadyKeys || this.#isOverdue) return false;
+    return this.#machine.keyspace.waiters.findServable(registration, true).next().done === true;
+  }
+
   /** Lets the waiters take the items that are there, so that a read does not see those items. */
   async serveReadyKeys(): Promise<void> {
     for (let i = 0; i < updatesPerReadMax && this.hasReadyKeys; i++) {
@@ -138,7 +169,12 @@ export class Waiters implements WaiterListener {
 
   onServing({ member, token }: Registration, id: number): ReplySink {
     const isLocal = token === this.#token && member === this.#replica.id;
+    if (isLocal) this.#servedCount++;
     return (isLocal ? this.#byId.get(id)?.onServing() : undefined) ?? nullReplySink;
+  }
+
+  onHeader({ member, token }: Registration, sequence: number): void {
+    if (token === this.#token && member === this.#replica.id) this.readers.beforeBundle(sequence);
   }
 
   onStreamChanged(key: string): void {
@@ -198,6 +234,10 @@ export class Waiters implements WaiterListener {
     const isReady = registration !== undefined && registration.readyQueues.size > 0;
     if (isReady) this.#yieldTimer ??= setTimeout(() => this.#onYieldEnded(), yieldMsMax).unref();
     else this.#stopYielding();
+    if (this.#paused.length > 0 && !this.#isYielding) {
+      this.#servedCount = 0;
+      for (const resume of this.#paused.splice(0)) queueMicrotask(resume);
+    }
     if (this.#update !== undefined || this.#replica.ended.aborted) return;
     if (this.#isOverdue) {
       this.#stopYielding();
@@ -220,7 +260,7 @@ export class Waiters implements WaiterListener {
     this.#isOverdue = false;
   }
 
-  /** It is safe to repeat an update whose outcome is unknown, because a waiter executes only once. */
+  /** An update whose outcome is unknown is safe to repeat: a waiter executes only once. */
   #proposeUpdate(flags: number): Promise<boolean> {
     const end = (): void => {
       this.#update = undefined;

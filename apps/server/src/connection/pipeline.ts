@@ -121,7 +121,7 @@ export class Pipeline implements ResultListener, Retrier {
    * later commands cannot time out while they wait for it.
    */
   #blockingCommand: BlockingCall | undefined;
-  /** Parsing also pauses for a transaction that may change the connection, as CLIENT SETNAME does. */
+  /** Parsing also pauses for a transaction that may change the connection, such as its name. */
   #isCompletingExec = false;
 
   constructor(
@@ -285,7 +285,7 @@ export class Pipeline implements ResultListener, Retrier {
       if (next === undefined) break;
       if (next.kind !== 'reply') this.#queuedRuns--;
       this.#currentRun = next;
-      this.#startRun(next);
+      if (!this.#tryPause(next)) this.#startRun(next);
     }
     this.#isAdvancing = false;
     this.#updateBusy();
@@ -457,6 +457,13 @@ export class Pipeline implements ResultListener, Retrier {
     this.#pendingBytes += memoryBytesOf(run);
     this.#pendingCommands += replyCountOf(run);
     this.#updateBusy();
+  }
+
+  /** Returns true if the run will start later, after a blocked client of another server. */
+  #tryPause(run: CommandRun): boolean {
+    const isLocalRead = run.kind === 'read' && run.level !== 'linearizable';
+    if (run.kind === 'reply' || isLocalRead || !this.#waiters.hasWaiters) return false;
+    return this.#waiters.tryPause(() => (this.#isClosed ? undefined : this.#startRun(run)));
   }
 
   #startRun(run: CommandRun): void {

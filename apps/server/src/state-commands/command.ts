@@ -127,7 +127,7 @@ export function findSubcommandError(
   args: Args,
 ): string | undefined {
   const { name, subcommandArities } = command;
-  if (subcommandArities === undefined) return undefined;
+  if (subcommandArities === undefined || args.count === 0) return undefined;
   const quotedLengthMax = 128;
   const given = args.text(0).slice(0, quotedLengthMax);
   const subcommand = given.toLowerCase();

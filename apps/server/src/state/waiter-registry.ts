@@ -11,8 +11,8 @@ import { type IndexKey, indexKeyOf } from './collections/index-key.ts';
 export interface BlockingRequest {
   readonly keys: readonly string[];
   /**
-   * Commands with the same source, such as a consumer group, see the same items in a key and compete
-   * for them. It is undefined if no other command is sure to see the same items.
+   * Commands with the same source, such as a consumer group, see the same items in a key and
+   * compete for them. It is undefined if no other command is sure to see the same items.
    */
   readonly source: IndexKey | undefined;
   /** The most items that the command takes from other waiters: 0 if it only reads them. */
@@ -41,7 +41,7 @@ export interface WaitingCommand {
 export interface Waiter extends WaitingCommand {
   /** Unique within a registration. */
   readonly id: number;
-  /** Orders the waiters of all servers. Its value differs between replicas, but the order does not. */
+  /** Orders the waiters of all servers. Replicas agree on the order, but not on the values. */
   readonly arrival: number;
 }
 
@@ -61,12 +61,15 @@ export interface Registration {
   readonly member: number;
   /** A random number that the server replaces when it restarts. */
   readonly token: number;
-  /** The highest sequence number of the server's executed headers; see `bundle/waiter-header.ts`. */
+  /** The number of the server's newest executed header; see `bundle/waiter-header.ts`. */
   sequence: number;
   /** True if the server has left items untaken for too long. Nobody yields to its waiters then. */
   isLate: boolean;
   bytes: number;
   readonly waiters: Map<number, Waiter>;
+  /** The waiters with `isWokenByRemoval`, in order of arrival. */
+  readonly removalWaiters: Set<Waiter>;
+  /** A snapshot does not preserve this map's order, so that order must not affect anything. */
   readonly queues: Map<IndexKey, Queue>;
   /** In the order in which they became ready. */
   readonly readyQueues: Set<Queue>;
@@ -78,6 +81,8 @@ export interface WaiterListener {
   readonly hasBlockedClients: boolean;
   /** Called when a stream may have new entries, even if the change is later undone. */
   onStreamChanged(key: string): void;
+  /** Called before a bundle with a header of any server executes. */
+  onHeader(registration: Registration, sequence: number): void;
   /** Called before a waiter of any server executes. Returns the destination of its reply. */
   onServing(registration: Registration, id: number): ReplySink;
   /** Called after each slot, and after a snapshot has replaced the state. */
@@ -122,8 +127,15 @@ export class WaiterRegistry {
     const { registrations } = this;
     if (registrations.get(member)?.token !== token) this.#drop(member);
     const registration = registrations.get(member) ?? {
-      ...{ member, token, sequence: 0, isLate: false, bytes: 0 },
-      ...{ waiters: new Map(), queues: new Map(), readyQueues: new Set<Queue>() },
+      member,
+      token,
+      sequence: 0,
+      isLate: false,
+      bytes: 0,
+      waiters: new Map(),
+      removalWaiters: new Set(),
+      queues: new Map(),
+      readyQueues: new Set(),
     };
     registrations.delete(member);
     registrations.set(member, registration);
@@ -136,12 +148,16 @@ export class WaiterRegistry {
   add(registration: Registration, id: number, command: WaitingCommand): void {
     const waiter = { ...command, id, arrival: this.#arrivals++ };
     registration.waiters.set(id, waiter);
+    if (waiter.request.isWokenByRemoval === true) registration.removalWaiters.add(waiter);
     registration.bytes += bytesOfWaiter(waiter);
     this.#count++;
     for (const key of waiter.request.keys) {
       const indexKey = indexKeyOf(key);
       const queue = registration.queues.get(indexKey) ?? {
-        ...{ registration, key, waiters: new Set<Waiter>(), removalWaiterCount: 0 },
+        registration,
+        key,
+        waiters: new Set(),
+        removalWaiterCount: 0,
         countsBySource: new Map(),
       };
       registration.queues.set(indexKey, queue);
@@ -157,6 +173,7 @@ export class WaiterRegistry {
     const waiter = registration.waiters.get(id);
     if (waiter === undefined) return;
     registration.waiters.delete(id);
+    registration.removalWaiters.delete(waiter);
     registration.bytes -= bytesOfWaiter(waiter);
     this.#count--;
     for (const key of waiter.request.keys) {
@@ -181,9 +198,10 @@ export class WaiterRegistry {
 
   /** Called when all keys have been removed. */
   onCleared(): void {
-    for (const { queues, readyQueues } of this.registrations.values()) {
-      for (const queue of queues.values())
-        if (queue.removalWaiterCount > 0 || readyQueues.has(queue)) this.#changedQueues.add(queue);
+    for (const { readyQueues, removalWaiters } of this.registrations.values()) {
+      for (const queue of readyQueues) this.#changedQueues.add(queue);
+      for (const { request } of removalWaiters)
+        for (const key of request.keys) this.onKeyChanged(key);
     }
   }
 

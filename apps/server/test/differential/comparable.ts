@@ -43,6 +43,8 @@ export function isComparable(words: Words): boolean {
   if (/^x(auto)?claim$/.test(name) && isShort(words[4])) return false;
   if (name === 'xpending' && hasToken(words, 'IDLE') && isShort(words[4])) return false;
   if (mayCreateExpiredKey(words) && !allKeys.includes(key)) return false;
+  // This server reduces an expiry time that is so far away.
+  if (/^(restore|pexpireat)$/.test(name) && words[2] === '9223372036854775807') return false;
   // Both servers refuse a timeout that overflows a double, but with different errors.
   if (isBlocking(name) && words.includes('1e400')) return false;
   // Redis would create a string that is longer than this server allows.

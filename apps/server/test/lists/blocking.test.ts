@@ -144,6 +144,25 @@ test('a snapshot keeps the waiters, their order and their ready keys', async () 
   ]);
 });
 
+test('a replica that has loaded a snapshot readies the same keys in the same order', async () => {
+  const original = new Database();
+  const send = (sequence: number, canceledIds: number[], key: string): void => {
+    const header = { member: 2, token: 7, sequence, flags: headerFlags.blocks, canceledIds };
+    const bundle = bundleOf(`XREADGROUP GROUP g c BLOCK 0 STREAMS ${key} >`);
+    original.replica.executeNow(addWaiterHeader(bundle, header));
+  };
+  for (const key of ['a', 'b']) original.run('XGROUP', 'CREATE', key, 'g', '$', 'MKSTREAM');
+  // The queue of `a` is older than that of `b`, but its only remaining waiter is younger.
+  for (const [i, key] of ['a', 'b', 'a'].entries()) send(i + 1, [], key);
+  send(4, [1], 'b');
+  const [expected, actual] = [original, await original.copy()].map((database) => {
+    database.run('FLUSHALL');
+    return database.machine.keyspace.waiters.toRecords();
+  });
+  expect(actual).toEqual(expected);
+  expect(original.machine.keyspace.waiters.registrations.get(2)?.readyQueues.size).toBe(2);
+});
+
 test('a waiter that is missing from a snapshot has an unknown outcome', async () => {
   const { block, server } = await start();
   const client = await block('BLPOP q 0');
@@ -271,6 +290,29 @@ test('an item is left to an older waiter of another server', async () => {
   executeOn2(/* flags */ 0);
   expect(await other.call('LRANGE', 'taken', 0, -1)).toEqual(['1']);
 });
+
+test.each(['takes the item', 'is dead'])(
+  'a server that keeps winning pauses its commands for a server that %s',
+  async (outcome) => {
+    const { block, executeOn2, other, replica, untilBlocked } = await start();
+    executeOn2(headerFlags.blocks, 'BLPOP q 0');
+    const client = await block('BLPOP q 0', 'BLPOP q 0', 'BLPOP q 0');
+    for (const item of ['1', '2']) {
+      await other.pipeline(['RPUSH', 'q', item], ['SET', 'a', 1]);
+      expect(await client.reply()).toEqual(['q', item]);
+      await untilBlocked(1);
+    }
+    replica.calls.length = 0;
+    const [pushed, length] = [other.reply(), other.reply()];
+    other.send('RPUSH q 3\r\nLLEN q\r\n');
+    await pushed;
+    expect(replica.calls).toEqual(['propose']);
+    if (outcome === 'is dead') vi.advanceTimersByTime(50);
+    else executeOn2(/* flags */ 0);
+    expect(await length).toBe(0);
+    await untilBlocked(outcome === 'is dead' ? 0 : 1);
+  },
+);
 
 test('the waiters of a dead server take nothing, and delay only the first item', async () => {
   const { block, execute, executeOn2 } = await start();

@@ -13,8 +13,8 @@ const realLimits = { ...workLimits };
 afterEach(() => void Object.assign(workLimits, realLimits));
 
 const repeat = (count: number, line: string): string[] => Array.from({ length: count }, () => line);
-const describeAll = (database: Database, key = 's') =>
-  database.run('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0);
+const describeAll = (database: Database, key = 's'): string =>
+  Buffer.from(database.replica.executeNow(bundleOf(`XINFO STREAM ${key} FULL COUNT 0`))).toString();
 
 /** Returns a database whose stream `s` has `count` entries, and a group `g` that has read none. */
 function createDatabase(count: number): Database {
@@ -94,7 +94,7 @@ test('RESTORE refuses a forged stream, unless the stream is consistent', () => {
   database.runBundle('XREADGROUP GROUP g d COUNT 1 STREAMS stream >', 'XDEL stream 1 6');
   const { strings } = decodePayload(Buffer.from(textOf(database.run('DUMP', 'stream')), 'latin1'));
   const random = new ReplicatedRandom();
-  const outcomes = new Set<unknown>();
+  const outcomes = new Set<string>();
   for (let i = 0; i < 1_000; i++) {
     const index = random.below(strings.length);
     const record = strings[index] as string;
@@ -171,6 +171,16 @@ test('a command that would do too much work has no effect, but trimming is alway
   ]);
   Object.assign(workLimits, realLimits);
   expect(describeAll(database)).toEqual(before);
+});
+
+test('an undo log counts the entries that XADD trims, but not each change to a group', () => {
+  const database = createDatabase(500);
+  const { undoLog } = database.machine.keyspace;
+  database.runBundle(repeat(500, 'XREADGROUP GROUP g c COUNT 1 STREAMS s >'));
+  expect(undoLog.retainedBytes).toBeLessThan(1_000);
+  const replace = `XADD s MAXLEN 1 * a ${'x'.repeat(100_000)}`;
+  database.runBundle(replace, [replace]);
+  expect(undoLog.retainedBytes).toBeGreaterThan(100_000);
 });
 
 test('a script cannot block on a stream', () => {
