@@ -120,7 +120,7 @@ test('RESTORE refuses a forged stream, unless the stream is consistent', () => {
       'OK',
     );
   }
-  expect([...outcomes].sort()).toEqual(['"OK"', '{"text":"ERR Bad data format"}']);
+  expect(outcomes).toEqual(new Set(['"OK"', '{"text":"ERR Bad data format"}']));
 });
 
 test('while memory is full, consumers can empty a stream, up to the hard limit', () => {
