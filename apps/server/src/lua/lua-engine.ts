@@ -45,6 +45,8 @@ declare const WebAssembly: {
 };
 
 export interface ScriptHost {
+  /** The engine sets this before each call, and the host subtracts what the call costs. */
+  stepsLeft: number;
   /** Executes the command encoded in a range of `memory`. Throws only ScriptAbort. */
   call(memory: Buffer, start: number, end: number): LuaReplyWriter;
   setRespVersion(version: 2 | 3): void;
@@ -133,7 +135,7 @@ export class LuaEngine {
   }
 
   /** Charges the current script, and throws ScriptAbort if it cannot afford the steps. */
-  spend(steps: number): void {
+  #spend(steps: number): void {
     const fuel = this.#wasm.fuel.value - Math.ceil(steps * fuelPerStep);
     this.#wasm.fuel.value = Math.max(-1, fuel);
     if (fuel < 0) throw new ScriptAbort('work');
@@ -156,7 +158,7 @@ export class LuaEngine {
     this.#host = host;
     try {
       const isCompiled = this.#prepareMemory(sha, source, steps * fuelPerStep, compiled);
-      this.spend(words.length);
+      this.#spend(words.length);
       const keysAndArgs = [...words, isCompiled ? '' : source, String(seed ?? '')];
       return this.#evaluate(runScriptCode, keysAndArgs, keyCount);
     } catch (error) {
@@ -188,7 +190,7 @@ export class LuaEngine {
     this.#restoreImage(this.#baseImage, fuel);
     if (script === undefined || !this.#compile(source)) return false;
     if (this.#pages <= imagePagesMax) {
-      this.spend(this.#pages * costs.savedPage);
+      this.#spend(this.#pages * costs.savedPage);
       const image = this.#saveImage();
       compiled.renew(sha, { image, imageBytes: image.bytes.length });
     }
@@ -214,7 +216,7 @@ export class LuaEngine {
   #restoreImage({ bytes, pages }: MemoryImage, fuel: number): void {
     if (pages !== this.#pages) this.#switchInstance(pages);
     this.#resetGlobals(fuel);
-    this.spend(pages * costs.restoredPage);
+    this.#spend(pages * costs.restoredPage);
     this.#memory.set(bytes);
     this.#memory.fill(0, bytes.length);
   }
@@ -259,13 +261,13 @@ export class LuaEngine {
   }
 
   #view(address: number, length: number): Buffer {
-    this.spend(length / copiedBytesPerStep);
+    this.#spend(length / copiedBytesPerStep);
     return this.#memory.subarray(checkRange(this.#memory, address, length), address + length);
   }
 
   /** Allocates room for a copy, and charges for the copying. May replace `#memory`. */
   #allocate(length: number): number {
-    this.spend(length / copiedBytesPerStep);
+    this.#spend(length / copiedBytesPerStep);
     const address = this.#wasm.alloc(length);
     return checkRange(this.#memory, address, length);
   }
@@ -281,8 +283,18 @@ export class LuaEngine {
 
   #callCommand(resultAddress: number, address: number, length: number): void {
     checkRange(this.#memory, address, length);
-    const reply = (this.#host as ScriptHost).call(this.#memory, address, address + length);
-    this.spend((length + reply.length) / copiedBytesPerStep);
+    const host = this.#host as ScriptHost;
+    // Each access to the fuel is a call into C++, so read and write it only once.
+    const { fuel } = this.#wasm;
+    host.stepsLeft = fuel.value / fuelPerStep;
+    let reply: LuaReplyWriter;
+    try {
+      reply = host.call(this.#memory, address, address + length);
+      host.stepsLeft -= (length + reply.length) / copiedBytesPerStep;
+    } finally {
+      fuel.value = Math.max(-1, host.stepsLeft * fuelPerStep);
+    }
+    if (host.stepsLeft < 0) throw new ScriptAbort('work');
     const replyAddress = this.#allocateResult(resultAddress, reply.length);
     reply.copyTo(this.#memory, replyAddress);
   }
@@ -291,7 +303,7 @@ export class LuaEngine {
   #printNumber(address: number, format: number, valueAddress: number): void {
     const memory = this.#memory;
     const value = memory.readDoubleLE(checkRange(memory, valueAddress, 8));
-    this.spend(costs.number);
+    this.#spend(costs.number);
     // The format may have only 14 digits, and gives 0 a sign.
     if (Number.isInteger(value) && Math.abs(value) < 1e14 && !Object.is(value, -0)) {
       const text = String(value);
@@ -317,7 +329,7 @@ export class LuaEngine {
         this.#memory[table + engineLayout.readOnlyOffset] = flag;
       },
       host_sha1hex: (resultAddress, address, length) => {
-        this.spend(costs.hash);
+        this.#spend(costs.hash);
         const digest = sha1Of(this.#view(address, length >>> 0));
         const digestAddress = this.#allocateResult(resultAddress, digest.length);
         writeText(this.#memory, digestAddress, digest);
@@ -326,7 +338,7 @@ export class LuaEngine {
       invoke_vii: (index, first, second) => this.#callProtected(index, first, second),
       _emscripten_throw_longjmp: () => {
         const callDepth = callDepthMax - this.#wasm.depthLeft.value;
-        this.spend(costs.throw + 2 * callDepth);
+        this.#spend(costs.throw + 2 * callDepth);
         throw longjmp;
       },
       emscripten_resize_heap: (bytes) => this.#grow(bytes >>> 0),
@@ -339,7 +351,7 @@ export class LuaEngine {
   #callProtected(index: number, first: number, second: number): void {
     const { depthLeft, stackPointer, setThrew, __indirect_function_table: table } = this.#wasm;
     const [depthBefore, stackBefore] = [depthLeft.value, stackPointer.value];
-    this.spend(costs.protectedCall);
+    this.#spend(costs.protectedCall);
     try {
       table.get(index)(first, second);
     } catch (error) {
@@ -356,7 +368,7 @@ export class LuaEngine {
     let pages = 2 * this.#pages;
     while (pages * pageBytes < bytes) pages *= 2;
     const addedPages = Math.min(memoryPages.max, pages) - this.#pages;
-    this.spend(costs.grow + addedPages * costs.page);
+    this.#spend(costs.grow + addedPages * costs.page);
     this.#wasm.memory.grow(addedPages);
     this.#memory = Buffer.from(this.#wasm.memory.buffer);
     return 1; // Tells Emscripten that the memory has grown.

@@ -9,13 +9,30 @@ const integerPattern = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 export type Integer = number | bigint;
 
+/**
+ * Returns the value of plain digits without leading zeros, or undefined for any other text, or if
+ * the value could be inexact. This is much faster than a regular expression and `Number`.
+ */
+export function parseDigits(text: string): number | undefined {
+  if (text.length === 0 || text.length > charactersMax) return undefined;
+  let value = 0;
+  for (let i = 0; i < text.length; i++) {
+    const digit = text.charCodeAt(i) - 0x30;
+    if (digit < 0 || digit > 9 || (i > 0 && value === 0)) return undefined;
+    value = 10 * value + digit;
+  }
+  return value <= Number.MAX_SAFE_INTEGER ? value : undefined;
+}
+
 /** Returns undefined on overflow, whitespace, a plus sign or leading zeros, as Redis does. */
 export function parseInteger(text: string): Integer | undefined {
+  const value = parseDigits(text);
+  if (value !== undefined && text.length <= safeCharactersMax) return value;
   // Check the length first, because running the regex on a huge string can be slow.
   if (text.length > charactersMax || !integerPattern.test(text)) return undefined;
   if (text.length <= safeCharactersMax) return Number(text);
-  const value = BigInt(text);
-  return value < int64Min || value > int64Max ? undefined : value;
+  const wide = BigInt(text);
+  return wide < int64Min || wide > int64Max ? undefined : wide;
 }
 
 /** Returns undefined on overflow. */

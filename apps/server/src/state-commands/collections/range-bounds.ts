@@ -34,14 +34,21 @@ function parseRank(text: string, side: Side): Bound {
 
 function parseScore(text: string, side: Side): Bound {
   const isExclusive = text.startsWith('(');
-  // As in Redis, a bound may be empty (meaning 0), start with spaces, or overflow a double.
-  // Anything after a NUL is ignored.
-  const [digits = ''] = text.slice(isExclusive ? 1 : 0).split('\0', 1);
-  const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
-  const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
+  const bound = isExclusive ? text.slice(1) : text;
+  const score = parseDouble(bound) ?? parseUnusualScore(bound);
   if (Number.isNaN(score)) throw new CommandError('ERR min or max is not a float');
   const member = liesAfterValue(side, isExclusive) ? afterAllMembers : '';
   return (members) => members.rankOf({ member, score });
+}
+
+/**
+ * As in Redis, a bound may be empty (meaning 0), start with spaces, or overflow a double. Anything
+ * after a NUL is ignored. Returns NaN for any other text.
+ */
+function parseUnusualScore(text: string): number {
+  const [digits = ''] = text.split('\0', 1);
+  const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
+  return parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
 }
 
 function parseName(text: string, side: Side): Bound {

@@ -2,6 +2,7 @@
  * Floating-point numbers as Redis reads and prints them. Scores are doubles. INCRBYFLOAT and
  * HINCRBYFLOAT use the 80-bit long double of x86-64, which is emulated here with bigints.
  */
+import { parseDigits } from '../../state/integers.ts';
 import { CommandError } from '../command.ts';
 
 export const notAFloat = 'ERR value is not a valid float';
@@ -31,6 +32,8 @@ const scratch = new DataView(new ArrayBuffer(8));
 
 /** Parses a double or `inf`. Returns undefined for NaN, whitespace, overflow or underflow to 0. */
 export function parseDouble(text: string): number | undefined {
+  const integer = parseDigits(text);
+  if (integer !== undefined) return integer;
   if (decimalPattern.test(text)) {
     const value = Number(text);
     // A result of 0 is an underflow if the text has a nonzero digit before its exponent.

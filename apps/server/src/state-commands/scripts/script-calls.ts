@@ -1,6 +1,6 @@
 /** Executes the commands that one script calls, and enforces the script's limits and flags. */
 import { CallArgs, decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
-import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
+import type { ScriptHost } from '../../lua/lua-engine.ts';
 import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Work } from '../../state/work.ts';
@@ -41,6 +41,7 @@ const work = new Work();
 export class ScriptCalls implements ScriptHost {
   /** Set if a LimitError, or a bug in a command, has stopped the script. */
   exception: unknown;
+  stepsLeft = 0;
   readonly #reply = new LuaReplyWriter();
   readonly #keyspace: Keyspace;
   readonly #findCommand: FindCommand;
@@ -78,11 +79,16 @@ export class ScriptCalls implements ScriptHost {
         this.exception = error;
         throw new ScriptAbort('fault');
       }
-      LuaEngine.shared.spend(costs.error + args.count);
+      this.#spend(costs.error + args.count);
       reply.truncate(0);
       reply.error(error.message);
     }
     return reply;
+  }
+
+  #spend(steps: number): void {
+    this.stepsLeft -= steps;
+    if (this.stepsLeft < 0) throw new ScriptAbort('work');
   }
 
   #requireCommand(name: string | undefined): StateCommand {
@@ -116,22 +122,21 @@ export class ScriptCalls implements ScriptHost {
 
   /** Leaves the command's estimate in `work`. */
   #chargeWork(command: StateCommand, requestBytes: number): void {
-    const engine = LuaEngine.shared;
     const { estimate, flags, group, kind, name } = command;
-    if (group === 'sorted-set') engine.spend(requestBytes / sortedSetBytesPerStep);
-    work.reset(estimate === 'argument-size-only' ? 0 : engine.stepsLeft);
+    if (group === 'sorted-set') this.#spend(requestBytes / sortedSetBytesPerStep);
+    work.reset(estimate === 'argument-size-only' ? 0 : Math.max(0, Math.floor(this.stepsLeft)));
     if (flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
     if (estimate !== 'argument-size-only') estimate(this.#keyspace, args, work);
     const steps = args.count * costs.argument + work.steps;
     const isBulk = steps > bulkSteps && kind === 'write' && group !== 'list';
     const callSteps = costs.call + (extraStepsByName.get(name) ?? 0);
-    engine.spend(callSteps + (isBulk ? bulkSteps + bulkFactor * (steps - bulkSteps) : steps));
+    this.#spend(callSteps + (isBulk ? bulkSteps + bulkFactor * (steps - bulkSteps) : steps));
   }
 
   #chargeNewKeys(count: number): void {
     this.#newKeyCount += count;
     const factor = this.#newKeyCount > manyKeys ? manyKeysFactor : 1;
-    LuaEngine.shared.spend(count * costs.newKey * factor);
+    this.#spend(count * costs.newKey * factor);
   }
 
   #checkMemory(): void {

@@ -4,14 +4,13 @@
  * compare the key with thousands of others.
  */
 import { createHash, randomFillSync } from 'node:crypto';
+import { parseDigits } from '../integers.ts';
 
 /** Differs between processes, so it must never affect a reply or a snapshot. */
 export type IndexKey = string | number;
 
 /** The longest string whose contents V8 hashes. Longer strings of equal length all collide. */
 const hashedLengthMax = 16_383;
-const uint32DigitsMax = 10;
-const zero = 0x30;
 const [secretA = 0, secretB = 0] = randomFillSync(new Int32Array(2));
 
 /**
@@ -34,19 +33,6 @@ export function indexKeyOfInteger(value: number): number {
 export function indexKeyOf(name: string): IndexKey {
   if (name.length > hashedLengthMax)
     return `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
-  const value = parseUint32(name);
-  return value === undefined ? name : indexKeyOfInteger(value);
-}
-
-/** Accepts only the shortest decimal form, so that no two names have the same value. */
-function parseUint32(name: string): number | undefined {
-  const { length } = name;
-  if (length === 0 || length > uint32DigitsMax) return undefined;
-  let value = 0;
-  for (let i = 0; i < length; i++) {
-    const digit = name.charCodeAt(i) - zero;
-    if (digit < 0 || digit > 9 || (i > 0 && value === 0)) return undefined;
-    value = 10 * value + digit;
-  }
-  return value < 2 ** 32 ? value : undefined;
+  const value = parseDigits(name);
+  return value !== undefined && value < 2 ** 32 ? indexKeyOfInteger(value) : name;
 }

@@ -253,11 +253,11 @@ test('TIME follows replicated time', () => {
 });
 
 test('a local failure of the engine stops the replica instead of becoming a reply', () => {
-  const spy = vi.spyOn(LuaEngine.shared, 'spend').mockImplementation(() => {
+  const spy = vi.spyOn(ScriptCalls.prototype, 'call').mockImplementation(() => {
     throw new RangeError('out of memory');
   });
   onTestFinished(() => spy.mockRestore());
-  expect(() => new Database().run('EVAL', 'return 1', 0)).toThrow(
+  expect(() => new Database().run('EVAL', "redis.call('ping')", 0)).toThrow(
     expect.objectContaining({ code: 'RSL_INCOMPATIBLE' }),
   );
 });
