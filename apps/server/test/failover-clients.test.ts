@@ -3,6 +3,8 @@ import { OverloadedError, RslError } from '@rsl/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { defaultClientLimits } from '../src/client-limits.ts';
 import { DiscoveringHosts } from '../src/connection/discovering-hosts.ts';
+import { Pipeline } from '../src/connection/pipeline.ts';
+import { RetryQueue } from '../src/connection/retry-queue.ts';
 import type { RedisClient } from './redis-client.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
@@ -52,6 +54,32 @@ test('a command that expires behind a slow one closes the connection', async () 
   server.replica.resume();
   expect((await client.replies(2))[1]).toBeUndefined();
   expect(server.replica.calls).not.toContain('propose');
+});
+
+test('the replies to earlier commands are sent before the connection closes', async () => {
+  const client = await discover();
+  const { counters } = server.server;
+  const commandsBefore = counters.commands;
+  server.replica.pause();
+  client.send('INCR a\r\nGET a\r\nPING\r\n');
+  await expect.poll(() => counters.commands).toBe(commandsBefore + 3);
+  nowMs += defaultClientLimits.timeoutMs;
+  server.replica.resume();
+  expect(await client.replies(3)).toEqual([1, undefined, undefined]);
+});
+
+test('throttled clients do not wait for each other to be disconnected', async () => {
+  const leave = vi.spyOn(RetryQueue.prototype, 'leave');
+  const client = await discover();
+  server.replica.failNext(noLeader);
+  expect(await client.call('SET', 'a', 1)).toBeUndefined();
+  expect(leave).toHaveBeenCalledWith(expect.any(Pipeline), /* hasFailed */ true);
+});
+
+test.each(['CLUSTER INFO', 'SENTINEL ckquorum rsl'])('%s is no discovery', async (command) => {
+  const client = await discover(command);
+  server.replica.failNext(noLeader);
+  expect(await client.call('SET', 'a', 1)).toMatchObject(errorWith('RSL_NOT_LEADER'));
 });
 
 test('other errors and the errors of discovery are still replies', async () => {

@@ -59,7 +59,7 @@ export type CommandRun =
       readonly bundle: BundleWriter;
       readonly progress: WriteProgress;
       /** Set if the bundle is the transaction of an `exec` run that has it. */
-      readonly complete?: CompleteExec | undefined;
+      complete?: CompleteExec | undefined;
     }
   | {
       readonly kind: 'read';
@@ -72,6 +72,8 @@ export type CommandRun =
       answered: number;
       /** Whether reads such as TTL may use the time of the last executed slot. */
       hasCurrentTime: boolean;
+      /** As for writes. */
+      complete?: CompleteExec | undefined;
     }
   /** A reply that is already encoded, and only waits for the earlier replies to be sent. */
   | { readonly kind: 'reply'; readonly latin1: string }

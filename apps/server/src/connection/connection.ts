@@ -152,7 +152,7 @@ export class Connection implements ClientContext {
         this.#pump();
       },
       onReplyOverflow: () => this.#destroy('reply-too-large'),
-      onUnavailable: canFailOver ? () => this.#destroy('cannot-serve') : undefined,
+      onUnavailable: canFailOver ? () => this.#closeForFailover() : undefined,
     });
     const roomForLargestMessages = limits.outputBytesMax + 4 * limits.commandBytesMax;
     this.#account = budget.open(
@@ -385,7 +385,17 @@ export class Connection implements ClientContext {
     this.#isEnding = true;
   }
 
-  #destroy(event?: 'cannot-serve' | 'reply-too-large' | 'stalled'): void {
+  /** Drops the unanswered commands. Sends the finished replies, or the client would resend more. */
+  #closeForFailover(): void {
+    this.server.refusals.add('cannot-serve', { remote: this.address });
+    this.server.counters.closedByServer++;
+    this.#pipeline.close();
+    this.#output.flush();
+    this.#socket.end(); // A later reply, such as that of AUTH, would seem to answer another command.
+    this.closeAfterReplies();
+  }
+
+  #destroy(event?: 'reply-too-large' | 'stalled'): void {
     if (this.#isClosed) return;
     if (event !== undefined) this.server.refusals.add(event, { remote: this.address });
     this.server.counters.closedByServer++;
@@ -440,13 +450,9 @@ export class Connection implements ClientContext {
       ? this.#access.findRefusal(command, args)
       : formatWrongArity(command.name);
     if (error !== undefined) return this.#rejectCommand(command, error);
-    if (
-      this.subscriber.isSubscribed &&
-      this.respVersion === 2 &&
-      !isAllowedWhileSubscribed(command)
-    ) {
-      return this.#replyWhileSubscribed(command);
-    }
+    const isRestricted = this.subscriber.isSubscribed && this.respVersion === 2;
+    if (isRestricted && !isAllowedWhileSubscribed(command))
+      return this.#reply((reply) => replyWhileSubscribed(command, args, reply));
     if (this.#transaction === undefined) this.#handle(command);
     else this.#handleInTransaction(command, this.#transaction);
   }
@@ -537,17 +543,12 @@ export class Connection implements ClientContext {
   }
 
   #exec(queued: BundleWriter): void {
-    const watches = this.#watches;
-    const complete = this.#serverCommands?.complete.bind(
-      this.#serverCommands,
-      this,
-      queued.version,
-    );
+    const [watches, commands] = [this.#watches, this.#serverCommands];
+    const complete = commands?.complete.bind(commands, this, queued.version);
     const sent = this.#isTransactionAborted ? undefined : this.#sentScripts.addSources(queued);
     this.#endTransaction();
-    if (sent === undefined) {
+    if (sent === undefined)
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
-    }
     if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
     this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete);
   }
@@ -563,9 +564,8 @@ export class Connection implements ClientContext {
     const keys = this.#parser.args.texts(0);
     const bytes = this.#watches.bytesWith(keys);
     const { commandBytesMax } = this.server.limits;
-    if (bytes > commandBytesMax / 4) {
+    if (bytes > commandBytesMax / 4)
       return this.#replyError(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);
-    }
     this.#watches.bytes = bytes;
     this.#pipeline.enqueueWatch(keys, this.#watches, this.respVersion);
   }
@@ -612,10 +612,6 @@ export class Connection implements ClientContext {
       return () => {}; // The broker has pushed the confirmations, and there is no other reply.
     };
     this.#pipeline.enqueueAsync(change, this.respVersion, bytes);
-  }
-
-  #replyWhileSubscribed(command: RedisCommand): void {
-    this.#reply((reply) => replyWhileSubscribed(command, this.#parser.args, reply));
   }
 
   #enqueueAsync(command: AsyncCommand): void {

@@ -574,6 +574,7 @@ export class Pipeline implements ResultListener, Retrier {
       if (reply.overflowed) return this.#callbacks.onReplyOverflow();
       if (unmetCondition === 'allowsCostlyScripts') return this.#deferReads(run);
       if (unmetCondition === 'hasCurrentTime') return this.#refreshTime(run);
+      if (run.complete) return this.#completeExec(run.complete, reply.takeFrom(replyStart));
       run.offset = cursor.offset;
       run.answered += 1;
       this.#output.scheduleFlush();
@@ -625,10 +626,10 @@ export class Pipeline implements ResultListener, Retrier {
     }
     const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
-    const next =
-      bundle.hasWrites || run.complete !== undefined
-        ? { ...createWriteRun(bundle, receivedAtMs), complete: run.complete }
-        : createReadRun(bundle, 'linearizable', receivedAtMs);
+    const next = bundle.hasWrites
+      ? createWriteRun(bundle, receivedAtMs)
+      : createReadRun(bundle, 'linearizable', receivedAtMs);
+    next.complete = run.complete;
     this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
     this.#currentRun = next;
     this.#startRun(next);
@@ -661,6 +662,7 @@ export class Pipeline implements ResultListener, Retrier {
     const run = this.#currentRun;
     if (run === undefined) return;
     if (error === noReply) return this.#finishRun();
+    this.#retries.leave(this, /* hasFailed */ true);
     const { onUnavailable } = this.#callbacks;
     // Discovery and admin commands keep their errors, and a blocking command may wait for long.
     if (onUnavailable !== undefined && run.kind !== 'async') {
@@ -671,7 +673,6 @@ export class Pipeline implements ResultListener, Retrier {
     const text = formatErrorReply(error);
     for (let i = replyCountOf(run); i > answeredCountOf(run); i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
-    this.#retries.leave(this, /* hasFailed */ true);
     this.#finishRun(run.kind !== 'blocking' && this.#hasExpired(run) ? error : undefined);
   }
 

@@ -1,7 +1,7 @@
 /**
  * The commands of a transaction that the server answers itself, such as INFO and CLIENT SETNAME.
- * The state machine cannot run them, because their replies differ between replicas. The replicated
- * transaction therefore has a *placeholder* for each: an ECHO of a random text. After it has
+ * The state machine cannot run them, because their replies differ between replicas. The transaction
+ * therefore has a *placeholder* for each: an ECHO of a random text. After the transaction has
  * executed, the commands run in order, and their replies replace those of the placeholders.
  */
 import { randomUUID } from 'node:crypto';

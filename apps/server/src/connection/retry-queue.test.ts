@@ -41,8 +41,23 @@ test('after a failure, all others retry at once', () => {
   expect(vi.getTimerCount()).toBe(0);
 });
 
+test('a retrier that is always refused does not hold up the others forever', () => {
+  const { a, b, c, queue, retried } = createQueue();
+  for (let i = 0; i < 20 && retried.at(-1) !== 'b'; i++) {
+    vi.runAllTimers();
+    if (retried.at(-1) === 'a') queue.wait(a);
+  }
+  for (const retrier of [b, c]) {
+    queue.leave(retrier);
+    vi.runAllTimers();
+  }
+  expect(retried.slice(-4)).toEqual(['a', 'b', 'c', 'a']);
+});
+
 test('the delay grows to more than two seconds, and no further', () => {
-  const { a, queue } = createQueue();
+  const { a, b, c, queue } = createQueue();
+  queue.leave(b);
+  queue.leave(c);
   let delayMs = 0;
   for (let i = 0; i < 20; i++) {
     const startMs = Date.now();

@@ -50,6 +50,13 @@ export class ReplyWriter implements ReplySink {
     return taken;
   }
 
+  /** Removes the output after its first `length` bytes, and returns a copy of what it removed. */
+  takeFrom(length: number): Buffer {
+    const taken = Buffer.from(this.#bytes.subarray(this.#start + length, this.#offset));
+    this.truncate(length);
+    return taken;
+  }
+
   /** Discards everything written since the last `take`. */
   clear(): void {
     this.overflowed = false;

@@ -36,6 +36,8 @@ interface Subcommand {
   readonly argumentName?: string;
   /** Set if the reply does not direct clients to this server. */
   readonly skipsMajorityCheck?: true;
+  /** Set if the reply lacks this server's address, so that no connection results from it. */
+  readonly isHealthCheck?: true;
   readonly format?: 'simple' | 'verbatim';
   answer(self: ServerInfo, argument: string): Value;
   /** The reply if this server cannot serve clients. By default, the reply is an error. */
@@ -60,7 +62,12 @@ const sentinelSubcommands: Readonly<Record<string, Subcommand>> = {
     // After an error, redis-py would give up instead of asking the next server.
     answerIfDown: (self) => self.masterNames.map((name) => describeMaster(self, name, 'down')),
   },
-  ckquorum: { argumentName: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
+  ckquorum: {
+    argumentName: 'name',
+    isHealthCheck: true,
+    format: 'simple',
+    answer: () => 'OK a majority is reachable',
+  },
   replicas: emptyListSubcommand('name'),
   slaves: emptyListSubcommand('name'),
   sentinels: emptyListSubcommand('name'),
@@ -75,7 +82,7 @@ const clusterSubcommands: Readonly<Record<string, Subcommand>> = {
     answer: ({ id, host, port, epoch }) =>
       `${id} ${host}:${port}@0 myself,master - 0 0 ${epoch} connected 0-${hashSlotCount - 1}\n`,
   },
-  info: { format: 'verbatim', answer: describeCluster },
+  info: { isHealthCheck: true, format: 'verbatim', answer: describeCluster },
   keyslot: {
     argumentName: 'key',
     skipsMajorityCheck: true,
@@ -130,7 +137,7 @@ function createRunner(
     try {
       if (!subcommand.skipsMajorityCheck) {
         await checkCanServe(server);
-        server.discoveringHosts.add(clientAddress);
+        if (!subcommand.isHealthCheck) server.discoveringHosts.add(clientAddress);
       }
     } catch (error) {
       const value = subcommand.answerIfDown?.(describeSelf(server));
