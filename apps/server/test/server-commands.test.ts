@@ -23,7 +23,10 @@ test('INFO in a transaction replies in its place', async () => {
 
 test('a transaction of reads and server commands bypasses the log', async () => {
   const { client, server } = await start();
-  const queued = [['EVAL_RO', 'for i = 1, 1e6 do end return 7', 0], ['CLIENT', 'SETNAME', 'a']];
+  const queued = [
+    ['EVAL_RO', 'for i = 1, 1e6 do end return 7', 0],
+    ['CLIENT', 'SETNAME', 'a'],
+  ];
   const transaction = [['MULTI'], ...queued, ['GET', 'a'], ['EXEC']];
   const replies = await client.pipeline(['GET', 'a'], ...transaction, ['CLIENT', 'GETNAME']);
   expect(replies).toEqual([null, 'OK', 'QUEUED', 'QUEUED', 'QUEUED', [7, 'OK', null], 'a']);
