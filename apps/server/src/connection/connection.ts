@@ -391,7 +391,7 @@ export class Connection implements ClientContext {
     this.server.counters.closedByServer++;
     this.#pipeline.close();
     this.#output.flush();
-    this.#socket.end(); // A later reply, such as that of AUTH, would seem to answer another command.
+    this.#socket.end(); // A later reply, as to AUTH, would seem to answer a dropped command.
     this.closeAfterReplies();
   }
 

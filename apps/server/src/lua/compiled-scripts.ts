@@ -1,6 +1,6 @@
 /**
- * Keeps an *image* of each script that runs repeatedly: a copy of the Lua engine's memory just after
- * compilation, from which later runs start.
+ * Keeps an *image* of each script that runs repeatedly: a copy of the Lua engine's memory just
+ * after compilation, from which later runs start.
  *
  * A run from an image takes fewer steps, so replicas must agree on which scripts have one. The list
  * of scripts is therefore part of the replicated state. The images are not: each depends only on
