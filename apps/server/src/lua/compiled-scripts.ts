@@ -17,6 +17,8 @@ export interface CompiledScript {
   /** The size of the image. 0 if the script has run only once, as many scripts do. */
   readonly imageBytes: number;
   image?: MemoryImage;
+  /** The source of the image. Two sources can have the same SHA-1 hash. */
+  source?: string;
 }
 
 /** A change to these numbers needs a new application version. */

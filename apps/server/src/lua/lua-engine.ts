@@ -179,10 +179,11 @@ export class LuaEngine {
     const script = compiled.scripts.get(sha);
     compiled.renew(sha, script ?? { imageBytes: 0 });
     if (script !== undefined && script.imageBytes > 0) {
-      if (script.image === undefined) {
+      if (script.image === undefined || script.source !== source) {
         this.#restoreImage(this.#baseImage, unlimitedSteps * fuelPerStep);
         this.#compile(source);
         script.image = this.#saveImage();
+        script.source = source;
       }
       this.#restoreImage(script.image, fuel);
       return true;
@@ -192,7 +193,7 @@ export class LuaEngine {
     if (this.#pages <= imagePagesMax) {
       this.#spend(this.#pages * costs.savedPage);
       const image = this.#saveImage();
-      compiled.renew(sha, { image, imageBytes: image.bytes.length });
+      compiled.renew(sha, { image, imageBytes: image.bytes.length, source });
     }
     return true;
   }

@@ -83,6 +83,16 @@ test('a used engine gives the same result for the same work as a fresh one', () 
   }
 });
 
+test('a script does not run the image of another source with the same hash', () => {
+  const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
+  const compiled = new CompiledScripts();
+  const results = ['a', 'a', 'a', 'b', 'a'].map((name) => {
+    const run = { sha: 'same', source: `return '${name}'`, words: [], keyCount: 0, seed: 1 };
+    return (LuaEngine.shared.run(run, 50_000, host, compiled) as string[])[1];
+  });
+  expect(results.join('')).toBe('aaaba');
+});
+
 test('endless scripts are throttled, and leave room for other work', () => {
   const database = new Database();
   const small = "EVAL return(redis.call('incr','n')) 0";
