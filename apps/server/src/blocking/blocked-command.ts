@@ -7,9 +7,11 @@ import { type Replica, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { retryReply, waitingReply } from '../bundle/waiter-executor.ts';
+import type { Retrier, RetryQueue } from '../connection/retry-queue.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { Slab } from '../resp/slab.ts';
+import { overloaded } from '../state/error-messages.ts';
 import type { BlockingRequest } from '../state/waiter-registry.ts';
 import { LongTimer } from './long-timer.ts';
 import type { LocalWaiter, Waiters } from './waiters.ts';
@@ -17,6 +19,7 @@ import type { LocalWaiter, Waiters } from './waiters.ts';
 export const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
 const waitingBytes = Buffer.from(`+${waitingReply}\r\n`);
 const retryBytes = Buffer.from(`+${retryReply}\r\n`);
+const busyBytes = Buffer.from(`-${overloaded}\r\n`);
 /** The estimated memory overhead per key: a string header and a queue of waiters. */
 export const keyOverheadBytes = 360;
 /** Room for the RESP version and the length that precede an encoded command. */
@@ -33,7 +36,7 @@ export interface BlockedCommandListener {
   /** Receives the reply. The signature matches `ResultListener`, but `index` is always 0. */
   result(index: number, bytes: Uint8Array): void;
   error(index: number, error: unknown): void;
-  /** Called when the command starts to wait for an item. */
+  /** Called when the command starts to wait for an item, or for its turn to retry. */
   onWaiting(): void;
 }
 
@@ -41,23 +44,26 @@ export interface BlockedCommandListener {
 export interface BlockingCall {
   readonly isWaiting: boolean;
   readonly memoryBytes: number;
-  start(listener: BlockedCommandListener): void;
+  /** If the group refuses the command for lack of work budget, it takes a turn in `retries`. */
+  start(listener: BlockedCommandListener, retries: RetryQueue): void;
   /** Ends the wait with `error` or, if there is none, with a null reply. Requires `isWaiting`. */
   unblock(error: unknown): void;
   /** Ends the command without a reply. */
   abandon(): void;
 }
 
-export class BlockedCommand implements BlockingCall, LocalWaiter {
+export class BlockedCommand implements BlockingCall, LocalWaiter, Retrier {
   readonly #server: BlockingServer;
   readonly #request: BlockingRequest;
   /** The encoded command. */
   readonly #bundle: BundleWriter;
   readonly #abortController = new AbortController();
   #listener: BlockedCommandListener | undefined;
-  /** The waiter's ID, or 0 before the command is proposed. */
+  #retries: RetryQueue | undefined;
+  /** The waiter's ID, or 0 before the command is proposed and after it has been refused. */
   #id = 0;
-  #state: 'proposing' | 'waiting' | 'ending' | 'done' = 'proposing';
+  /** The state is `refused` while the command waits for its turn to retry. */
+  #state: 'proposing' | 'refused' | 'waiting' | 'ending' | 'done' = 'proposing';
   /** The reply if the wait ends without an item. Undefined stands for the null reply. */
   #endError: unknown;
   readonly #timer = new LongTimer();
@@ -75,7 +81,7 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
   }
 
   get isWaiting(): boolean {
-    return this.#state === 'waiting';
+    return this.#state === 'waiting' || this.#state === 'refused';
   }
 
   get memoryBytes(): number {
@@ -83,10 +89,15 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
     return 2 * this.#bundle.capacity + keyOverheadBytes * this.#request.keys.length;
   }
 
-  start(listener: BlockedCommandListener): void {
+  start(listener: BlockedCommandListener, retries: RetryQueue): void {
     this.#listener = listener;
+    this.#retries = retries;
     if (this.#request.timeoutMs > 0)
       this.#timer.start(this.#request.timeoutMs, () => this.#onTimeout());
+    this.#propose();
+  }
+
+  retry(): void {
     this.#propose();
   }
 
@@ -96,8 +107,9 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
    */
   unblock(error: unknown): void {
     const { limits, waiters } = this.#server;
-    this.#state = 'ending';
     this.#endError = error;
+    if (this.#state === 'refused') return this.onCanceled();
+    this.#state = 'ending';
     this.#timer.start(limits.timeoutMs, () => this.onLost());
     waiters.cancel(this.#id);
   }
@@ -137,18 +149,27 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
   #propose(): void {
     const { limits, replica, waiters } = this.#server;
     const { signal } = this.#abortController;
-    waiters.remove(this.#id);
     const { bytes, id } = waiters.add(this, this.#bundle.bytes);
     this.#id = id;
+    this.#state = 'proposing';
     replica.propose(bytes, { signal, timeoutMs: limits.timeoutMs }).then(
       (reply) => this.#onProposed(reply),
-      (error: RslError) => this.#fail(error),
+      (error: RslError) => {
+        this.#retries?.leave(this, /* hasFailed */ true);
+        this.#fail(error);
+      },
     );
   }
 
   #onProposed(reply: Uint8Array): void {
     if (this.#state === 'done') return;
-    if (retryBytes.equals(reply)) return this.#propose();
+    const isBusy = busyBytes.equals(reply);
+    if (isBusy || retryBytes.equals(reply)) {
+      this.#server.waiters.remove(this.#id);
+      this.#id = 0;
+      return isBusy ? this.#waitForTurn() : this.#propose();
+    }
+    this.#retries?.leave(this);
     if (!waitingBytes.equals(reply)) return this.#finish((listener) => listener.result(0, reply));
     if (!this.#server.waiters.isRegistered(this.#id)) return this.onLost();
     this.#state = 'waiting';
@@ -156,12 +177,19 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
     else this.#listener?.onWaiting();
   }
 
+  /** The timeout does not end this wait, because the keys may have items. */
+  #waitForTurn(): void {
+    this.#state = 'refused';
+    this.#retries?.wait(this);
+    this.#listener?.onWaiting();
+  }
+
   #onTimeout(): void {
     const { waiters } = this.#server;
     this.#hasTimedOut = true;
-    const end = (): void => (this.isWaiting ? this.unblock(undefined) : undefined);
+    const end = (): void => (this.#state === 'waiting' ? this.unblock(undefined) : undefined);
     // A null reply tells the client that the keys were empty, so take an item if there is one.
-    if (this.isWaiting && waiters.hasReadyKeys) void waiters.serveReadyKeys().then(end);
+    if (this.#state === 'waiting' && waiters.hasReadyKeys) void waiters.serveReadyKeys().then(end);
     else end();
   }
 
@@ -180,6 +208,7 @@ export class BlockedCommand implements BlockingCall, LocalWaiter {
     if (this.#state === 'done') return;
     this.#state = 'done';
     this.#timer.stop();
+    this.#retries?.leave(this);
     this.#server.waiters.remove(this.#id);
     queueMicrotask(() => (this.#listener === undefined ? undefined : sendReply(this.#listener)));
   }

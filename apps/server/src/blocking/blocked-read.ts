@@ -14,6 +14,7 @@ import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { Slab } from '../resp/slab.ts';
 import type { BlockingRequest } from '../state/waiter-registry.ts';
 import type { StateCommand } from '../state-commands/command.ts';
+import { resolveLastIds } from '../state-commands/streams/blocking.ts';
 import {
   type BlockedCommandListener,
   type BlockingCall,
@@ -151,7 +152,7 @@ export class BlockedRead implements BlockingCall, Reader {
   /** Resolves `$` in the current state. Throws CommandError for a wrong type or an invalid ID. */
   #resolve(): BlockingRequest {
     const { keyspace } = this.#server.machine;
-    const words = this.#command.resolveBlocking?.(keyspace, Args.of(this.#words)) ?? this.#words;
+    const words = resolveLastIds(keyspace, Args.of(this.#words));
     return parseWaitingCommand(this.#command.id, words).request;
   }
 

@@ -188,7 +188,7 @@ export class Waiters implements WaiterListener {
     const previous = this.#checkedRegistration;
     this.#checkedRegistration = registration;
     if (registration !== previous) this.#findLostWaiters(previous);
-    if (this.#byId.size > 0 || this.#canceled.size > 0) this.#scheduleCheck();
+    if (this.hasWaiters || this.#canceled.size + this.#paused.length > 0) this.#scheduleCheck();
   }
 
   /** A waiter that is missing from a snapshot may have executed in one of the skipped slots. */

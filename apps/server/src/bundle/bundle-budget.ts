@@ -22,6 +22,15 @@ export class BundleBudget {
   #freeStepsLeft = 0;
   #cheapStepsLeft = 0;
   #meter = new WorkMeter();
+  readonly #mayOverdraw: boolean;
+
+  /**
+   * With `mayOverdraw`, a command may start while the meter has any steps left, and later commands
+   * wait until the debt is paid. Without it, the meter must cover the whole command.
+   */
+  constructor({ mayOverdraw = false } = {}) {
+    this.#mayOverdraw = mayOverdraw;
+  }
 
   /**
    * Starts a new bundle. Its work is paid for from three allowances, in this order:
@@ -48,6 +57,7 @@ export class BundleBudget {
 
   get stepsAvailable(): number {
     const { cheapStepsMax, stepsMax } = workLimits;
+    if (this.#mayOverdraw && this.#meter.stepsAvailable > 0) return stepsMax;
     const meteredSteps = Math.min(stepsMax, this.#freeStepsLeft + this.#meter.stepsAvailable);
     return Math.max(meteredSteps, Math.min(cheapStepsMax, this.#cheapStepsLeft));
   }

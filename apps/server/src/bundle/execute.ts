@@ -35,7 +35,7 @@ import {
   isFastCommandById,
 } from './estimate.ts';
 import { narrowToNextCommand, execCommandId, readArguments } from './framing.ts';
-import { WaiterExecutor } from './waiter-executor.ts';
+import { WaiterExecutor, type WaiterExecutorCallbacks } from './waiter-executor.ts';
 import { readWaiterHeader } from './waiter-header.ts';
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
@@ -85,6 +85,10 @@ export class BundleExecutor {
   #isBusy = false;
   /** Defined while executing a bundle of a server that has blocked clients. */
   #waiters: WaiterExecutor | undefined;
+  readonly #waiterCallbacks: WaiterExecutorCallbacks = {
+    onRefusal: (refusal) => this.#onRefusal(refusal),
+    onCharged: (steps) => (steps > slowBundleSteps ? this.#warnOfSlowExecution?.() : undefined),
+  };
 
   constructor(onRefusal: (refusal: Refusal) => void) {
     this.#onRefusal = onRefusal;
@@ -121,7 +125,7 @@ export class BundleExecutor {
     this.#begin(reply, results);
     this.#index = index;
     const header = readWaiterHeader(cursor);
-    const waiters = header && new WaiterExecutor(keyspace, header, results, this.#onRefusal);
+    const waiters = header && new WaiterExecutor(keyspace, header, results, this.#waiterCallbacks);
     waiters?.budget.begin(keyspace.workMeter, /* bundleBytes */ 0, this.#cheapStepsPerBundle);
     this.#waiters = waiters;
     for (; cursor.offset < cursor.end; this.commandsInSlot++) {

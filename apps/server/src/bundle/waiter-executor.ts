@@ -43,28 +43,38 @@ export function parseWaitingCommand(commandId: number, texts: readonly string[])
   return { commandId, args: texts, request };
 }
 
+export interface WaiterExecutorCallbacks {
+  onRefusal(refusal: Refusal): void;
+  /** Called before each waiter executes. `steps` is the total for the bundle's waiters so far. */
+  onCharged(steps: number): void;
+}
+
 /** Handles the header of one bundle. */
 export class WaiterExecutor {
-  /** Separate from the bundle's budget, because the waiters belong to other clients. */
-  readonly budget = new BundleBudget();
+  /**
+   * Separate from the bundle's budget, because the waiters belong to other clients. It may overdraw
+   * the meter, because every bundle tries a ready waiter again. The estimates of a costly waiter
+   * would otherwise use up the steps as fast as they return, and it would never execute.
+   */
+  readonly budget = new BundleBudget({ mayOverdraw: true });
   readonly #keyspace: Keyspace;
   readonly #header: WaiterHeader;
   /** Undefined if the header has been overtaken by a later one. */
   readonly #registration: Registration | undefined;
   readonly #results: BatchResults;
-  readonly #onRefusal: (refusal: Refusal) => void;
+  readonly #callbacks: WaiterExecutorCallbacks;
   #mayServe = false;
 
   constructor(
     keyspace: Keyspace,
     header: WaiterHeader,
     results: BatchResults,
-    onRefusal: (refusal: Refusal) => void,
+    callbacks: WaiterExecutorCallbacks,
   ) {
     this.#keyspace = keyspace;
     this.#header = header;
     this.#results = results;
-    this.#onRefusal = onRefusal;
+    this.#callbacks = callbacks;
     const { waiters } = keyspace;
     const registration = waiters.open(header.member, header.token);
     waiters.listener?.onHeader(registration, header.sequence);
@@ -94,8 +104,7 @@ export class WaiterExecutor {
     if (!this.#hasFlag('blocks')) return command.execute(keyspace, args, reply);
     if (registration === undefined || registration.waiters.has(this.#header.sequence))
       return reply.simple(retryReply);
-    const texts = command.resolveBlocking?.(keyspace, args) ?? args.texts(0);
-    const waiting = parseWaitingCommand(command.id, texts);
+    const waiting = parseWaitingCommand(command.id, args.texts(0));
     const { request } = waiting;
     if (request.keys.some((key) => request.countItems(keyspace.find(key)?.value, key) > 0))
       return command.execute(keyspace, args, reply);
@@ -140,7 +149,7 @@ export class WaiterExecutor {
     keyspace.waiters.remove(registration, waiter.id);
     const reply = keyspace.waiters.listener?.onServing(registration, waiter.id) ?? nullReplySink;
     if (failure !== undefined) return reply.error(failure);
-    if (refusal?.refusal !== undefined) this.#onRefusal(refusal.refusal);
+    if (refusal?.refusal !== undefined) this.#callbacks.onRefusal(refusal.refusal);
     try {
       if (refusal === undefined) command.execute(keyspace, args, reply);
       else reply.error(refusal.message);
@@ -161,6 +170,7 @@ export class WaiterExecutor {
       estimateCommand(command, this.#keyspace, args, work.reset(this.budget.stepsAvailable));
       this.budget.checkStart(work, this.#keyspace);
       this.budget.charge(work);
+      this.#callbacks.onCharged(this.budget.steps);
       return undefined;
     } catch (error) {
       if (error instanceof LimitError) return error;

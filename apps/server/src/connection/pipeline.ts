@@ -478,7 +478,7 @@ export class Pipeline implements ResultListener, Retrier {
         this.#output.append(Buffer.from(run.latin1, 'latin1'));
         return this.#finishRun();
       case 'blocking':
-        return run.command.start(this);
+        return run.command.start(this, this.#retries);
       case 'async':
         return this.#runAsync(run);
       case 'slot':

@@ -73,11 +73,6 @@ export interface StateCommand extends CommandSpec {
    * arguments do not make the command wait. `execute` itself never waits.
    */
   readonly parseBlocking?: (args: Args) => BlockingRequest | undefined;
-  /**
-   * Returns the arguments with which a blocking command waits, if they depend on the state in which
-   * it begins to wait. They are passed to `parseBlocking`. Must change nothing.
-   */
-  readonly resolveBlocking?: (keyspace: Keyspace, args: Args) => readonly string[];
 }
 
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {

@@ -1,6 +1,6 @@
 /** The stream commands. */
 import type { StateCommand } from './command.ts';
-import { parseBlockingGroupRead, parseBlockingRead, resolveLastIds } from './streams/blocking.ts';
+import { parseBlockingGroupRead, parseBlockingRead } from './streams/blocking.ts';
 import { addEntry, deleteEntries, listEntries, setLastId, trimEntries } from './streams/entries.ts';
 import { manageGroup, xgroupSyntax } from './streams/groups.ts';
 import { describe, xinfoSyntax } from './streams/info.ts';
@@ -90,7 +90,6 @@ export const streamCommands: readonly StateCommand[] = [
       'A blocked client can miss an entry that is removed right after it was added.',
     ...handlersFromRun(readStreams),
     parseBlocking: parseBlockingRead,
-    resolveBlocking: resolveLastIds,
   },
   {
     ...write,

@@ -225,12 +225,12 @@ export class Keyspace {
     if (entry.value instanceof Stream) this.waiters.listener?.onStreamChanged(entry.key);
   }
 
-  /** Like `markChanged`, for a change that WATCH ignores. */
+  /** Like `markChanged`, for a change that WATCH ignores and that wakes no blocked command. */
   markChangedUnwatched(entry: Entry): void {
     this.changes++;
     this.updateUsedBytes(entry);
     if (this.undoLog.isRecording) this.#unwatchedChanges.add(entry);
-    this.waiters.onKeyChanged(entry.key);
+    this.waiters.onKeyChanged(entry.key, /* mayWake */ false);
   }
 
   /** Emits a keyspace notification. The events and their order must be the same as in Redis. */

@@ -186,13 +186,18 @@ export class WaiterRegistry {
     }
   }
 
-  /** Called when a key is created, changed or removed, even if the change is later undone. */
-  onKeyChanged(key: string): void {
+  /**
+   * Called when a key is created, changed or removed, even if the change is later undone. `mayWake`
+   * is false if the change gives no waiter anything new. Only ready queues are then checked again,
+   * so that XACK, for example, does not visit a blocked consumer of each group.
+   */
+  onKeyChanged(key: string, mayWake = true): void {
     if (this.#count === 0) return;
     const indexKey = indexKeyOf(key);
-    for (const { queues } of this.registrations.values()) {
+    for (const { queues, readyQueues } of this.registrations.values()) {
       const queue = queues.get(indexKey);
-      if (queue !== undefined) this.#changedQueues.add(queue);
+      if (queue !== undefined && (mayWake || readyQueues.has(queue)))
+        this.#changedQueues.add(queue);
     }
   }
 

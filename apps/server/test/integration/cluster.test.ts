@@ -120,6 +120,37 @@ test('the group survives the loss of its leader, which catches up after a restar
   expect(await restarted.call('MGET', 'a', 'b')).toEqual(['before', 'after']);
 });
 
+test('blocked readers and consumers of a stream outlast the loss of the leader', async () => {
+  await expect.poll(() => cluster.leader()).toBeDefined();
+  const leader = cluster.leader() ?? 1;
+  const [a = 0, b = 0] = cluster.ids.filter((id) => id !== leader);
+  const producer = await cluster.client(a);
+  await producer.call('XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM');
+  const block = async (id: number, line: string): Promise<RedisClient> => {
+    const [client, observer] = [await cluster.client(id), await cluster.client(id)];
+    const countBlocked = async () =>
+      textOf(await observer.call('CLIENT', 'LIST')).split('flags=b').length;
+    const before = await countBlocked();
+    client.send(`${line}\r\n`);
+    while ((await countBlocked()) === before);
+    return client;
+  };
+  await block(leader, 'XREADGROUP GROUP g dead BLOCK 0 STREAMS s >');
+  const consumer = await block(b, 'XREADGROUP GROUP g alive BLOCK 0 STREAMS s >');
+  const reader = await block(b, 'XREAD BLOCK 0 STREAMS s $');
+  // Close the replica first, so that the server cannot cancel its waiter.
+  await cluster.node(leader).replica.close({ transfer: false });
+  await cluster.stopOne(leader);
+  // An explicit ID makes the command safe to repeat after an unknown outcome.
+  while ((await producer.call('XLEN', 's')) !== 1) await producer.call('XADD', 's', 1, 'a', 'b');
+  const expected = [['s', [['1-0', ['a', 'b']]]]];
+  expect([await consumer.reply(), await reader.reply()]).toEqual([expected, expected]);
+
+  await cluster.startOne(leader);
+  const restarted = await cluster.client(leader);
+  expect(await restarted.call('XPENDING', 's', 'g')).toEqual([1, '1-0', '1-0', [['alive', '1']]]);
+});
+
 test('the data survives a restart of all replicas', async () => {
   await clients[0]?.pipeline(
     ['SET', 'a', 1, 'EX', 1_000],

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../../src/bundle/waiter-header.ts';
 import type { ClientLimits } from '../../src/client-limits.ts';
 import { waiterLimits } from '../../src/state/waiter-registry.ts';
+import { workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database } from '../database.ts';
 import { textOf } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -340,6 +341,48 @@ test('the memory of the waiters is limited', async () => {
   waiterLimits.bytesMax = 1_500;
   await block('BLPOP q 0');
   expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OVERLOADED');
+});
+
+test('blocking commands wait for their turn while the work budget is spent', async () => {
+  const { execute, other, replica, server, untilBlocked } = await start();
+  const item = 'x'.repeat(400_000);
+  execute(`RPUSH q ${item}`, `RPUSH q ${item}`);
+  server.machine.keyspace.workMeter.steps = 2 * workLimits.stepsMax;
+  const [second, third] = [await server.client(), await server.client()];
+  for (const [i, client] of [other, second, third].entries()) {
+    client.send('BLPOP q 0\r\n');
+    await until(() => server.machine.refusals.busy > i);
+  }
+  replica.advanceTime(10_000);
+  for (const client of [other, second]) {
+    vi.advanceTimersByTime(10);
+    expect(await client.reply()).toEqual(['q', item]);
+  }
+  vi.advanceTimersByTime(10);
+  await untilBlocked(1);
+
+  // The third client is now waiting for an item, and must not keep its turn.
+  execute(`RPUSH r ${item}`);
+  server.machine.keyspace.workMeter.steps = 2 * workLimits.stepsMax;
+  const popped = second.call('BLPOP', 'r', 0);
+  await until(() => server.machine.refusals.busy > 3);
+  replica.advanceTime(10_000);
+  vi.advanceTimersByTime(10);
+  expect(await popped).toEqual(['r', item]);
+});
+
+test('a client that leaves while it waits for the work budget takes no item', async () => {
+  const { execute, other, replica, server } = await start();
+  execute(`RPUSH q ${'x'.repeat(400_000)}`);
+  server.machine.keyspace.workMeter.steps = 2 * workLimits.stepsMax;
+  const client = await server.client();
+  client.send('BLPOP q 0\r\n');
+  await until(() => server.machine.refusals.busy > 0);
+  client.socket.end();
+  expect(await client.reply()).toBeUndefined();
+  replica.advanceTime(10_000);
+  vi.advanceTimersByTime(10);
+  expect(await other.call('LLEN', 'q')).toBe(1);
 });
 
 test('only an admin may send a header, and never in a query', () => {

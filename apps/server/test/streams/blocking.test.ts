@@ -5,6 +5,7 @@ import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, headerFlags } from '../../src/bundle/waiter-header.ts';
 import { Stream } from '../../src/state/streams/stream.ts';
+import { workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database } from '../database.ts';
 import { respError, textOf } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -179,23 +180,83 @@ test.each([
   expect(await consumer.reply()).toEqual(respError(error));
 });
 
-test('an entry does not visit all blocked consumers of a group', () => {
+/** A database in which server 2 has waiters. */
+function startWithWaiters() {
   const database = new Database();
-  database.runBundle('XGROUP CREATE s g $ MKSTREAM');
   let sequence = 0;
-  const execute = (flags: number, line: string): void => {
+  const executeOn2 = (flags: number, ...lines: string[]): void => {
     const header = { member: 2, token: 7, sequence: ++sequence, flags, canceledIds: [] };
-    database.replica.executeNow(addWaiterHeader(bundleOf(line), header));
+    database.replica.executeNow(addWaiterHeader(bundleOf(...lines), header));
   };
-  for (let i = 0; i < 200; i++)
-    execute(headerFlags.blocks, `XREADGROUP GROUP g c${i} BLOCK 0 STREAMS s >`);
-  // Each visit checks the type of the value.
+  const block = (group: string, consumer: string, options = 'BLOCK 0'): void =>
+    executeOn2(headerFlags.blocks, `XREADGROUP GROUP ${group} ${consumer} ${options} STREAMS s >`);
+  return { database, executeOn2, block };
+}
+
+/** Counts the visits to waiters, each of which checks the type of the value. */
+function countVisits(action: () => void): number {
   let visits = 0;
   const isStream = (value: unknown): boolean =>
     ++visits > 0 && Stream.prototype.isPrototypeOf(value as object);
   Object.defineProperty(Stream, Symbol.hasInstance, { value: isStream, configurable: true });
   onTestFinished(() => void Reflect.deleteProperty(Stream, Symbol.hasInstance));
-  execute(0, 'XADD s 1 a b');
-  expect(visits).toBeLessThan(50);
+  action();
+  return visits;
+}
+
+test('an entry does not visit all blocked consumers of a group', () => {
+  const { block, database, executeOn2 } = startWithWaiters();
+  database.runBundle('XGROUP CREATE s g $ MKSTREAM');
+  for (let i = 0; i < 200; i++) block('g', `c${i}`);
+  expect(countVisits(() => executeOn2(0, 'XADD s 1 a b'))).toBeLessThan(50);
   expect(database.run('XPENDING', 's', 'g')).toEqual([1, '1-0', '1-0', [['c0', '1']]]);
+});
+
+test('reading and acknowledging do not visit the blocked consumers of other groups', () => {
+  const { block, database, executeOn2 } = startWithWaiters();
+  database.runBundle('XADD s 1 a b', 'XGROUP CREATE s g 0');
+  for (let i = 0; i < 200; i++) {
+    database.runBundle(`XGROUP CREATE s g${i} $`);
+    block(`g${i}`, 'c');
+  }
+  const lines = ['XREADGROUP GROUP g c STREAMS s >', 'XACK s g 1'];
+  expect(countVisits(() => executeOn2(0, ...lines))).toBeLessThan(50);
+  expect(database.run('XPENDING', 's', 'g')).toEqual([0, null, null, null]);
+});
+
+test('a costly consumer is served while the work budget is partly spent', () => {
+  const { block, database, executeOn2 } = startWithWaiters();
+  const count = 10_000;
+  for (let i = 0; i < count; i += 1_000)
+    database.runBundle(...new Array<string>(1_000).fill('XADD s * a b'));
+  database.runBundle('XGROUP CREATE s g $');
+  block('g', 'c', `COUNT ${count} BLOCK 0`);
+  database.runBundle('XGROUP SETID s g 0');
+  database.machine.keyspace.workMeter.steps = workLimits.stepsMax;
+  // Refused attempts must not use up the budget as fast as it refills.
+  for (let i = 0; i < 200; i++) executeOn2(/* flags */ 0);
+  expect(database.run('XPENDING', 's', 'g')).toContain(count);
+  expect(database.replica.slowExecutionWarnings).toBeGreaterThan(0);
+});
+
+test('a consumer keeps waiting through a snapshot, unless the snapshot has served it', async () => {
+  const { block, execute, replica, server } = await start();
+  execute('XGROUP CREATE s g $ MKSTREAM');
+  const line = 'XREADGROUP GROUP g c BLOCK 0 STREAMS s >';
+  const [first, second] = [await block(line), await block(line)];
+  // This replica falls behind while the others execute one of its updates, and one more entry.
+  replica.pause();
+  const propose = vi.spyOn(replica, 'propose');
+  replica.failNext(new RslError('RSL_OUTCOME_UNKNOWN', 'a snapshot has skipped the slot'));
+  execute('XADD s 1 a b');
+  await until(() => propose.mock.calls.length > 0);
+  const ahead = new Database();
+  await ahead.machine.load(Readable.from(server.machine.save(1)));
+  ahead.replica.executeNow(propose.mock.calls[0]?.[0] as Uint8Array);
+  ahead.runBundle('XADD s 2 a b');
+  await server.machine.load(Readable.from(ahead.machine.save(1)));
+  replica.resume();
+  expect(await first.reply()).toEqual(respError(expect.stringMatching(/^RSL_OUTCOME_UNKNOWN/)));
+  await until(() => vi.advanceTimersByTime(10) && propose.mock.calls.length > 1);
+  expect(await second.reply()).toEqual(resultOf('s', '2-0'));
 });

@@ -152,6 +152,7 @@ function destroyGroup(
 ): void {
   if (group === undefined) return call.reply.integer(0);
   call.store(key, stream.with({ groups: withoutItems(stream.groups, [group]) }));
+  call.wakeConsumers(key);
   call.notify('xgroup-destroy', key);
   call.reply.integer(1);
 }
@@ -165,6 +166,7 @@ function setLastDeliveredId(
   if (args.count > 6) throw createSubcommandError('XGROUP', args);
   const lastDeliveredId = args.is(3, '$') ? target.stream.lastId : requireIdOrExtreme(args.text(3));
   storeGroup(call, target, createGroup({ ...target.group, lastDeliveredId, entriesRead }));
+  call.wakeConsumers(target.key);
   call.notify('xgroup-setid', target.key);
   reply.simple('OK');
 }

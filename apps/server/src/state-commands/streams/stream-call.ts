@@ -93,6 +93,11 @@ export class StreamCall {
     storeStream(this.keyspace, key, stream, changed);
   }
 
+  /** Call this if a change to a group may end the wait of its blocked consumers. */
+  wakeConsumers(key: string): void {
+    this.keyspace.waiters.onKeyChanged(key);
+  }
+
   notify(event: string, key: string): void {
     this.keyspace.notify('stream', event, key);
   }
@@ -160,6 +165,8 @@ class DryRun extends StreamCall {
     this.growthBytes += stream.bytes - (this.find(key)?.bytes ?? -newKeyBytes);
     (this.#stored ??= new Map()).set(indexKeyOf(key), stream);
   }
+
+  override wakeConsumers(): void {}
 
   override notify(): void {}
 
