@@ -1,5 +1,5 @@
 /** The TCP server for Redis clients. */
-import { createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Logger, Membership, Replica } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import { BufferBudget, WorkShare } from '@rsl/client/internal';
@@ -119,8 +119,7 @@ export class RespServer {
       workShare: new WorkShare(),
       retries: new RetryQueue(),
     };
-    const bound = server.address();
-    const port = typeof bound === 'object' && bound !== null ? bound.port : options.listen.port;
+    const { port } = server.address() as AddressInfo;
     this.#context = {
       replica,
       machine,

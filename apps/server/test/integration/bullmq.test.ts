@@ -17,7 +17,7 @@ import { Cluster } from '../cluster.ts';
 const hourMs = 3_600_000;
 let cluster: Cluster;
 /** Each test has its own queue. */
-let [name, testCount] = ['', 0];
+let name: string;
 let queue: Queue;
 let errors: Error[];
 let clients: { close(force: true): Promise<void> }[];
@@ -25,8 +25,8 @@ let clients: { close(force: true): Promise<void> }[];
 beforeAll(async () => {
   cluster = await Cluster.start();
 });
-beforeEach(() => {
-  [name, errors, clients] = [`queue-${++testCount}`, [], []];
+beforeEach(({ task }) => {
+  [name, errors, clients] = [`queue-${task.id}`, [], []];
   queue = track(new Queue(name, on(1)));
 });
 afterEach(async () => {
