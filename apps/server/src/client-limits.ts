@@ -32,7 +32,7 @@ export const defaultClientLimits = {
   guestBytesMax: 4 * KiB,
   guestCommandsMax: 128,
   /** The maximum size of a command or transaction. */
-  commandBytesMax: 512 * KiB,
+  commandBytesMax: 1_000_000,
   argumentsMax: 65_536,
   /** The maximum length of a command in the inline (telnet) syntax. */
   inlineBytesMax: 64 * KiB,

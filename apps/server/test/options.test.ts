@@ -75,7 +75,7 @@ test('omitted options take their defaults', async () => {
     electionTimeoutMs: 300,
     diskStallMs: 30_000,
     maxConnections: 4_096,
-    maxCommandBytes: 524_288,
+    maxCommandBytes: 1_000_000,
     maxOutputBytes: 67_108_864,
     tcpKeepalive: 60,
     logBytes: 268_435_456,

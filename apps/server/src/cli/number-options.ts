@@ -46,7 +46,7 @@ export const numberOptions = {
     flags: '--max-command-bytes <n>',
     min: 1 * KiB,
     max: 1_000_000,
-    defaultValue: 512 * KiB,
+    defaultValue: 1_000_000,
     description: 'maximum size of a command or transaction; use the same value on all replicas',
   },
   maxOutputBytes: {

@@ -75,7 +75,7 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
   // WebAssembly trap may depend on how V8 compiled the engine, and so may differ between replicas.
   const isFault =
     result instanceof ScriptAbort && result.reason === 'fault' && calls.exception === undefined;
-  allowance.chargeScript(stepsLeft - (isFault ? 0 : engine.stepsLeft));
+  allowance.chargeScript(stepsLeft + calls.earnedSteps - (isFault ? 0 : engine.stepsLeft));
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) {
     if (result.reason === 'work') throw onStepsExhausted(scripts);

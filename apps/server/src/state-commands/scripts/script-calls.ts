@@ -3,6 +3,7 @@ import { CallArgs, decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/
 import type { ScriptHost } from '../../lua/lua-engine.ts';
 import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
 import { Work } from '../../state/work.ts';
 import {
   checkTimeIsCurrent,
@@ -42,15 +43,19 @@ export class ScriptCalls implements ScriptHost {
   /** Set if a LimitError, or a bug in a command, has stopped the script. */
   exception: unknown;
   stepsLeft = 0;
+  /** The steps that have been added to the script's allowance since it began. */
+  earnedSteps = 0;
   readonly #reply = new LuaReplyWriter();
   readonly #keyspace: Keyspace;
   readonly #findCommand: FindCommand;
   readonly #scriptFlags: readonly string[];
   #hasWritten = false;
   #newKeyCount = 0;
+  readonly #keyCountAtStart: number;
 
   constructor(keyspace: Keyspace, findCommand: FindCommand, flags: readonly string[]) {
     this.#keyspace = keyspace;
+    this.#keyCountAtStart = keyspace.size;
     this.#findCommand = findCommand;
     this.#scriptFlags = flags;
   }
@@ -73,6 +78,7 @@ export class ScriptCalls implements ScriptHost {
       command.execute(this.#keyspace, args, reply);
       const newKeys = this.#keyspace.size - keysBefore;
       if (newKeys > 0) this.#chargeNewKeys(newKeys);
+      else if (newKeys < 0) this.#earnSteps();
     } catch (error) {
       if (error instanceof ScriptAbort) throw error;
       if (!(error instanceof CommandError) || error instanceof LimitError) {
@@ -137,6 +143,18 @@ export class ScriptCalls implements ScriptHost {
     this.#newKeyCount += count;
     const factor = this.#newKeyCount > manyKeys ? manyKeysFactor : 1;
     this.#spend(count * costs.newKey * factor);
+  }
+
+  /** Keys that the script has created itself earn nothing. */
+  #earnSteps(): void {
+    const { earnedStepsPerKey, stepsMax } = scriptWorkLimits;
+    const { scripts, size } = this.#keyspace;
+    const dueSteps = (this.#keyCountAtStart - size) * earnedStepsPerKey - this.earnedSteps;
+    // Only spent steps are given back, so that the engine's fuel cannot overflow.
+    const steps = Math.min(dueSteps, Math.floor(stepsMax - this.stepsLeft));
+    const earned = steps > 0 ? scripts.allowance.earn(steps) : 0;
+    this.earnedSteps += earned;
+    this.stepsLeft += earned;
   }
 
   #checkMemory(): void {

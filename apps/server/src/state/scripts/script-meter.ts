@@ -13,6 +13,12 @@ export const scriptWorkLimits = {
    * work and its undo block the event loop, for about one election timeout at most.
    */
   stepsMax: 2_500_000,
+  /**
+   * A script earns steps for each key that it removes, up to a total for the transaction. Job
+   * queues remove all old jobs in one script, and could otherwise never get rid of a large backlog.
+   */
+  earnedStepsPerKey: 600,
+  earnedStepsMax: 17_500_000,
   /** The most steps that a script can take and still count as cheap. */
   cheapStepsMax: 10_000,
   /**
@@ -44,21 +50,27 @@ export interface ScriptAllowance {
   readonly isOverStepsMax: boolean;
   /** Sets the allowance for a script or transaction. */
   begin(): void;
+  /** Adds up to `steps` to the allowance, and returns how many it has added. */
+  earn(steps: number): number;
   chargeScript(steps: number): void;
   /** Counts other work of a transaction towards `stepsMax`. That work has its own rate limit. */
   chargeOtherWork(steps: number): void;
 }
 
 export class ScriptMeter implements ScriptAllowance {
-  readonly stepsMax = scriptWorkLimits.stepsMax;
   /** The levels of three leaky buckets. Snapshots include them, and a rollback leaves them. */
   readonly levels = { burst: 0, reserve: 0, costly: 0 };
   isThrottled = false;
   /** The part of `stepsMax` that the current script or transaction has not used. */
   #stepsLeft = 0;
   #throttledStepsLeft = 0;
+  #earnedSteps = 0;
   /** The current bundle's remaining share of the reserve. A *bundle* is one client's commands. */
   #reserveShare = 0;
+
+  get stepsMax(): number {
+    return scriptWorkLimits.stepsMax + this.#earnedSteps;
+  }
 
   get stepsLeft(): number {
     return Math.max(0, Math.min(this.#stepsLeft, this.#throttledStepsLeft));
@@ -86,8 +98,18 @@ export class ScriptMeter implements ScriptAllowance {
     const { burstStepsMax, cheapStepsMax, costlyStepsMax, stepsMax } = scriptWorkLimits;
     this.isThrottled = this.levels.burst > burstStepsMax || this.levels.costly > costlyStepsMax;
     this.#stepsLeft = stepsMax;
+    this.#earnedSteps = 0;
     if (!this.isThrottled) this.#throttledStepsLeft = stepsMax;
     else this.#throttledStepsLeft = this.#reserveShare > 0 ? cheapStepsMax : 0;
+  }
+
+  earn(steps: number): number {
+    if (this.isThrottled) return 0;
+    const earned = Math.min(steps, scriptWorkLimits.earnedStepsMax - this.#earnedSteps);
+    this.#earnedSteps += earned;
+    this.#stepsLeft += earned;
+    this.#throttledStepsLeft += earned;
+    return earned;
   }
 
   chargeScript(steps: number): void {

@@ -69,6 +69,11 @@ export class UnloggedRead implements ScriptAllowance {
     this.isThrottled = this.stepsLeft < this.stepsMax;
   }
 
+  /** A read removes no keys. */
+  earn(): number {
+    return 0;
+  }
+
   chargeScript(steps: number): void {
     this.scriptSteps += steps;
     this.#unusedSteps -= steps;

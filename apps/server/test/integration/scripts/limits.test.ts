@@ -5,6 +5,7 @@ import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
 import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
 import { ReplicatedRandom } from '../../../src/state/random.ts';
+import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
 import { ScriptCalls } from '../../../src/state-commands/scripts/script-calls.ts';
 import { bundleOf, Database } from '../../database.ts';
 
@@ -138,6 +139,33 @@ test.each([
   "redis.pcall('rpush', 'key', string.format('item:%d', i))",
 ])('20,000 calls fit in a script: %s', (call) => {
   expect(evaluate(new Database(), `for i = 1, 20000 do ${call} end return 7`)).toBe('7');
+});
+
+test.each([
+  ['older keys', "redis.call('del', i)", '7'],
+  ['its own keys', "redis.call('set', 'own', 1) redis.call('del', 'own')", 'than 2500000 steps'],
+  ['nothing', "redis.call('exists', i)", 'than 2500000 steps'],
+])('a long script that removes %s', (_, call, expected) => {
+  const database = new Database();
+  database.run('EVAL', "for i = 1, 10000 do redis.call('set', i, 1) end", 0);
+  database.advanceTime(1_000);
+  const source = `for i = 1, 10000 do ${call} for j = 1, 800 do end end return 7`;
+  expect(evaluate(database, source)).toContain(expected);
+  expect(database.run('DBSIZE')).toBe(expected === '7' ? 0 : 10_000);
+  expect(database.machine.keyspace.scripts.meter.levels.costly).toBeGreaterThanOrEqual(2_500_000);
+});
+
+test('the steps that a transaction earns are limited', () => {
+  const { earnedStepsMax } = scriptWorkLimits;
+  Object.assign(scriptWorkLimits, { earnedStepsMax: 1_000 });
+  onTestFinished(() => void Object.assign(scriptWorkLimits, { earnedStepsMax }));
+  const database = new Database();
+  database.run('MSET', 'a', 1, 'b', 1, 'c', 1);
+  const remove = (key: string): string =>
+    `EVAL for\ti=1,1e4\tdo\tend\tredis.call('del','${key}') 0`;
+  const replies = database.runBundle([remove('a'), remove('b'), remove('c'), `EVAL ${loop} 0`]);
+  expect(replies).toEqual([{ text: expect.stringContaining('more than 2501000 steps') }]);
+  expect(database.run('DBSIZE')).toBe(3);
 });
 
 test('the scripts of a transaction share compiled code, but nothing else', () => {
