@@ -67,7 +67,7 @@ const queuedRunsMax = 8;
  * and a bundle executes without yielding. Thousands of scripts in one bundle would block the
  * replicas for longer than an election timeout.
  */
-const bundleScriptsMax = 32;
+const bundleScriptsMax = 128;
 /**
  * Some commands, such as INFO and invalid ones, get their reply as soon as they are parsed. After
  * this many, parsing waits for the next turn of the event loop, so that heartbeats are not delayed.

@@ -164,6 +164,12 @@ test('a job whose worker has died stalls, and runs on another worker', async () 
   expect(job).toMatchObject({ name: '0', attemptsStarted: 2, stalledCounter: 1 });
 });
 
+test('a flow may have 1,000 children', async () => {
+  const children = Array.from({ length: 1_000 }, (_, i) => ({ name: `${i}`, queueName: name }));
+  await track(new FlowProducer(on(2))).add({ name: 'parent', queueName: name, children });
+  expect(await queue.getWaitingCount()).toBe(1_000);
+});
+
 test('clean, drain and obliterate remove jobs and their keys', async () => {
   await addJobs(20);
   const worker = work(succeed, { concurrency: 10 });
