@@ -170,7 +170,7 @@ const adminCommands = [membersCommand, leaderCommand, ...snapshotCommand].map(
         args.add(start, start + length);
         start += length + 1;
       }
-      await measure(() => command.run(server, args));
+      await measure(() => command.run(server, args, '127.0.0.1:50000'));
     },
   }),
 );
