@@ -78,8 +78,8 @@ const costs = {
   page: 256,
   number: 2,
 };
-/** More than any script may take, and few enough that the fuel fits in 31 bits. */
-const unlimitedSteps = 8_000_000;
+/** The most steps that a script can have left, so that the fuel fits in 31 bits. */
+export const stepsLeftMax = 8_000_000;
 /** A script whose compilation needs more memory than this gets no image. */
 const imagePagesMax = 16 * memoryPages.initial;
 const copiedBytesPerStep = 32;
@@ -112,7 +112,7 @@ export class LuaEngine {
 
   constructor() {
     const wasm = this.#wasm;
-    this.#resetGlobals(unlimitedSteps * fuelPerStep);
+    this.#resetGlobals(stepsLeftMax * fuelPerStep);
     wasm.__wasm_call_ctors();
     wasm.set_compat(0); // No `os`, `print` or `server`.
     // Disable the engine's built-in instruction limit, whose error a script could catch. Fuel
@@ -180,7 +180,7 @@ export class LuaEngine {
     compiled.renew(sha, script ?? { imageBytes: 0 });
     if (script !== undefined && script.imageBytes > 0) {
       if (script.image === undefined || script.source !== source) {
-        this.#restoreImage(this.#baseImage, unlimitedSteps * fuelPerStep);
+        this.#restoreImage(this.#baseImage, stepsLeftMax * fuelPerStep);
         this.#compile(source);
         script.image = this.#saveImage();
         script.source = source;

@@ -1,6 +1,6 @@
 /** Executes the commands that one script calls, and enforces the script's limits and flags. */
 import { CallArgs, decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
-import type { ScriptHost } from '../../lua/lua-engine.ts';
+import { type ScriptHost, stepsLeftMax } from '../../lua/lua-engine.ts';
 import { outOfMemory, undoLogFull } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
@@ -147,11 +147,10 @@ export class ScriptCalls implements ScriptHost {
 
   /** Keys that the script has created itself earn nothing. */
   #earnSteps(): void {
-    const { earnedStepsPerKey, stepsMax } = scriptWorkLimits;
+    const { earnedStepsPerKey } = scriptWorkLimits;
     const { scripts, size } = this.#keyspace;
     const dueSteps = (this.#keyCountAtStart - size) * earnedStepsPerKey - this.earnedSteps;
-    // Only spent steps are given back, so that the engine's fuel cannot overflow.
-    const steps = Math.min(dueSteps, Math.floor(stepsMax - this.stepsLeft));
+    const steps = Math.min(dueSteps, Math.floor(stepsLeftMax - this.stepsLeft));
     const earned = steps > 0 ? scripts.allowance.earn(steps) : 0;
     this.earnedSteps += earned;
     this.stepsLeft += earned;
