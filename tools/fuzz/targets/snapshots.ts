@@ -139,7 +139,7 @@ const keyspaceBlocks = [
   fields(/* a script */ 17, 0, 'a'.repeat(40), 'return 1', /* evicted */ 18, end, 5),
 ];
 
-const load = (bytes: Uint8Array) => loadKeyspace(inChunks(bytes), () => {});
+const load = (bytes: Uint8Array) => loadKeyspace(inChunks(bytes), () => {}, parseWaitingCommand);
 
 /** Each part of an input is a block. */
 const keyspace: Decoder = {
