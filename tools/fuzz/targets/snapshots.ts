@@ -5,6 +5,7 @@
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { crc32, deflateRawSync } from 'node:zlib';
+import { parseWaitingCommand } from '../../../apps/server/src/bundle/waiter-executor.ts';
 import { MalformedError } from '../../../apps/server/src/encoding.ts';
 import { loadKeyspace } from '../../../apps/server/src/state/load.ts';
 import { saveKeyspace, snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
@@ -136,7 +137,8 @@ const keyspaceBlocks = [
   fields('b', hash, 'h', 3, 0, 1, 'field', 'value', set, 't', 4, 0, 2, 'a', 'b'),
   fields(zset, 'z', 5, 0, 2, 'a', '1.5', 'b', '-Infinity', removedKeys, 1, 1, 7, 2, 1, 8, 3),
   fields(/* event flags */ 14, 3, /* subscriptions */ 15, 1, 'token', 1, 30, 2, 'cx', 1, 'p*', 2),
-  fields(/* a script */ 17, 0, 'a'.repeat(40), 'return 1', /* evicted */ 18, end, 5),
+  fields(/* a script */ 17, 0, 'a'.repeat(40), 'return 1', /* evicted */ 18),
+  fields(/* compiled */ 19, 'a'.repeat(40), 0, /* a server */ 30, 1, 7, 1, 0, end, 5),
 ];
 
 const load = (bytes: Uint8Array) => loadKeyspace(inChunks(bytes), () => {}, parseWaitingCommand);
