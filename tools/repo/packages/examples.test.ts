@@ -16,7 +16,8 @@ test.each(paths)('%s pins the same versions as this repository', (path) => {
   const catalog = source.read('pnpm-workspace.yaml').split('\ncatalog:')[1] ?? '';
   for (const [name, version] of Object.entries({ ...dependencies, ...devDependencies })) {
     if (name.startsWith('@rsl/')) {
-      const workspaceManifest = readManifest(`packages/${name.replace('@rsl/', '')}/package.json`);
+      const folder = name.replace('@rsl', name === '@rsl/server' ? 'apps' : 'packages');
+      const workspaceManifest = readManifest(`${folder}/package.json`);
       expect([name, version]).toEqual([name, workspaceManifest.version]);
       continue;
     }
