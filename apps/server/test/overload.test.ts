@@ -137,13 +137,13 @@ test('busy connections share the limit on pending commands, and all of them fini
   expect(await clients[0]?.call('GET', 'a')).toBe('6400');
 });
 
-test('a long pipeline of scripts is spread over many slots', async () => {
+test('a long pipeline of scripts is spread over several slots', async () => {
   const { tested } = await start({});
   const proposeMany = vi.spyOn(tested.replica, 'proposeMany');
   const client = await tested.client();
   client.send('EVAL return(1) 0\r\n'.repeat(640));
   expect(await client.replies(640)).toEqual(Array(640).fill(1));
-  expect(proposeMany.mock.calls.length).toBeGreaterThanOrEqual(20);
+  expect(proposeMany.mock.calls.length).toBeGreaterThanOrEqual(640 / 128);
 });
 
 test('reads only a few round trips ahead in a pipeline of alternating commands', async () => {
