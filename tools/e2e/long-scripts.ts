@@ -56,7 +56,7 @@ const workloads: readonly [name: string, isStopped: boolean, run: (client: Redis
   ['20,000 HSET', false, loop(20_000, hset)],
   ['20,000 ZADD', false, loop(20_000, "redis.call('zadd', 'zset', i, 'member:' .. i)")],
   ['1,000 scripts', false, (client) => addJobs(client, 1_000)],
-  ['4,000 scripts', true, (client) => addJobs(client, 4_000)],
+  ['10,000 scripts', true, (client) => addJobs(client, 10_000)],
   ['endless loop', true, loop(1e12, 'type(i)')],
   ['endless HSET', true, loop(1e12, hset)],
   ['endless ZADD', true, loop(1e12, "redis.call('zadd', 'zset', i, i)")],

@@ -75,12 +75,16 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
   // WebAssembly trap may depend on how V8 compiled the engine, and so may differ between replicas.
   const isFault =
     result instanceof ScriptAbort && result.reason === 'fault' && calls.exception === undefined;
-  allowance.chargeScript(stepsLeft + calls.earnedSteps - (isFault ? 0 : engine.stepsLeft));
+  const steps = stepsLeft + calls.earnedSteps - (isFault ? 0 : engine.stepsLeft);
+  allowance.chargeScript(steps);
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) {
     if (result.reason === 'work') throw onStepsExhausted(scripts);
     throw createStopError(abortReasons[result.reason]);
   }
+  // Cheap scripts count half towards the limit of their transaction. A job queue adds many jobs in
+  // one transaction, and should reach the limit on its size first.
+  if (steps <= scriptWorkLimits.cheapStepsMax) allowance.earn(Math.floor(steps / 2));
   if (result[0] === 'tooDeep') throw createStopError(abortReasons.stack);
   if (result[0] !== 'syntaxError') return result;
   throw new CommandError(`ERR Error compiling script (new function): ${result[1]}`);
