@@ -98,7 +98,8 @@ export class BlockedCommand implements BlockingCall, LocalWaiter, Retrier {
   }
 
   retry(): void {
-    this.#propose();
+    // When all retry at once, an earlier retry can resume a client that ends this command.
+    if (this.#state === 'refused') this.#propose();
   }
 
   /**
