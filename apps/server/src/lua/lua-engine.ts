@@ -181,7 +181,11 @@ export class LuaEngine {
     if (script !== undefined && script.imageBytes > 0) {
       if (script.image === undefined || script.source !== source) {
         this.#restoreImage(this.#baseImage, stepsLeftMax * fuelPerStep);
-        this.#compile(source);
+        try {
+          this.#compile(source);
+        } finally {
+          this.#wasm.fuel.value = fuel; // Even an abort must not leave the script the extra fuel.
+        }
         script.image = this.#saveImage();
         script.source = source;
       }
