@@ -25,8 +25,9 @@ export class BundleBudget {
   readonly #mayOverdraw: boolean;
 
   /**
-   * With `mayOverdraw`, a command may start while the meter has any steps left, and later commands
-   * wait until the debt is paid. Without it, the meter must cover the whole command.
+   * Normally a command starts only if the meter has enough steps for all of it. With `mayOverdraw`,
+   * one step is enough. The meter can then exceed its limit, and later commands wait until it has
+   * drained.
    */
   constructor({ mayOverdraw = false } = {}) {
     this.#mayOverdraw = mayOverdraw;

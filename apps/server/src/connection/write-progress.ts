@@ -56,6 +56,7 @@ export class WriteProgress {
     return Math.min(this.#countMax, this.#bundle.count - this.answered);
   }
 
+  /** Skips `count` unanswered commands. Each starts with its length. */
   #offsetAfter(count: number): number {
     const cursor = new Cursor().reset(this.#bundle.bytes, this.#offset, this.#bundle.length);
     for (let i = 0; i < count; i++) cursor.skip(cursor.readVarint());

@@ -179,6 +179,7 @@ export class LuaEngine {
     const script = compiled.scripts.get(sha);
     compiled.renew(sha, script ?? { imageBytes: 0 });
     if (script !== undefined && script.imageBytes > 0) {
+      // Other replicas may still have the image, so making it again must cost no steps.
       if (script.image === undefined || script.source !== source) {
         this.#restoreImage(this.#baseImage, stepsLeftMax * fuelPerStep);
         try {
