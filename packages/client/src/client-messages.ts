@@ -76,8 +76,9 @@ export interface Welcome extends GroupIdentity {
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
   readonly condition: string; // As in `LeaderHint`.
-  /** This and the next two fields are the replica's limits, which the client must respect. */
+  /** This and the next three fields are the replica's limits, which the client must respect. */
   readonly commandBytesMax: number;
+  readonly multicallBytesMax: number;
   readonly pendingBytesMax: number;
   readonly pendingCommandsMax: number;
 }
@@ -107,10 +108,21 @@ export interface SessionKey {
   readonly offset: number;
 }
 
+/**
+ * A piece of a result that is too large for one frame. The pieces arrive in order, and the next
+ * `results` message starts with the last piece.
+ */
+export interface ResultPiece {
+  readonly kind: 'piece';
+  readonly bytes: Uint8Array;
+}
+
 /** One command of a session failed. */
 export interface CommandFailed extends SessionKey {
   readonly kind: 'failed';
   readonly sequence: number;
+  /** If set, the command is a multicall, and only its call with this index has failed. */
+  readonly call?: number | undefined;
   readonly error: WireError;
 }
 
@@ -187,6 +199,7 @@ export type ClientMessage =
   | LeaderHint
   | ClientCommands
   | ClientResults
+  | ResultPiece
   | CommandFailed
   | ClientRequest
   | ClientResponse
@@ -209,6 +222,7 @@ export const clientMessageKinds = {
   denied: 10,
   watch: 11,
   changes: 12,
+  piece: 13,
 } as const satisfies Record<ClientMessageKind, number>;
 
 const kindOfCode = new Map<number, ClientMessageKind>(
@@ -239,6 +253,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'welcome':
       fields.u16(message.replica);
       fields.u32(message.commandBytesMax);
+      fields.u32(message.multicallBytesMax);
       fields.u32(message.pendingBytesMax);
       fields.u32(message.pendingCommandsMax);
       writeText(message.leader, out);
@@ -259,7 +274,10 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u64(message.slot);
       fields.u32(message.offset);
       fields.u64(message.sequence);
-      return writeJson(message.error, out);
+      writeJson(message.error, out);
+      return message.call === undefined ? undefined : fields.u32(message.call);
+    case 'piece':
+      return out.bytes(message.bytes);
     case 'request':
       fields.u32(message.number);
       fields.u32(message.timeoutMs);
@@ -323,11 +341,10 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     }
     case 'welcome': {
       const replica = fields.u16();
-      const commandBytesMax = fields.u32();
-      const pendingBytesMax = fields.u32();
-      const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax: fields.u32() };
+      const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
+      const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
       const hint = { leader: textOf(next()), condition: textOf(next()) };
-      return { kind, replica, ...limits, ...hint, ...readGroupIdentity(fields, next) };
+      return { kind, replica, ...sizes, ...limits, ...hint, ...readGroupIdentity(fields, next) };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
@@ -343,9 +360,12 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'results':
       return { kind, subBatch: values.nextView(fields) }; // Unlike `next`, does not copy.
     case 'failed': {
-      const sessionKey = { slot: fields.slot(), offset: fields.u32() };
-      return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };
+      const command = { slot: fields.slot(), offset: fields.u32(), sequence: fields.u64() };
+      const failure = { kind, ...command, error: parseWireError(next()) };
+      return fields.remaining === 0 ? failure : { ...failure, call: fields.u32() };
     }
+    case 'piece':
+      return { kind, bytes: next() };
     case 'request': {
       const number = fields.u32();
       const timeoutMs = fields.u32();

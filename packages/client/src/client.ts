@@ -2,6 +2,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import {
   type CallOptions,
+  type CommandCodec,
   InvalidOptionError,
   type ProposeOptions,
   type ReadMessage,
@@ -13,6 +14,7 @@ import {
 import {
   checkNoDuplicateCore,
   checkOptionNames,
+  type MulticallTarget,
   resolveLogger,
   systemClock,
   systemRandom,
@@ -111,7 +113,9 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
   return new RunningClient(options);
 }
 
-class RunningClient<C, R> implements Client<C, R> {
+export class RunningClient<C, R> implements Client<C, R> {
+  /** Not public. `machineCalls` uses this and `multicallTarget` to coalesce calls. */
+  readonly codec: CommandCodec<C, R> | undefined;
   readonly #queryApi: QueryApi;
   readonly #dispatcher: RequestDispatcher<C, R>;
   readonly #stopTicks: () => void;
@@ -127,6 +131,7 @@ class RunningClient<C, R> implements Client<C, R> {
       throw new InvalidOptionError('random', 'expected a Random');
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
+    this.codec = codec;
     const onWatchesConfirmed = (): void => this.#watchers.onConfirmed();
     const context = {
       addresses,
@@ -151,6 +156,10 @@ class RunningClient<C, R> implements Client<C, R> {
       clock,
     });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
+  }
+
+  get multicallTarget(): MulticallTarget {
+    return this.#dispatcher.multicallTarget;
   }
 
   get connectedTo(): string | undefined {

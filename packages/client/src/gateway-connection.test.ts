@@ -159,6 +159,7 @@ test("welcomes a client of the same group and sends the leader's address", () =>
   expect(sent).toEqual([
     {
       kind: 'welcome',
+      multicallBytesMax: 0,
       replica: 3,
       leader: 'there',
       condition: 'is up',
@@ -320,7 +321,7 @@ test('pauses a client while its results are backed up', async () => {
   expect(flow).toEqual(['pause', 'resume']);
 });
 
-test('splits oversized result frames and fails a single oversized result', async () => {
+test('splits oversized result frames and sends an oversized result in pieces', async () => {
   const { handshake, sent, proposed, receive, state, turn } = createFixture();
   handshake();
   state.frameBytesMax = 350;
@@ -329,13 +330,18 @@ test('splits oversized result frames and fails a single oversized result', async
     proposed[0]?.results.result(i, bytes(String(i).repeat(length)));
   }
   await turn();
-  const digits = results(sent).join().match(/\d/g) ?? [];
-  for (const i of [0, 1, 2, 4]) {
-    expect(digits.filter((digit) => digit === String(i)).length).toBeGreaterThan(99);
-  }
-  expect(sent.filter(({ kind }) => kind === 'failed')).toMatchObject([
-    { sequence: 4, error: { code: 'RSL_RESULT_GONE', outcome: 'executed' } },
-  ]);
+  const received = sent.flatMap((message) => {
+    if (message.kind === 'piece') return Buffer.from(message.bytes).toString();
+    return message.kind === 'results'
+      ? results([message])
+          .join()
+          .replace(/^\d+: /, '')
+      : [];
+  });
+  expect(received.join('').replaceAll(',', '')).toBe(
+    [100, 100, 100, 400, 100].map((length, i) => String(i).repeat(length)).join(''),
+  );
+  expect(sent.map(({ kind }) => kind)).toContain('piece');
 });
 
 test('shortens or denies an oversized response, whether it is sent at once or queued', async () => {

@@ -28,9 +28,10 @@ import {
   type SessionKey,
 } from './client-messages.ts';
 import { fixedClientLimits, replicaSideTimeoutMs } from './client-options.ts';
+import { partAt } from './commands/command-parts.ts';
+import { ResultQueue } from './commands/result-queue.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
-import { ResultQueue } from './result-queue.ts';
 import { ConnectionWatches } from './watches/connection-watches.ts';
 import type { WatchHub } from './watches/watch-hub.ts';
 import { type WorkShare, workSliceMs } from './work-share.ts';
@@ -75,9 +76,6 @@ const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
 /** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
-/** Commands are validated in parts of at most this size, between which the work can pause. */
-const partBytesMax = 8 * 1024;
-const partCommandsMax = 256;
 /** A hello has no request number, so the reply to a failed login uses this one. */
 export const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
@@ -106,6 +104,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Whether the last flush left results in `#results`, because the send queue was full. */
   #hasUnsentResults = false;
   #isFlushScheduled = false;
+  /** The pending commands and requests. A multicall counts as the calls that it holds. */
   #pendingCount = 0;
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
@@ -281,7 +280,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     connection.setAuthenticated?.(true);
     const { self } = replica.status();
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
-    const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax };
+    const { multicallBytesMax } = replica.relay;
+    const limits = { commandBytesMax, multicallBytesMax, pendingBytesMax, pendingCommandsMax };
     const { kind: _, address: leader, ...hint } = leaderHint();
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ...hint, ...limits });
   }
@@ -383,11 +383,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   #proposePart(commands: SubBatch, from: number, timeoutMs: number, principal: Principal): number {
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as NonNullable<typeof header.session>;
-    const endMax = (offsets[from] as number) + partBytesMax;
-    let to = from + 1;
-    const toMax = Math.min(header.count, from + partCommandsMax);
-    while (to < toMax && (offsets[to + 1] as number) <= endMax) to += 1;
-    this.#updatePending(to - from);
+    const { relay } = this.#context.replica;
+    const { to, weight } = partAt(commands, from, relay);
+    this.#updatePending(weight * (to - from));
     const firstSequence = session.firstSequence + from;
     const range = {
       session: sessionId as string,
@@ -398,47 +396,51 @@ export class GatewayConnection implements ClientConnectionEvents {
     let overload: unknown;
     const results = {
       result: (i: number, result: Uint8Array) =>
-        this.#onResult(session, firstSequence + i, result, 0, result.length),
+        this.#onResult(session, firstSequence + i, weight, result, 0, result.length),
       resultRange: (i: number, result: Uint8Array, start: number, end: number) =>
-        this.#onResult(session, firstSequence + i, result, start, end),
+        this.#onResult(session, firstSequence + i, weight, result, start, end),
       error: (i: number, error: unknown) => {
         if (isRslError(error, 'RSL_OVERLOADED')) overload = error;
-        this.#onFailed(session, firstSequence + i, error);
+        this.#updatePending(-weight);
+        this.#sendFailure(session, firstSequence + i, error);
       },
     };
+    const onCallFailed = (i: number, call: number, error: RslError): void =>
+      this.#sendFailure(session, firstSequence + i, error, call);
     try {
       this.#checkSession(range.session, principal);
-      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role };
+      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role, onCallFailed };
       const part = { bytes, offsets: offsets.subarray(from, to + 1) };
-      this.#context.replica.relay.propose(range, part, results, options);
+      relay.propose(range, part, results, options);
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }
     if (overload === undefined) return to;
     // The client will resend this part. Refuse the later ones too, or they would overtake it.
-    this.#updatePending(header.count - to);
-    for (let i = to; i < header.count; i += 1) results.error(i - from, overload);
+    for (let i = to; i < header.count; i += 1)
+      this.#sendFailure(session, session.firstSequence + i, overload);
     return header.count;
   }
 
   #onResult(
     session: SessionKey,
     sequence: number,
+    weight: number,
     bytes: Uint8Array,
     start: number,
     end: number,
   ): void {
     if (this.#isClosed) return;
-    this.#newResultCount += 1;
-    this.#results.add(session, sequence, bytes, start, end);
+    this.#newResultCount += weight;
+    if (!this.#results.add(session, sequence, bytes, start, end))
+      this.#sendFailure(session, sequence, resultTooLargeError(end - start));
     this.#scheduleFlush();
   }
 
-  #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
+  #sendFailure({ slot, offset }: SessionKey, sequence: number, cause: unknown, call?: number) {
     if (this.#isClosed) return;
-    this.#updatePending(-1);
-    this.#logIfDenied(error);
-    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
+    this.#logIfDenied(cause);
+    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, call, error: toWireError(cause) });
   }
 
   async #onRequest(request: ClientRequest, principal: Principal): Promise<void> {
@@ -652,10 +654,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     if (this.#isClosed) return;
     const { connection } = this.#context;
-    this.#results.flush(
-      (parts) => connection.send(parts),
-      (session, sequence) => this.#onResultTooLarge(session, sequence),
-    );
+    if (!this.#results.flush((parts) => connection.send(parts))) return this.end();
     this.#hasUnsentResults = !this.#results.isEmpty;
     this.#watches?.flush();
     if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
@@ -663,15 +662,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#updateMemory();
     this.#resumeNextQuery();
   }
-
-  #onResultTooLarge({ slot, offset }: SessionKey, sequence: number): void {
-    const error = new RslError(
-      'RSL_RESULT_GONE',
-      'the command executed, but its result does not fit in a frame',
-    );
-    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
-  }
 }
+
+const resultTooLargeError = (bytes: number): RslError =>
+  new RslError(
+    'RSL_RESULT_GONE',
+    `the command executed, but its ${bytes}-byte result is too large`,
+  );
 
 function memoryBytesOf(message: ClientMessage): number {
   if ('subBatch' in message) return messageOverheadBytes + message.subBatch.length;

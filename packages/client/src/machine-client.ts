@@ -1,7 +1,8 @@
 /** Calls the commands and queries of a machine from `defineMachine` through a remote client. */
+import type { ProposeOptions } from '@rsl/core';
 import type { Commands, Invocation, Machine, Queries, Watches } from '@rsl/machine';
-import { createCallProxy } from '@rsl/machine/internal';
-import type { Client } from './client.ts';
+import { CallCoalescer, createCallProxy, MachineCodec } from '@rsl/machine/internal';
+import { type Client, RunningClient } from './client.ts';
 
 /**
  * Returns typed functions that call the commands and queries of machine `M`, and watch its queries.
@@ -12,8 +13,18 @@ export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,
 ): { readonly commands: Commands<M>; readonly queries: Queries<M>; readonly watch: Watches<M> } {
   return {
-    commands: createCallProxy((call, options) => client.propose(call, options)) as Commands<M>,
+    commands: createCallProxy(proposerOf(client)) as Commands<M>,
     queries: createCallProxy((call, options) => client.query(call, options)) as Queries<M>,
     watch: createCallProxy((call, options) => client.watch(call, options), 'watch') as Watches<M>,
   };
+}
+
+/** Returns a function like `client.propose` that packs a burst of calls into multicalls. */
+function proposerOf(client: Client<Invocation, unknown>) {
+  const coalescer =
+    client instanceof RunningClient && client.codec instanceof MachineCodec
+      ? new CallCoalescer(client.multicallTarget, client.codec)
+      : undefined;
+  return (call: Invocation, options?: ProposeOptions): Promise<unknown> =>
+    (options === undefined ? coalescer?.add(call) : undefined) ?? client.propose(call, options);
 }

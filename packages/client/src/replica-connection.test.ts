@@ -72,6 +72,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
     last().on.open();
     receive({
       kind: 'welcome',
+      multicallBytesMax: 0,
       replica: 7,
       leader,
       condition: 'is up',

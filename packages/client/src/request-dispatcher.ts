@@ -14,7 +14,7 @@ import {
   type Slot,
 } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
-import { decodeSubBatch, SessionSender } from '@rsl/core/internal';
+import { decodeSubBatch, type MulticallTarget, SessionSender } from '@rsl/core/internal';
 import type {
   ClientRequest,
   ClientResponse,
@@ -32,6 +32,7 @@ import {
   replicaSideTimeoutMs,
   type ResolvedClientOptions,
 } from './client-options.ts';
+import { ResultPieces } from './commands/result-pieces.ts';
 import { LivenessProbe } from './liveness-probe.ts';
 import { ReplicaConnection } from './replica-connection.ts';
 import { ResponseTimeout } from './response-timeout.ts';
@@ -81,6 +82,7 @@ export class RequestDispatcher<C, R> {
   /** Separate, because a replica that has lost its quorum still answers some requests. */
   readonly #confirmationTimeout: ResponseTimeout;
   readonly #probe = new LivenessProbe();
+  readonly #resultPieces = new ResultPieces();
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
   #isOpeningSession = false;
@@ -124,6 +126,10 @@ export class RequestDispatcher<C, R> {
 
   get session(): SessionId | undefined {
     return this.#sender.session;
+  }
+
+  get multicallTarget(): MulticallTarget {
+    return this.#sender.multicallTarget;
   }
 
   /** The highest slot reported in any response to a query or watch. */
@@ -176,6 +182,7 @@ export class RequestDispatcher<C, R> {
 
   /** Rejects new calls, and ends the session if there is a connection. Never rejects. */
   async closeSession(): Promise<void> {
+    this.calls.flushHeldCommands();
     this.#isAcceptingCalls = false;
     const { session } = this;
     if (session === undefined || !this.#connection.isUp) return;
@@ -262,6 +269,7 @@ export class RequestDispatcher<C, R> {
   #onDown(reason: string, lostRun: number | undefined): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#probe.reset();
+    this.#resultPieces.clear();
     this.#confirmationTimeout.checkExpired(false, this.#options.clock.nowMs());
     this.#watches.onDisconnected(reason, lostRun);
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
@@ -276,6 +284,7 @@ export class RequestDispatcher<C, R> {
       welcome.pendingBytesMax,
     );
     this.#unsentFrame = undefined;
+    this.#resultPieces.clear();
     this.#sender.onConnected(welcome);
     this.#requests.requeueAll();
     this.#queries.requeueAll();
@@ -286,6 +295,9 @@ export class RequestDispatcher<C, R> {
     switch (message.kind) {
       case 'results':
         return this.#onResults(message.subBatch);
+      case 'piece':
+        this.#responseTimeout.onResponse();
+        return this.#resultPieces.add(message.bytes);
       case 'failed':
         return this.#onFailed(message);
       case 'response':
@@ -329,6 +341,10 @@ export class RequestDispatcher<C, R> {
     const results = decodeSubBatch(subBatch);
     const { count, session } = results.header;
     if (session === undefined) throw frameError('received results without a session');
+    const { bytes, offsets } = results;
+    const joined = this.#resultPieces.isEmpty
+      ? undefined
+      : this.#resultPieces.end(bytes.subarray(offsets[0], offsets[1]));
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#sender.isCurrentSession(session)) return;
     // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
@@ -338,6 +354,8 @@ export class RequestDispatcher<C, R> {
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     for (let i = 0; i < count; i += 1) this.#checkWasSent(firstSequence + i);
+    if (joined !== undefined) this.#sender.pending.resolve(firstSequence, joined);
+    // A command that is no longer pending, such as the one that was just resolved, is skipped.
     this.#sender.pending.resolveRange(firstSequence, count, results);
     this.#scheduleSend();
   }
@@ -346,6 +364,8 @@ export class RequestDispatcher<C, R> {
     if (!this.#sender.isCurrentSession(message)) return;
     this.#checkWasSent(message.sequence);
     const error = fromWireError(message.error);
+    if (message.call !== undefined)
+      return this.#sender.onCallFailed(message.sequence, message.call, error);
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
       this.#responseTimeout.onResponse();
@@ -428,6 +448,8 @@ export class RequestDispatcher<C, R> {
     if (this.#isSendScheduled || this.#isClosed) return;
     this.#isSendScheduled = true;
     this.#options.clock.defer(() => {
+      // Let an open multicall travel in the same frame as the commands before it.
+      this.calls.flushHeldCommands();
       this.#isSendScheduled = false;
       this.#sendPending();
     });

@@ -12,6 +12,11 @@ export class SubBatchBuilder {
   #endOffsets = new Uint32Array(initialBytes / Uint32Array.BYTES_PER_ELEMENT);
   #bytes = new Uint8Array(initialBytes);
 
+  /** The results so far, back to back. */
+  get bytes(): Uint8Array {
+    return this.#bytes.subarray(0, this.usedBytes);
+  }
+
   add(bytes: Uint8Array, start: number, end: number): void {
     const offset = this.usedBytes;
     this.usedBytes += end - start;

@@ -326,15 +326,46 @@ describe('roles', () => {
       return [
         Uint8Array.of(0x92, 0xda, 0, name.length, first, ...rest, 9),
         Uint8Array.of(0x92, 0xa1 + name.length, ...overlong, ...rest, 9),
-        Uint8Array.of(0x94, 0xc3, 2, 0xa0 + name.length, first, ...rest, 9),
+        Uint8Array.of(0x95, 0xc3, 1, 2, 0xa0 + name.length, first, ...rest, 9),
       ];
     };
     for (const [i, command] of encodingsOf('set').entries())
       expect((await raw.ask(commands(ann.client.session, 2 + i, command)))?.kind).toBe('failed');
+    await until('the failure of the whole multicall', () => raw.received.shift() !== undefined);
     const body = { what: 'queries', consistency: 'local' } as const;
     const answer = await raw.ask(request(body, encodeQueries(encodingsOf('dump'))));
     expect(answer?.kind === 'response' && readResponse(answer.bytes, 3).failures.size).toBe(3);
     expect(await ann.queries.total()).toBe(1);
+  });
+
+  test('in a burst, only the calls that need a higher role are refused', async () => {
+    const { connect, events } = await startGroup();
+    const { commands: calls } = connect('ann');
+    await calls.add(0);
+    const burst = Array.from({ length: 30 }, (_, i) =>
+      i % 3 === 2 ? calls.set(-1) : calls.add(1),
+    );
+    const outcomes = await Promise.all(burst.map((call) => call.catch((error: unknown) => error)));
+    const totalAt = (i: number): number => i + 1 - Math.floor(i / 3);
+    expect(outcomes).toMatchObject(burst.map((_, i) => (i % 3 === 2 ? denied : totalAt(i))));
+    expect(events()).toContain('permission-denied');
+  });
+
+  test('a multicall needs the highest role of its calls', () => {
+    const multicall = Uint8Array.of(
+      0x98,
+      0xc3,
+      2,
+      2,
+      0xa3,
+      ...bytesOf('add'),
+      1,
+      2,
+      0xa3,
+      ...bytesOf('set'),
+      9,
+    );
+    expect(counter.create().commandRole?.(multicall)).toBe('admin');
   });
 
   test('a byte-level state machine gives the role of each command', async () => {

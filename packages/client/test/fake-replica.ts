@@ -30,6 +30,7 @@ export class FakeReplica {
     this.on.open();
     this.send({
       kind: 'welcome',
+      multicallBytesMax: 0,
       replica,
       leader,
       condition: 'is up',

@@ -7,6 +7,7 @@ export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/e
 export type { ElectionStatus } from './paxos/election/policy.ts';
 export type { Alarm } from './api/alarm.ts';
 export * from './api/api.ts';
+export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
 export type { GroupHealth, MemberHealth, StopVerdict, TimeoutStatus } from './api/health.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export type { Manifest } from './codec/manifest.ts';
@@ -88,6 +89,7 @@ export type {
   Batch,
   CommandCodec,
   BatchResults,
+  CallGate,
   EffectBacklog,
   SlotContext,
   StoredPosition,

@@ -42,7 +42,7 @@ test('the relay proposes the commands around an undecodable one, but not that on
       void proposed.push([tag.firstSessionSequence, ...run.map(([byte]) => byte)]),
   };
   const decodeCommand = ([byte]: Uint8Array): void => expect(byte).not.toBe(0);
-  const relay = new LocalSessionRelay(api as never, { codec: { decodeCommand } }, () => 'ended');
+  const relay = new LocalSessionRelay(api as never, { codec: { decodeCommand } }, {} as never);
   const range = { session: sessionIdOf({ slot: 1, offset: 0 }), firstSequence: 1, acknowledged: 0 };
   const commands = [7, 8, 0, 9].map((byte) => Uint8Array.of(byte));
   const error = vi.fn();

@@ -1,5 +1,5 @@
 /** Finds the handler of a command or query, either by name or directly from the encoded call. */
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { InvalidOptionError, type Role, RslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
 import { firstTokenAt } from './values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
@@ -15,6 +15,8 @@ export interface Handler {
   readonly nameBytes: Uint8Array;
   readonly run: (state: unknown, args: unknown, context: CommandContext) => unknown;
   readonly schema: Schema | undefined;
+  /** The role that a remote client needs, if the definition names one. */
+  readonly role: Role | undefined;
   readonly freesMemory: boolean;
   /** True if the handler is known not to read its argument. */
   readonly ignoresArgument: boolean;
@@ -63,6 +65,7 @@ export class HandlerTable {
     this.#kind = kind;
     const handlers = (kind === 'command' ? definition.commands : definition.queries) ?? {};
     const schemas = new Map(kind === 'command' ? Object.entries(definition.schemas ?? {}) : []);
+    const roles = new Map(Object.entries(definition.roles ?? {}));
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
       const parameterCount = parameterCountOf(run);
       const handler: Handler = {
@@ -70,6 +73,7 @@ export class HandlerTable {
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
         schema: schemas.get(name),
+        role: roles.get(name),
         freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,

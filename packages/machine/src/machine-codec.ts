@@ -9,6 +9,7 @@
  */
 import {
   ApplicationError,
+  type CallGate,
   type CommandCodec,
   CommandExceptionError,
   InvalidOptionError,
@@ -16,24 +17,31 @@ import {
   RslError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
-import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import {
-  firstTokenAt,
   packTokens,
   packTokensIntoScratch,
-  tokenCountAt,
   unpackFirstToken,
   unpackTokens,
 } from './values/tokens.ts';
 import { readValue, tokensOf } from './values/value-codec.ts';
+import { readCall, unpackCall } from './call-format.ts';
+import {
+  type CoalescedCalls,
+  countCalls,
+  multicallHeader,
+  readMulticall,
+  refusedLabel,
+} from './multicalls/multicall-format.ts';
+import { RecentFailures } from './multicalls/recent-failures.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { Completion, FollowUp } from './effects/effect-codec.ts';
 import { backlogFullError } from './effects/outbox.ts';
-import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
+import type { HandlerTable } from './handler-table.ts';
 import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
-import { applySchemaWithinLimits, validateArgument } from './schemas.ts';
+import { RemoteValidator } from './remote-validator.ts';
+import { validateArgument } from './schemas.ts';
 
 export type { Invocation };
 
@@ -47,46 +55,11 @@ export const resultKinds = {
   backlogFull: 6, // The value names the effect whose backlog has refused the command.
 } as const;
 
-/** The first token of a multicall, in place of a call's name. */
-export const multicallHeader = true;
-const multicallHeaderByte = 0xc3; // `true` in MessagePack.
-
-/** The arguments of the calls in a multicall, in order, labeled with their command names. */
-export type CoalescedCalls = LabeledValues<string>[];
-
-/** Returns whether the encoded command is a multicall. Throws if it is not an array of tokens. */
-export const isMulticall = (bytes: Uint8Array, start: number, end: number): boolean => {
-  const position = firstTokenAt(bytes, start);
-  return position < end && bytes[position] === multicallHeaderByte;
-};
-
-/**
- * Returns the name of an encoded call, without decoding its argument. Decodes the name just as
- * execution does: matching the raw bytes would be unreliable, because several byte sequences can
- * decode to the same name.
- */
-export function callNameOf(bytes: Uint8Array): string {
-  const name = unpackFirstToken(bytes);
-  if (typeof name !== 'string') throw new Error('the call has no name');
-  return name;
-}
-
 function checkInvocation(option: string, call: unknown): Invocation {
   if (typeof (call as Partial<Invocation> | undefined)?.name === 'string')
     return call as Invocation;
   throw new InvalidOptionError(option, 'expected { name, args }, where name is a string');
 }
-
-/** Unpacks a call or a multicall, unless it has too many tokens. */
-function unpackCall(bytes: Uint8Array, start: number, end: number): unknown[] {
-  if (tokenCountAt(bytes, start) > argumentTokensMax)
-    throw new Error(`the argument${tooManyTokensProblem}`);
-  return unpackTokens(bytes, start, end);
-}
-
-/** Like `handlers.get(callNameOf(bytes))`, but faster if the name is encoded as usual. */
-export const handlerOfCall = (handlers: HandlerTable, bytes: Uint8Array): Handler =>
-  handlers.findEncoded(bytes, 0, bytes.length) ?? handlers.get(callNameOf(bytes));
 
 /** A call whose argument is already the output of its schema, which must not be applied twice. */
 export class ValidatedCall implements Invocation {
@@ -104,61 +77,53 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   /** The command handlers. Undefined in a client, which does not have the machine's definition. */
   readonly #commands: HandlerTable | undefined;
   readonly #active: ActiveFeatures | undefined;
+  readonly failures = new RecentFailures();
+  /** Undefined in a client. */
+  readonly validator: RemoteValidator | undefined;
+  /** Defined only with a `validator`, without which a replica cannot accept multicalls. */
+  declare readonly countCalls?: typeof countCalls;
 
   constructor(classes: ClassTable, commands?: HandlerTable, active?: ActiveFeatures) {
     this.#active = active;
     this.#classes = classes;
     this.#commands = commands;
+    this.validator = commands && active && new RemoteValidator(classes, commands, active);
+    if (this.validator !== undefined) this.countCalls = countCalls;
   }
 
   encodeCommand(call: Invocation): Uint8Array {
     const { name, args } = checkInvocation('command', call);
     const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    return this.#packCommand(handler, this.tokenizeCall(name, validArgs), call);
-  }
-
-  #packCommand(handler: Handler | undefined, tokens: unknown[], call?: Invocation): Uint8Array {
+    const tokens = this.tokenizeCall(name, validArgs);
     this.#active?.admitCall(handler, tokens);
     return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);
   }
 
-  /** Validates a remote client's command, and returns the bytes to propose. */
-  validateCommand(bytes: Uint8Array): Uint8Array {
-    let handler: Handler | undefined;
-    let tokens: unknown[];
-    let command: Invocation;
-    try {
-      handler = this.#commands && handlerOfCall(this.#commands, bytes);
-      tokens = unpackCall(bytes, 0, bytes.length);
-      command = this.#readCall(tokens);
-    } catch (cause) {
-      if (cause instanceof UnknownClassError)
-        throw notActiveError(
-          `class ${cause.className}`,
-          'this replica does not list it in `classes`',
-        );
-      throw isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
-    }
-    const { name, args } = command;
-    if (handler !== undefined) checkArgument(handler, args);
-    if (handler?.schema === undefined) {
-      this.#active?.admitCall(handler, tokens);
+  validateCommand(bytes: Uint8Array, gate?: CallGate): Uint8Array {
+    const { validator } = this;
+    if (validator === undefined) {
+      this.decodeCommand(bytes);
       return bytes;
     }
-    const validArgs = applySchemaWithinLimits(handler, args, tokens, this.#classes);
-    return this.#packCommand(handler, this.tokenizeCall(name, validArgs));
+    // Without a gate, nothing would check the roles of a multicall's calls. It has no name, so
+    // `validateCall` refuses it.
+    if (gate === undefined || countCalls(bytes, 0, bytes.length) === undefined)
+      return validator.validateCall(bytes);
+    return validator.validateMulticall(bytes, gate);
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
-    return this.#readCall(unpackCall(bytes, 0, bytes.length));
+    return readCall(unpackCall(bytes, 0, bytes.length), this.#classes);
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
     const decoded = this.decodeAny(bytes, 0, bytes.length);
     if (decoded instanceof Completion) return [];
     if (!Array.isArray(decoded)) return [{ name: decoded.name, args: decoded.args }];
-    return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
+    return decoded.flatMap(({ isUndecodable, label, values }) =>
+      label === refusedLabel || isUndecodable ? [] : values.map((args) => ({ name: label, args })),
+    );
   }
 
   decodeAny(
@@ -169,17 +134,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   ): Invocation | CoalescedCalls | Completion {
     const tokens = unpackCall(bytes, start, end);
     if (tokens[0] === false) return new Completion(tokens);
-    if (tokens[0] === null) return new FollowUp(this.#readCall(tokens.slice(1), classes));
-    if (tokens[0] !== multicallHeader) return this.#readCall(tokens, classes);
-    const calls = readValueList(tokens, classes, /* isArgument */ true);
-    if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
-    return calls as CoalescedCalls;
-  }
-
-  #readCall(tokens: readonly unknown[], classes = this.#classes): Invocation {
-    const name = tokens[0];
-    if (typeof name !== 'string') throw new Error('the call has no name');
-    return { name, args: readValue(tokens, 1, classes, /* isArgument */ true) };
+    if (tokens[0] === null) return new FollowUp(readCall(tokens.slice(1), classes));
+    return (tokens[0] === multicallHeader ? readMulticall : readCall)(tokens, classes);
   }
 
   encodeQuery(query: unknown): Uint8Array {
@@ -192,19 +148,26 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return tokensOf(name, args, 'args', this.#classes);
   }
 
-  /** Returns the tokens of a successful result. Throws RSL_UNSUPPORTED_VALUE. */
-  tokenizeResult(value: unknown): unknown[] {
-    return tokensOf(resultKinds.value, value, 'result', this.#classes);
+  /** Returns `label` and the tokens of a result. Throws RSL_UNSUPPORTED_VALUE. */
+  tokenizeResult(label: number, value: unknown): unknown[] {
+    return tokensOf(label, value, 'result', this.#classes);
   }
 
   /**
-   * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
-   * index within `slot`.
+   * Decodes each call's outcome; see multicall-results.ts. Throws the error of a multicall that has
+   * failed as a whole.
    */
-  decodeMulticallResult(bytes: Uint8Array) {
+  decodeMulticallResult(bytes: Uint8Array): LabeledValues[] {
     const tokens = unpackTokens(bytes, 0, bytes.length);
-    const [slot = 0, firstIndex = 0] = String(tokens[0]).split('.').map(Number);
-    return { slot, firstIndex, results: readValueList(tokens, this.#classes) };
+    if (typeof tokens[0] !== 'string') this.decodeResult(bytes);
+    return readValueList(tokens, this.#classes);
+  }
+
+  callErrorsOf(result: Uint8Array, count: number): [number, RslError][] {
+    const header = this.failures.isEmpty ? undefined : unpackFirstToken(result);
+    if (typeof header !== 'string') return [];
+    const [slot = 0, firstIndex = 0] = header.split('.').map(Number);
+    return this.failures.errorsOf(slot, firstIndex, count);
   }
 
   /**
@@ -280,7 +243,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 }
 
-const lostResultError = (reason: string, options?: ErrorOptions): Error =>
+export const lostResultError = (reason: string, options?: ErrorOptions): Error =>
   new RslError(
     'RSL_RESULT_GONE',
     `the command executed, but its result is unusable: ${reason}`,

@@ -25,8 +25,10 @@ import { coreModuleUrl } from '@rsl/core/protocol';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
+import { type CoalescedCalls, isMulticall, refusedLabel } from './multicalls/multicall-format.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
+import { callNameOf, handlerOfCall } from './call-format.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { MachineChangeFeed } from './change-feed.ts';
 import { runDeterministically } from './checks/determinism.ts';
@@ -59,12 +61,8 @@ import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { checkChangedInPlace, createPlainState, createState, editState } from './initial-state.ts';
 import {
   applicationErrorOf,
-  type CoalescedCalls,
-  callNameOf,
   type ErrorFields,
-  handlerOfCall,
   type Invocation,
-  isMulticall,
   MachineCodec,
   resultKinds,
   withoutErrorData,
@@ -73,6 +71,7 @@ import { InactiveFeatureError, notActiveError } from './release/active-features.
 import { mixResult } from './release/checksums.ts';
 import { MachineRelease } from './release/machine-release.ts';
 import { missingCodeError } from './release/manifest.ts';
+import type { RemoteValidator } from './remote-validator.ts';
 import { StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
 
@@ -116,7 +115,7 @@ export class RunningMachine implements StateMachine {
   readonly #checks: MachineChecks | undefined;
   /** The few checks that run while the development checks are off. */
   readonly #sampledChecks: SampledChecks | undefined;
-  readonly #coalescer: CallCoalescer;
+  readonly #validator: RemoteValidator;
   readonly #services: ContextServices;
   readonly #storage: StateStorage;
   #state: object;
@@ -157,7 +156,7 @@ export class RunningMachine implements StateMachine {
     this.#queries = new HandlerTable(definition, 'query');
     this.release = new MachineRelease(this, definition, classes, this.#commands);
     this.codec = new MachineCodec(classes, this.#commands, this.release.active);
-    this.#coalescer = new CallCoalescer(this.codec, this.#commands);
+    this.#validator = this.codec.validator as RemoteValidator;
     this.changes = new MachineChangeFeed(definition, this.codec);
     this.outbox = new Outbox(definition, classes, () => {
       if (!this.#isMutatingState) throw lateEffectError();
@@ -179,7 +178,13 @@ export class RunningMachine implements StateMachine {
     if (definition.open !== undefined) this.open = () => this.#open();
     if (definition.close !== undefined) this.close = () => this.#storage.close();
     const roles = new Map(Object.entries(definition.roles ?? {}));
-    if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
+    if (roles.size === 0) return;
+    this.queryRole = (query) => roles.get(callNameOf(query));
+    this.commandRole = (command) => {
+      if (!isMulticall(command, 0, command.length)) return roles.get(callNameOf(command));
+      const needsAdmin = this.#validator.handlersOf(command).some(({ role }) => role === 'admin');
+      return needsAdmin ? 'admin' : undefined;
+    };
   }
 
   get state(): unknown {
@@ -225,18 +230,17 @@ export class RunningMachine implements StateMachine {
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
     if (typeof proposer !== 'object' || proposer === null)
       throw new InvalidOptionError('proposer', 'expected a replica or a session');
-    // Calls are coalesced only if `proposer` is a replica, recognized by `remainingCapacity`. A
-    // session cannot use multicalls, because it numbers each command and caches each result.
-    const target =
-      'remainingCapacity' in proposer ? (proposer as unknown as MulticallTarget) : undefined;
+    // Calls are coalesced only if `proposer` is a replica, and not if it is a session.
+    const coalescer =
+      'proposeMulticall' in proposer
+        ? new CallCoalescer(proposer as unknown as MulticallTarget, this.codec, this.#commands)
+        : undefined;
     return callsByName(this.#commands.names, (call, options) => {
+      // Only the codec keeps an instance of an inactive class out of the log.
+      if (options === undefined && this.release.active.areAllClassesActive)
+        return coalescer?.add(call) ?? proposer.propose(call);
       try {
         if (options !== undefined) checkCommandOptions(options);
-        // An instance of an inactive class would fail all calls of its multicall.
-        else if (target !== undefined && this.release.active.areAllClassesActive) {
-          const coalesced = this.#coalescer.add(call, target);
-          if (coalesced !== undefined) return coalesced;
-        }
       } catch (error) {
         return Promise.reject(error);
       }
@@ -252,7 +256,8 @@ export class RunningMachine implements StateMachine {
   }
 
   freesMemory(command: Uint8Array): boolean {
-    if (isMulticall(command, 0, command.length)) return false;
+    if (isMulticall(command, 0, command.length))
+      return this.#validator.handlersOf(command).every(({ freesMemory }) => freesMemory);
     if (isCompletion(command, 0, command.length)) return true;
     if (isFollowUp(command, 0, command.length))
       return this.codec.decodeCommands(command).some((c) => this.#commands.get(c.name).freesMemory);
@@ -269,7 +274,7 @@ export class RunningMachine implements StateMachine {
     const { count } = batch;
     this.#callCount = 0;
     this.release.resultsChecksum = 0;
-    this.#coalescer.forgetFailures();
+    this.codec.failures.beginSlot();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
@@ -315,15 +320,9 @@ export class RunningMachine implements StateMachine {
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
     let decoded: Invocation | CoalescedCalls | Completion;
     try {
-      const { classes } = this.release.active;
-      decoded = this.codec.decodeAny(batch.bytes, batch.start(i), batch.end(i), classes);
+      decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
-      if (exception instanceof UnknownClassError)
-        throw missingCodeError(`slot ${batch.slot}`, `class ${exception.className}`);
-      this.#callCount += 1;
-      if (exception instanceof InactiveFeatureError)
-        return pushNotActive(exception.feature, this.codec, results);
-      return pushDecodeError(exception, this.codec, results);
+      return this.#failUndecodable(exception, batch, results);
     }
     if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
     if (decoded instanceof Completion) {
@@ -340,31 +339,60 @@ export class RunningMachine implements StateMachine {
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
+  #decodeCommand(bytes: Uint8Array, start: number, end: number) {
+    const { areAllClassesActive, classes } = this.release.active;
+    // Validation accepts an instance of an inactive class, which execution must refuse.
+    const kept = areAllClassesActive
+      ? this.#validator.validated.take(bytes, start, end)
+      : undefined;
+    return kept ?? this.codec.decodeAny(bytes, start, end, classes);
+  }
+
+  /** Fails a call for which decoding has thrown `exception`. Throws if this code lacks a class. */
+  #failUndecodable(exception: unknown, { slot }: Batch, results: BatchResults): void {
+    if (exception instanceof UnknownClassError)
+      throw missingCodeError(`slot ${slot}`, `class ${exception.className}`);
+    this.#callCount += 1;
+    if (exception instanceof InactiveFeatureError)
+      pushNotActive(exception.feature, this.codec, results);
+    else pushDecodeError(exception, this.codec, results);
+  }
+
   #executeMulticall(
     calls: CoalescedCalls,
     batch: Batch,
     i: number,
     batchResults: BatchResults,
   ): void {
-    const results = new MulticallResults(
-      this.#coalescer,
-      batchResults,
-      i,
-      batch.slot,
-      this.#callCount,
-    );
-    for (const { label, values } of calls) {
-      const handler = this.#activeHandlerOf(label, batch);
-      for (const args of values) {
-        if (handler === undefined) {
-          this.#refuseCall(label, results);
-          continue;
-        }
-        const result = this.#executeCall(handler, args, batch, i, results);
-        if (result !== callFailed) results.pushValue(result);
-      }
+    const position = { i, slot: batch.slot, offset: this.#callCount };
+    const results = new MulticallResults(this.codec, batchResults, position);
+    for (const { isUndecodable, label, values } of calls) {
+      if (isUndecodable) this.#failUndecodable(values[0], batch, results);
+      else if (label === refusedLabel) {
+        this.#callCount += values.length;
+        for (const code of values) results.pushRefusal(typeof code === 'string' ? code : '');
+      } else this.#executeCalls(label, values, batch, i, results);
     }
     results.end();
+  }
+
+  /** Runs the command `name` once for each of `values`. */
+  #executeCalls(
+    name: string,
+    values: readonly unknown[],
+    batch: Batch,
+    i: number,
+    results: MulticallResults,
+  ): void {
+    const handler = this.#activeHandlerOf(name, batch);
+    for (const args of values) {
+      if (handler === undefined) {
+        this.#refuseCall(name, results);
+        continue;
+      }
+      const result = this.#executeCall(handler, args, batch, i, results);
+      if (result !== callFailed) results.pushValue(result);
+    }
   }
 
   /** Returns undefined if the group lacks the command. Throws if only this code lacks it. */

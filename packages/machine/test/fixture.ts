@@ -1,11 +1,11 @@
 /** Runs defined machines in tests: alone, slot by slot, or in a simulated group. */
 import type { Replica, SlotContext } from '@rsl/core';
 import { type Invocation, type Machine, machineCodec, type MachineInstance } from '@rsl/machine';
-import { machineCalls } from '@rsl/client';
+import { type Client, type ClientOptions, machineCalls } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished } from 'vitest';
 import type { Classes } from '../src/values/class-table.ts';
-import { Cluster, until } from '../../core/test/cluster.ts';
+import { Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
 
 /** Executes slots on one instance, without consensus. */
 export class Solo<S, C, Q> {
@@ -89,19 +89,20 @@ export class Solo<S, C, Q> {
 /** Three replicas of one definition. The group closes when the test ends. */
 export class MachineGroup<S, C, Q> {
   readonly cluster: Cluster;
+  readonly clientNetwork = new MemoryClientNetwork();
   /** The release that each replica runs from its next start on, if it is not the definition. */
   readonly releases = new Map<number, Machine>();
   readonly #clients: { close(): Promise<void> }[] = [];
 
   constructor(
     definition: Machine<S, C, Q>,
-    { checks, limits = {} }: { checks?: boolean; limits?: Partial<Replica['limits']> } = {},
+    { checks, ...options }: Pick<ClusterOptions, 'heap' | 'limits'> & { checks?: boolean } = {},
   ) {
     this.cluster = new Cluster({
-      limits,
+      ...options,
       machine: (id) =>
         (this.releases.get(id) ?? definition).create(checks === undefined ? {} : { checks }),
-      clientNetwork: new MemoryClientNetwork(),
+      clientNetwork: this.clientNetwork,
     });
     onTestFinished(async () => {
       await Promise.all(this.#clients.map((client) => client.close()));
@@ -130,10 +131,13 @@ export class MachineGroup<S, C, Q> {
     return this.machine(id).queries(this.replica(id));
   }
 
-  connect(classes?: Classes): { readonly commands: C; readonly queries: Q } {
-    const client = this.cluster.client({ codec: machineCodec(classes) } as never);
+  connect(
+    classes?: Classes,
+    options: Partial<ClientOptions> = {},
+  ): { readonly commands: C; readonly queries: Q; readonly client: Client } {
+    const client = this.cluster.client({ ...options, codec: machineCodec(classes) } as never);
     this.#clients.push(client);
-    return machineCalls<Machine<S, C, Q>>(client as never) as never;
+    return { ...machineCalls<Machine<S, C, Q>>(client as never), client } as never;
   }
 
   async restart(id: number, release?: Machine): Promise<void> {

@@ -2,10 +2,12 @@
 import { ApplicationError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { singleCallsPerBurst } from '../src/multicalls/call-coalescer.ts';
 import { packTokens } from '../src/values/tokens.ts';
 import { clusterMode, until } from '../../core/test/cluster.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
+
+/** How many calls of a burst a replica proposes individually. */
+const singleCallsPerBurst = 16;
 
 const recorder = defineMachine({
   state: () => ({ log: [] as unknown[] }),
@@ -260,21 +262,23 @@ test('closing the replica rejects the calls of an open multicall', async () => {
   expect(await Promise.all(calls)).toEqual(times(30, () => errorWith('RSL_CLOSED', '')));
 });
 
-test.each([[[true, 5]], [[true, -9, 'echo']], [[true, -2, 'echo', 1, 'x']], [[true, 0]]])(
-  'the malformed multicall %j executes nothing',
-  async (tokens) => {
-    const group = await new MachineGroup(recorder).bootstrap();
-    const error = await new Promise((resolve) => {
-      const listener = { result: resolve, error: (_: number, e: unknown) => resolve(e) };
-      group.replica(1).proposeMany([packTokens(tokens)], listener);
-    });
-    expect(error).toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
-    for (const { log } of await group.states()) expect(log).toEqual([]);
-  },
-);
+test.each([
+  [[true, 5]],
+  [[true, 1, -9, 'echo']],
+  [[true, 1, 2, 'echo', 1, 'x']],
+  [[true, 2, 2, 'echo', 1]],
+])('the malformed multicall %j executes nothing', async (tokens) => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const error = await new Promise((resolve) => {
+    const listener = { result: resolve, error: (_: number, e: unknown) => resolve(e) };
+    group.replica(1).proposeMany([packTokens(tokens)], listener);
+  });
+  expect(error).toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
+  for (const { log } of await group.states()) expect(log).toEqual([]);
+});
 
-test('a remote client cannot send a multicall, which would bypass the schemas', () => {
-  const multicall = packTokens([true, -2, 'echo', 1]);
+test('a multicall is refused if nothing would check the roles of its calls', () => {
+  const multicall = packTokens([true, 1, 2, 'echo', 1]);
   expect(() => recorder.create().codec.validateCommand?.(multicall)).toThrow(
     'the call has no name',
   );

@@ -37,7 +37,7 @@ test('any list of values is restored exactly, and is no larger than the writer e
         if (writer.tryAddToRun(label, value)) valuesInRuns += 1;
         else writer.add(tokensOf(label, value, 'result', classes));
       }
-      const bytes = packTokens(writer.tokens);
+      const bytes = packTokens(writer.end());
       expect(bytes.length).toBeLessThanOrEqual(bytesMax - writer.freeBytes);
       const restored = readValueList(unpackTokens(bytes, 0, bytes.length), classes).flatMap(
         ({ label, values }) => values.map((value) => [label, describeValue(value)]),
@@ -74,6 +74,7 @@ test.each([
 });
 
 test.each([
+  ['another count than the header', [2, 'x', 0, true, 2, 0, 0]],
   ['no entry before it', [true, 1, 0]],
   ['too few values', [2, 'x', 0, true, 2, 0]],
   ['a negative count', [2, 'x', 0, true, -2]],
@@ -83,7 +84,7 @@ test.each([
   ['the key __proto__', [6, 'x', null, tags.object, 2, '__proto__', 0, true, 1, 0]],
   ['empty objects', [4, 'x', null, tags.object, 0, true, 2 ** 30]],
 ])('a run with %s is malformed', (_, tokens) => {
-  expect(() => readValueList(['header', ...tokens], classes)).toThrow('malformed');
+  expect(() => readValueList(['header', 2, ...tokens], classes)).toThrow('malformed');
 });
 
 test('a Proxy is encoded like its target, so that replicas with equal results agree', () => {

@@ -34,7 +34,12 @@ const bodies: RequestBody[] = [
   { what: 'ping' },
 ];
 const hint = { condition: 'is the leader', groupId: 'ab'.repeat(8), restoredFrom: undefined };
-const limits = { commandBytesMax: 1, pendingBytesMax: 2, pendingCommandsMax: 3 };
+const limits = {
+  commandBytesMax: 1,
+  multicallBytesMax: 4,
+  pendingBytesMax: 2,
+  pendingCommandsMax: 3,
+};
 
 const messages: ClientMessage[] = [
   { kind: 'hello', version: 1, group: 'bank' },
@@ -48,6 +53,8 @@ const messages: ClientMessage[] = [
   { kind: 'leader', address: 'db1:7001', ...hint },
   { kind: 'results', subBatch },
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, error: toWireError(errors[0]) },
+  { kind: 'failed', slot: 6, offset: 7, sequence: 8, call: 9, error: toWireError(errors[0]) },
+  { kind: 'piece', bytes: queries },
   { kind: 'response', number: 1, slot: 2, bytes: queries },
   ...errors.map((error) => ({ kind: 'denied', number: 1, error: toWireError(error) }) as const),
   { kind: 'watch', removed: [1], added: [2, 3, 4], bytes: queries },

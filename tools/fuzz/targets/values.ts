@@ -9,6 +9,7 @@ import {
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { UnknownClassError } from '../../../packages/machine/src/values/class-table.ts';
 import { SnapshotMap } from '../../../packages/machine/src/values/snapshot-map.ts';
+import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
 import {
   classes,
   Derived,
@@ -59,7 +60,7 @@ function encodeMulticall(calls: readonly Invocation[]): Uint8Array {
   const writer = new ValueListWriter(true, Infinity);
   for (const { name, args } of calls)
     if (!writer.tryAddToRun(name, args)) writer.add(codec.tokenizeCall(name, args));
-  return writer.end();
+  return packTokens(writer.end());
 }
 
 /** A command as the replica that receives it sees it. What it accepts must execute everywhere. */

@@ -9,7 +9,6 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Role } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Heap } from '../ports/heap.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -21,6 +20,7 @@ import type { CommandCodec, EffectBacklog, StateMachine } from '../ports/state-m
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict, TimeoutStatus } from './health.ts';
+import type { RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 
 /** Options for `startReplica`. Only the first five are required. */
 export interface ReplicaOptions<C, R> extends ElectionOptions {
@@ -461,23 +461,6 @@ export interface PackedCommands {
 /** The commands of one call, either in separate buffers or packed into one. */
 export type CommandList = readonly Uint8Array[] | PackedCommands;
 
-/** Identifies consecutive commands of a session. The client numbers its commands from 1. */
-export interface SessionCommandRange {
-  readonly session: SessionId;
-  readonly firstSequence: number;
-  /** The client has every result through this sequence number and won't resend those commands. */
-  readonly acknowledged: number;
-  /** If true, the range is one command that executes alone in its slot. Defaults to false. */
-  readonly isExclusive?: boolean;
-}
-
-/**
- * The result of looking up a session: its owner if it is open, or one of these values:
- * - `ended`: the session is not open and never will be.
- * - `unknown`: this replica has not executed the slot that would have opened the session.
- */
-export type SessionLookup = { readonly owner: string | undefined } | 'ended' | 'unknown';
-
 /**
  * For gateways that serve remote clients, each with its own session. Such a client may resend a
  * command through any replica, and the command still executes only once. A command fails with
@@ -497,8 +480,7 @@ export interface SessionRelay {
   lookUp(session: SessionId): SessionLookup;
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and validates each command with
-   * the codec. `role` is the client's role. It defaults to `admin`, and is checked against
-   * `StateMachine.commandRole`.
+   * the codec.
    *
    * Throws only if `range` or `timeoutMs` is invalid. `results` receives all other errors, possibly
    * before this method returns. A rejected command does not affect the other commands. The outcome
@@ -508,8 +490,12 @@ export interface SessionRelay {
     range: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    options?: { readonly timeoutMs?: number; readonly role?: Role },
+    options?: RelayOptions,
   ): void;
+  /** The size up to which a client should fill multicalls. 0 if it should send none. */
+  readonly multicallBytesMax: number;
+  /** The codec's `countCalls`, if it has one. */
+  readonly countCalls?: CommandCodec<unknown, unknown>['countCalls'];
   /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */

@@ -1,16 +1,23 @@
-/** What `@rsl/machine` needs from a replica to pack many calls into one command. */
-import type { Replica } from './api.ts';
+/** What `@rsl/machine` needs from a replica or a client to pack many calls into one command. */
+import type { RslError } from '../errors/errors.ts';
+import type { ResultListener } from './api.ts';
 
-/** A replica, as the coalescer uses it. Only `propose` and the picked members are public. */
-export interface MulticallTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
-  /**
-   * The maximum size of a multicall. Every replica can handle a command of this size, so a queued
-   * multicall stays valid even if the group's size limit is lowered.
-   */
-  readonly multicallBytesMax: number;
+export interface MulticallListener extends ResultListener {
+  /** Only on a client; see `RelayOptions.onCallFailed`. */
+  callFailed(call: number, error: RslError): void;
+}
+
+/** A replica or a client, as the coalescer uses it. Only `propose` is public. */
+export interface MulticallTarget {
+  /** How many calls at the start of a burst are proposed individually. */
+  readonly singleCallsPerBurst: number;
+  /** Calls `run` once the burst that has just begun is over. */
+  afterBurst(run: () => void): void;
+  /** Returns how large a multicall may be now. Either number is 0 if none would be accepted. */
+  multicallCapacity(): { readonly calls: number; readonly bytes: number };
   propose(call: unknown): Promise<unknown>;
-  /** Returns how many more commands the replica would accept now, and how large one may be. */
-  remainingCapacity(): { readonly commands: number; readonly bytes: number };
-  /** Calls `flush` once, before the replica accepts any other command. */
+  /** Proposes a command that counts as `calls` commands towards `pendingCommandsMax`. */
+  proposeMulticall(bytes: Uint8Array, calls: number, listener: MulticallListener): void;
+  /** Calls `flush` once, before any other command is accepted. */
   beforeNextProposal(flush: () => void): void;
 }

@@ -14,9 +14,11 @@ export const hasRole = (role: Role, required: Role): boolean =>
  * of the error message, for example "this query".
  */
 export function checkRole(role: Role, required: Role, action: string): void {
-  if (hasRole(role, required)) return;
-  throw new RslError(
+  if (!hasRole(role, required)) throw permissionDeniedError(role, required, action);
+}
+
+export const permissionDeniedError = (role: Role, required: Role, action: string): RslError =>
+  new RslError(
     'RSL_PERMISSION_DENIED',
     `${action} needs the role ${required}, but the client has the role ${role}`,
   );
-}

@@ -41,7 +41,7 @@ import type { Application, Engine, HeapNews } from '../boundary.ts';
 import { HeapGuard } from './heap/heap-guard.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { encodeControl } from '../sessions/control.ts';
-import { sessionIdOf } from '../sessions/session-key.ts';
+import { sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
@@ -149,6 +149,10 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#proposals;
   }
 
+  get freeWeight(): number {
+    return this.#proposals.pending.freeWeight;
+  }
+
   get pending(): { readonly commands: number; readonly bytes: number } {
     return { commands: this.#proposals.pending.count, bytes: this.#proposals.pending.bytes };
   }
@@ -244,13 +248,23 @@ export class LocalApplication implements Application, ProposalSink {
     sequence: number,
   ): boolean {
     if (session === controlMarker) return true;
-    const status = session && this.#runner.sessions.find(sessionIdOf(session))?.statusOf(sequence);
-    if (status === 'executed' || status === 'gone') return true;
+    if (session !== undefined && this.#hasExecuted(session, sequence)) return true;
     try {
       return this.#options.stateMachine.freesMemory?.(command) === true;
     } catch {
       return false;
     }
+  }
+
+  #hasExecuted(session: SessionKey, sequence: number): boolean {
+    const status = this.#runner.sessions.find(sessionIdOf(session))?.statusOf(sequence);
+    return status === 'executed' || status === 'gone';
+  }
+
+  /** Returns the error for this command of a session if it does not free memory, if any. */
+  heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined {
+    const refusal = this.#heapGuard?.refusal;
+    return refusal === undefined || this.#hasExecuted(session, sequence) ? undefined : refusal;
   }
 
   #refuseQueuedCommands(): void {

@@ -9,7 +9,7 @@
 import { requires } from '@rsl/contracts';
 import { frameError, isRslError, loadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
-import type { SessionLookup } from '../api/api.ts';
+import type { SessionLookup } from '../api/relay-types.ts';
 import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ReplicatedState } from '../ports/layer.ts';

@@ -1,12 +1,6 @@
 /** Proposes commands for remote clients. Each client numbers its commands within a *session*. */
-import type {
-  CallOptions,
-  CommandList,
-  ResultListener,
-  SessionLookup,
-  SessionRelay,
-  SessionCommandRange,
-} from '../api/api.ts';
+import type { CallOptions, CommandList, ResultListener, SessionRelay } from '../api/api.ts';
+import type { RelayOptions, SessionCommandRange } from '../api/relay-types.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
   commandUnreadableError,
@@ -16,8 +10,8 @@ import {
 } from '../errors/errors.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import type { Role } from '../ports/client-transport.ts';
-import { checkRole } from '../api/roles.ts';
-import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import { checkRole, hasRole, permissionDeniedError } from '../api/roles.ts';
+import type { CallGate, CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import {
   type SessionControl,
   decodeSessionKey,
@@ -37,13 +31,26 @@ import { commandAt, commandCountOf, isPacked } from '../proposals/command-list.t
 import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
+const { multicallBytesMax, multicallCallsMax } = sessionLimits;
+/** Validation may enlarge a multicall by this factor, as a schema with default values does. */
+const multicallGrowthMax = 32;
 
 type EncodedApi = Pick<
   ProposalApi<unknown, unknown>,
   'guardListener' | 'proposeEncoded' | 'proposeMany'
 >;
-type Decoder = Pick<CommandCodec<unknown, unknown>, 'validateCommand' | 'decodeCommand'>;
+type Decoder = Pick<
+  CommandCodec<unknown, unknown>,
+  'callErrorsOf' | 'countCalls' | 'decodeCommand' | 'validateCommand'
+>;
 type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decoder | undefined };
+
+/** What the relay needs to know of its replica. */
+interface RelayHost extends Pick<SessionRelay, 'lookUp'> {
+  /** Returns the error for this command if it does not free memory, while a heap is full. */
+  heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined;
+  commandBytesMax(): number;
+}
 
 /** One call of `propose`. */
 interface RelayedCall {
@@ -52,6 +59,8 @@ interface RelayedCall {
   readonly isExclusive: boolean; // True for a single command that executes alone in its slot.
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
+  readonly role: Role;
+  readonly onCallFailed: RelayOptions['onCallFailed'];
 }
 
 export class LocalSessionRelay implements SessionRelay {
@@ -59,13 +68,23 @@ export class LocalSessionRelay implements SessionRelay {
   readonly #machine: RelayMachine;
   readonly #codec: Decoder;
   readonly #refsByBuffer = new WeakMap<Uint8Array, SessionRef>();
-  readonly lookUp: (session: SessionId) => SessionLookup;
+  readonly #host: RelayHost;
+  readonly lookUp: SessionRelay['lookUp'];
+  readonly countCalls: SessionRelay['countCalls'];
 
-  constructor(api: EncodedApi, machine: RelayMachine, lookUp: SessionRelay['lookUp']) {
+  constructor(api: EncodedApi, machine: RelayMachine, host: RelayHost) {
     this.#api = api;
     this.#machine = machine;
     this.#codec = machine.codec ?? {};
-    this.lookUp = lookUp;
+    this.#host = host;
+    this.lookUp = host.lookUp;
+    this.countCalls = this.#codec.countCalls?.bind(this.#codec);
+  }
+
+  get multicallBytesMax(): number {
+    if (this.countCalls === undefined) return 0;
+    const bytes = Math.floor(this.#host.commandBytesMax() / multicallGrowthMax);
+    return Math.min(multicallBytesMax, bytes);
   }
 
   async open(
@@ -83,7 +102,7 @@ export class LocalSessionRelay implements SessionRelay {
     { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    { role = 'admin', timeoutMs }: { readonly timeoutMs?: number; readonly role?: Role } = {},
+    { onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
@@ -93,7 +112,15 @@ export class LocalSessionRelay implements SessionRelay {
     const options = timeoutMs === undefined ? {} : { timeoutMs: timeoutOf(timeoutMs) };
     const sessionRef = this.#shareRef({ slot, offset, acknowledged }, commands);
     const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
-    const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
+    const call: RelayedCall = {
+      session: sessionRef,
+      firstSequence,
+      isExclusive,
+      results: guarded,
+      options,
+      role,
+      onCallFailed,
+    };
     const { validateCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
@@ -112,11 +139,34 @@ export class LocalSessionRelay implements SessionRelay {
     return ref;
   }
 
-  /** Like `validate`, but first checks that `role` allows the command. */
-  #validateForRole(role: Role, command: Uint8Array): Uint8Array | RslError {
+  /** Like `validate`, but first checks that `role` allows the command, if it is given. */
+  #validateForRole(role: Role | undefined, command: Uint8Array): Uint8Array | RslError {
+    if (role === undefined) return validate(command, this.#codec);
     const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec);
     if (validated === command || validated instanceof RslError) return validated;
     // The codec rewrote the command. Check the role again for the bytes that will execute.
+    return this.#roleErrorOf(role, validated) ?? validated;
+  }
+
+  /** Like `validate`, for command `i` of `call`, which claims to hold `weight` calls. */
+  #validateMulticall(
+    { firstSequence, onCallFailed, role, session }: RelayedCall,
+    i: number,
+    command: Uint8Array,
+    weight: number,
+  ): Uint8Array | RslError {
+    if (weight > multicallCallsMax || command.length > multicallBytesMax)
+      return multicallTooLargeError(weight, command.length);
+    const heapRefusal = this.#host.heapRefusalOf(session, firstSequence + i);
+    const validated = validate(command, this.#codec, {
+      refusalOf(required = 'read-write', freesMemory) {
+        if (!hasRole(role, required)) return permissionDeniedError(role, required, 'this command');
+        return freesMemory ? undefined : heapRefusal;
+      },
+      onRefused: (index, error) => onCallFailed?.(i, index, error),
+    });
+    if (validated instanceof RslError || role === 'admin') return validated;
+    // The state machine has the last word, because it may be stricter than its codec.
     return this.#roleErrorOf(role, validated) ?? validated;
   }
 
@@ -140,24 +190,45 @@ export class LocalSessionRelay implements SessionRelay {
     let range: Uint8Array[] = [];
     for (let i = 0; i < count; i += 1) {
       const command = commandAt(commands, i);
+      const weight = this.countCalls?.(command, 0, command.length);
       const validated =
-        role === undefined ? validate(command, this.#codec) : this.#validateForRole(role, command);
-      if (validated instanceof RslError) {
-        this.#proposeRange(call, i - range.length, range);
-        range = [];
-        call.results.error(i, validated);
-      } else range.push(validated);
+        weight === undefined
+          ? this.#validateForRole(role, command)
+          : this.#validateMulticall(call, i, command, weight);
+      if (weight === undefined && !(validated instanceof RslError)) {
+        range.push(validated);
+        continue;
+      }
+      this.#proposeRange(call, i - range.length, range);
+      range = [];
+      if (validated instanceof RslError) call.results.error(i, validated);
+      else if (weight !== undefined) this.#proposeMulticall(call, i, validated, weight);
     }
     this.#proposeRange(call, count - range.length, range);
   }
 
+  #proposeMulticall(call: RelayedCall, i: number, multicall: Uint8Array, weight: number): void {
+    const resultRange = (_: number, bytes: Uint8Array, start: number, end: number): void => {
+      const errors = this.#codec.callErrorsOf?.(bytes.subarray(start, end), weight) ?? [];
+      for (const [index, error] of errors) call.onCallFailed?.(i, index, error);
+      call.results.resultRange(i, bytes, start, end);
+    };
+    const results: RelayedCall['results'] = {
+      result: (_, result) => resultRange(i, result, 0, result.length),
+      resultRange,
+      error: (_, error) => call.results.error(i, error),
+    };
+    this.#proposeRange({ ...call, results }, i, [multicall], weight);
+  }
+
   /** Proposes `range`: consecutive commands of `call`, starting at index `from`. */
-  #proposeRange(call: RelayedCall, from: number, range: CommandList): void {
+  #proposeRange(call: RelayedCall, from: number, range: CommandList, weight?: number): void {
     const count = commandCountOf(range);
     if (count === 0) return;
     const { firstSequence, options, results, session } = call;
     const placement = call.isExclusive ? 'exclusive' : undefined;
-    const tag: ProposalTag = { session, firstSessionSequence: firstSequence + from, placement };
+    const firstSessionSequence = firstSequence + from;
+    const tag: ProposalTag = { session, firstSessionSequence, placement, weight };
     try {
       this.#api.proposeMany(
         range,
@@ -212,9 +283,9 @@ const commandErrorCodes: ReadonlySet<string> = new Set([
  * Validates a command. Returns the bytes to propose, or the error to reject it with. An undecodable
  * command must stay out of the log, because a state machine that throws on it stops the replica.
  */
-function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
+function validate(command: Uint8Array, codec: Decoder, gate?: CallGate): Uint8Array | RslError {
   try {
-    if (codec.validateCommand !== undefined) return codec.validateCommand(command);
+    if (codec.validateCommand !== undefined) return codec.validateCommand(command, gate);
     codec.decodeCommand?.(command);
     return command;
   } catch (cause) {
@@ -222,6 +293,13 @@ function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
     return isDeliberateRejection ? cause : commandUnreadableError(cause);
   }
 }
+
+const multicallTooLargeError = (calls: number, bytes: number): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    `a multicall has ${calls} calls in ${bytes} bytes; send at most ${multicallCallsMax} calls ` +
+      `in ${multicallBytesMax} bytes`,
+  );
 
 const shiftIndexes = (results: Required<ResultListener>, by: number): ResultListener => ({
   result: (i, result) => results.result(by + i, result),

@@ -59,6 +59,8 @@ import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
 const defaultTtlMs = 30_000;
 const multicallBytesMin = 1_024;
+/** Multicalls form only under heavy load, because a single call reaches the engine sooner. */
+const singleCallsPerBurst = 16;
 
 const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
 const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
@@ -119,8 +121,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#transferApi = new TransferApi(application, context.engine);
     const throwIfClosed = (): void => application.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
-    const lookUp = (id: string) => application.state.lookUpSession(id);
-    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
+    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
+      lookUp: (id) => application.state.lookUpSession(id),
+      heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
+      commandBytesMax: () => this.#commandBytesMax,
+    });
   }
 
   /** Not public. A machine from `defineMachine` uses it to check that this replica runs it. */
@@ -140,20 +145,32 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  get multicallBytesMax(): number {
-    // A multicall cannot be split, so keep it within the bytes that the heaps allow in flight.
-    const { windowBytes } = this.#context.application.commands;
-    return Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, windowBytes));
+  get singleCallsPerBurst(): number {
+    return singleCallsPerBurst;
   }
 
-  remainingCapacity(): { readonly commands: number; readonly bytes: number } {
-    const { pending, progress } = this.#context.application;
-    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.limits;
-    const groupBytesMax = progress.settings.payloadBytesMax;
-    return {
-      commands: pendingCommandsMax - pending.commands,
-      bytes: Math.min(commandBytesMax, groupBytesMax, pendingBytesMax - pending.bytes),
-    };
+  afterBurst(run: () => void): void {
+    queueMicrotask(run);
+  }
+
+  multicallCapacity(): { readonly calls: number; readonly bytes: number } {
+    const { commands, freeWeight, pending } = this.#context.application;
+    // Every replica can handle `alwaysFitsBytes`, so a queued multicall stays valid even if the
+    // group's size limit is lowered. A multicall cannot be split, so also keep it within the bytes
+    // that the heaps allow in flight.
+    const bytes = Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, commands.windowBytes));
+    const roomBytes = Math.min(this.#commandBytesMax, this.limits.pendingBytesMax - pending.bytes);
+    return { calls: Math.max(0, freeWeight), bytes: bytes <= roomBytes ? bytes : 0 };
+  }
+
+  /** The size of the largest command that both this replica and its group accept. */
+  get #commandBytesMax(): number {
+    const { payloadBytesMax } = this.#context.application.progress.settings;
+    return Math.min(this.limits.commandBytesMax, payloadBytesMax);
+  }
+
+  proposeMulticall(bytes: Uint8Array, weight: number, listener: ResultListener): void {
+    this.#proposalApi.proposeMany([bytes], listener, /* options */ undefined, { weight });
   }
 
   beforeNextProposal(flush: () => void): void {

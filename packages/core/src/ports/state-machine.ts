@@ -242,6 +242,17 @@ export interface StateMachine {
   timeReset?(previousTimeMs: number, context: SlotContext): void;
 }
 
+/** Lets a codec refuse single calls of a remote client's multicall, while the others execute. */
+export interface CallGate {
+  /**
+   * Returns the error for a call that needs `role` (by default `read-write`), or undefined if such
+   * a call may enter the log. See `StateMachine.commandRole` and `StateMachine.freesMemory`.
+   */
+  refusalOf(role: Role | undefined, freesMemory: boolean): RslError | undefined;
+  /** Reports that the validated command leaves out its call number `call`, counted from 0. */
+  onRefused(call: number, error: RslError): void;
+}
+
 /** Converts the user's commands, queries and results to and from bytes. */
 export interface CommandCodec<C, R> {
   /** Encodes a command for replication. The library takes ownership of the returned bytes. */
@@ -264,9 +275,21 @@ export interface CommandCodec<C, R> {
   decodeCommands?(bytes: Uint8Array): C[];
   /**
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
-   * propose. Throws an RslError to reject the command before it enters the log.
+   * propose. Throws an RslError to reject the command before it enters the log. `gate` is passed
+   * only for a multicall.
    */
-  validateCommand?(bytes: Uint8Array): Uint8Array;
+  validateCommand?(bytes: Uint8Array, gate?: CallGate): Uint8Array;
+  /**
+   * If the range [start, end) is a *multicall*, a command that holds many calls, returns their
+   * number. The bytes are untrusted: `validateCommand` must verify the number, and this method must
+   * not throw. Without it, clients send no multicalls.
+   */
+  countCalls?(bytes: Uint8Array, start: number, end: number): number | undefined;
+  /**
+   * Given the result of a multicall that has just executed, and its number of calls, returns the
+   * errors that say more than the result does. Each comes with the index of its call.
+   */
+  callErrorsOf?(result: Uint8Array, count: number): Iterable<readonly [number, RslError]>;
   /** Encodes a query. By default, queries are passed through as bytes. */
   encodeQuery?(query: unknown): Uint8Array;
   /** Decodes the bytes that `StateMachine.query` returned. */

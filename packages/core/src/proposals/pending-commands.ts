@@ -43,6 +43,8 @@ export class PendingCommands {
   #queuedCount = 0;
   #count = 0;
   #bytes = 0;
+  /** The sum of `extraWeight` over the pending calls. */
+  #extraWeight = 0;
   #nextDeadlineMs = Infinity;
   /**
    * The pending commands that were resent although an earlier attempt may have executed, or may
@@ -78,6 +80,17 @@ export class PendingCommands {
     return this.#bytes;
   }
 
+  /** Like `count`, but a multicall counts as the number of calls that it holds. */
+  get weight(): number {
+    return this.#count + this.#extraWeight;
+  }
+
+  /** The weight that `pendingCommandsMax` leaves room for. */
+  get freeWeight(): number {
+    // Finished commands still occupy the ring until all older commands have finished too.
+    return this.#options.limits.pendingCommandsMax - (this.#tail - this.#head) - this.#extraWeight;
+  }
+
   /**
    * Adds all commands, whose total size is `bytes`, and returns the first sequence. If they do not
    * fit, adds none and throws RSL_OVERLOADED.
@@ -90,7 +103,8 @@ export class PendingCommands {
     tag: ProposalTag | undefined,
   ): number {
     const count = commandCountOf(commands);
-    this.#checkRoom(count, bytes);
+    const weight = tag?.weight ?? count;
+    this.#checkRoom(count, weight, bytes);
     const first = this.#tail;
     if (count === 0) return first;
     const call: Call = {
@@ -102,6 +116,7 @@ export class PendingCommands {
       sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
       placement: tag?.placement ?? 'shared',
       isAudited: tag?.isAudited === true,
+      extraWeight: weight - count,
       packed: isPacked(commands) ? commands.bytes : undefined,
       pendingCount: count,
     };
@@ -112,6 +127,7 @@ export class PendingCommands {
     this.#queuedCount += count;
     this.#count += count;
     this.#bytes += bytes;
+    this.#extraWeight += call.extraWeight;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
     return first;
   }
@@ -127,17 +143,16 @@ export class PendingCommands {
     }
   }
 
-  #checkRoom(count: number, bytes: number): void {
+  #checkRoom(count: number, weight: number, bytes: number): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
-    // An empty queue accepts a single command even above `pendingBytesMax`. Otherwise such a
-    // command could never run.
-    const isOnlyCommand = count === 1 && this.#count === 0;
+    // An empty queue accepts a single command even above the limits. Otherwise such a command
+    // could never run.
+    if (count === 1 && this.#count === 0) return;
     // The error advises splitting an oversized call, which is impossible with a single command.
     const splittableBytes = count > 1 ? bytes : 0;
-    if (this.#bytes + bytes > pendingBytesMax && !isOnlyCommand)
+    if (this.#bytes + bytes > pendingBytesMax)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
-    // Finished commands still occupy the ring until all older commands have finished too.
-    if (this.#tail - this.#head + count > pendingCommandsMax)
+    if (weight > this.freeWeight)
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
@@ -320,6 +335,7 @@ export class PendingCommands {
   #finish(call: Call, from: number, to: number): void {
     this.#bytes -= this.ring.release(call, from, to, stateDone);
     this.#count -= to - from;
+    this.#extraWeight -= call.extraWeight;
     for (let s = from; s < to && this.#possiblyExecuted.size > 0; s += 1)
       this.#possiblyExecuted.delete(s);
     if (this.#head === from) this.#head = to;

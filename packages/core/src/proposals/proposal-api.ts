@@ -138,11 +138,12 @@ export class ProposalApi<C, R> {
    * propose its batch first, which keeps commands in order. Any previous `flush` runs now.
    */
   beforeNextProposal(flush: () => void): void {
-    this.#runPendingFlush();
+    this.flushHeldCommands();
     this.#flushHeldCommands = flush;
   }
 
-  #runPendingFlush(): void {
+  /** Runs the function that was passed to `beforeNextProposal`, unless it has already run. */
+  flushHeldCommands(): void {
     const flush = this.#flushHeldCommands;
     this.#flushHeldCommands = undefined;
     flush?.();
@@ -158,7 +159,7 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: ProposalTag,
   ): number {
-    if (this.#flushHeldCommands !== undefined) this.#runPendingFlush();
+    if (this.#flushHeldCommands !== undefined) this.flushHeldCommands();
     return this.#options.target.propose(commands, listener, deadlineMs, tag);
   }
 }

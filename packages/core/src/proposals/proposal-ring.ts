@@ -28,6 +28,8 @@ export interface ProposalTag {
   readonly placement?: Placement | undefined;
   /** See `Release.startAudits`. */
   readonly isAudited?: boolean;
+  /** Set if the call is a single multicall. It counts as this many commands towards the limit. */
+  readonly weight?: number | undefined;
 }
 
 /** The commands that were added together, which have the sequence numbers [from, to). */
@@ -41,6 +43,8 @@ export interface Call {
   readonly sessionSequenceDelta: number;
   readonly placement: Placement;
   readonly isAudited: boolean;
+  /** By how much the weight of a multicall exceeds 1. Otherwise 0. */
+  readonly extraWeight: number;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;

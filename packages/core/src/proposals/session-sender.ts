@@ -4,6 +4,7 @@
  * command executes at most once. @rsl/client does the I/O, and decides when to retry.
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
+import type { MulticallListener, MulticallTarget } from '../api/multicall-target.ts';
 import { commandTooLargeError, type RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -44,10 +45,13 @@ export class SessionSender<C, R> implements ProposalSink {
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
+  readonly multicallTarget: MulticallTarget;
   /** Shared by all calls, so unsent commands move to the next session. `slot` is 0 if none. */
   readonly #tag = { session: { slot: 0, offset: 0, acknowledged: 0 } };
   /** The limits of the replica that the client last connected to. */
   #replicaLimits: QueueLimits;
+  /** That replica's `SessionRelay.multicallBytesMax`. */
+  #multicallBytesMax = 0;
 
   constructor(options: SessionSenderOptions<C, R>, hooks: SessionSenderHooks) {
     const { clock, codec = rawCodec<C, R>(), group, limits, logger } = options;
@@ -59,6 +63,31 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = { group, replica: undefined };
     this.api = new ProposalApi({ target: this, codec, clock, logger, source });
+    this.multicallTarget = {
+      // Nothing is sent before the event loop's next pass, so a burst lasts until then.
+      singleCallsPerBurst: 1,
+      afterBurst: (run) => clock.defer(run),
+      multicallCapacity: () => this.#multicallCapacity(limits),
+      propose: (call) => this.api.propose(call as C),
+      proposeMulticall: (bytes, weight, listener) =>
+        void this.propose([bytes], listener, this.api.computeDeadline(), { weight }),
+      beforeNextProposal: (flush) => this.api.beforeNextProposal(flush),
+    };
+  }
+
+  #multicallCapacity({ commandBytesMax, pendingBytesMax }: QueueLimits) {
+    const { bytes, freeWeight } = this.pending;
+    const { pendingCommandsMax } = this.#replicaLimits;
+    const calls = Math.min(sessionLimits.multicallCallsMax, pendingCommandsMax, freeWeight);
+    const roomBytes = Math.min(commandBytesMax, pendingBytesMax - bytes);
+    return { calls: Math.max(0, calls), bytes: Math.min(this.#multicallBytesMax, roomBytes) };
+  }
+
+  /** Passes on the error of one call in the multicall numbered `sequence`. */
+  onCallFailed(sequence: number, call: number, error: RslError): void {
+    if (!this.pending.isPending(sequence)) return;
+    const listener: Partial<MulticallListener> = this.pending.ring.callOf(sequence).listener;
+    listener.callFailed?.(call, error);
   }
 
   get session(): SessionId | undefined {
@@ -90,8 +119,9 @@ export class SessionSender<C, R> implements ProposalSink {
   }
 
   /** Requeues the commands that were sent on earlier connections, where they may have executed. */
-  onConnected(replicaLimits: QueueLimits): void {
+  onConnected(replicaLimits: QueueLimits & { readonly multicallBytesMax: number }): void {
     this.#replicaLimits = replicaLimits;
+    this.#multicallBytesMax = replicaLimits.multicallBytesMax;
     this.pending.resendSessionCommands();
   }
 
@@ -110,8 +140,9 @@ export class SessionSender<C, R> implements ProposalSink {
   takeSubBatch(commandsMax: number, bytesMax: number): Uint8Array | undefined {
     const { doneThrough, firstQueued, queuedCount } = this.pending;
     this.#tag.session.acknowledged = doneThrough;
+    if (queuedCount === 0) return undefined;
     const windowRemaining = doneThrough + this.#windowSize + 1 - firstQueued;
-    if (queuedCount === 0 || windowRemaining <= 0) return undefined;
+    if (windowRemaining <= 0) return undefined;
     return this.#packer.pack(Math.min(windowRemaining, commandsMax), bytesMax);
   }
 
@@ -121,8 +152,10 @@ export class SessionSender<C, R> implements ProposalSink {
    */
   get #windowSize(): number {
     const { pendingBytesMax, pendingCommandsMax } = this.#replicaLimits;
-    const averageBytes = Math.max(1, this.pending.bytes / Math.max(1, this.pending.count));
-    const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
-    return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
+    const { bytes, count, weight } = this.pending;
+    // Count each call of a multicall, so that multicalls give a client no larger share.
+    const weightMax = Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax);
+    const fittingCount = Math.min((count * pendingBytesMax) / bytes, (count * weightMax) / weight);
+    return Math.max(1, Math.floor(fittingCount));
   }
 }

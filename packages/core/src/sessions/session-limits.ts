@@ -19,4 +19,10 @@ export const sessionLimits = {
    */
   sessionTtlMsMin: 1_000,
   sessionTtlMsMax: 86_400_000,
+  /**
+   * The limits on a remote client's multicall: one command that holds many calls. They are low,
+   * because a replica validates a multicall without a pause.
+   */
+  multicallCallsMax: 256,
+  multicallBytesMax: 8 * 1024,
 } as const;

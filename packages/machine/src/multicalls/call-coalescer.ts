@@ -1,202 +1,134 @@
 /**
  * Proposes a burst of calls as *multicalls*: commands that hold many calls. The overhead of
- * MessagePack encoding and of the proposal queue is then paid once per multicall. Each call still
- * has its own validation, context, result and error. See docs/decisions/0046.
+ * MessagePack encoding, of the proposal queue and of a session is then paid once per multicall.
+ * Each call still has its own validation, context, result and error. See docs/decisions/0046.
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
 import { tracingChannel } from 'node:diagnostics_channel';
-import { OverloadedError, RslError } from '@rsl/core';
+import { isRslError, RslError } from '@rsl/core';
 import type { MulticallTarget } from '@rsl/core/internal';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
-import {
-  multicallHeader,
-  type MachineCodec,
-  resultKinds,
-  ValidatedCall,
-} from '../machine-codec.ts';
+import { type MachineCodec, ValidatedCall } from '../machine-codec.ts';
 import { validateArgument } from '../schemas.ts';
-import type { CallFailures } from './multicall-results.ts';
+import { packTokens } from '../values/tokens.ts';
+import { multicallHeader } from './multicall-format.ts';
+import { PendingMulticall } from './pending-multicall.ts';
 import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 
 /**
- * A *burst* lasts from its first call until a microtask that the call schedules. This many calls of
- * each burst are proposed individually, so that multicalls form only under heavy load.
+ * After a burst of this many times the target's `singleCallsPerBurst`, the next burst is coalesced
+ * from its first call.
  */
-export const singleCallsPerBurst = 16;
-/** After a burst of this many calls, the next burst is coalesced from its first call. */
-const largeBurstCalls = 128;
+const largeBurstFactor = 8;
 
 const commandChannel = tracingChannel('rsl:command');
 
-type Settle = (outcome: unknown) => void;
-
-interface Multicall {
-  readonly target: MulticallTarget;
+interface OpenMulticall {
   readonly writer: ValueListWriter;
-  readonly resolves: Settle[];
-  readonly rejects: Settle[];
+  readonly calls: PendingMulticall;
+  readonly callsMax: number;
+  readonly bytesMax: number;
 }
 
 export class CallCoalescer {
-  readonly codec: MachineCodec;
-  /** The errors of coalesced calls, kept while their results may yet be delivered. */
-  readonly failures: CallFailures = new Map();
-  readonly #commands: HandlerTable;
-  #openMulticall: Multicall | undefined;
+  readonly #target: MulticallTarget;
+  readonly #codec: MachineCodec;
+  /** Undefined in a client, which does not have the machine's definition. */
+  readonly #commands: HandlerTable | undefined;
+  #open: OpenMulticall | undefined;
   #callsInBurst = 0;
   /** How many calls at the start of the current burst are proposed individually. */
-  #singleCallsMax = singleCallsPerBurst;
-  /** The number of coalesced calls that await their results. */
-  #pendingCalls = 0;
-  /** The number of proposed multicalls that await their results. */
-  #pendingMulticalls = 0;
-  /** The limit on `#pendingCalls`, computed each time that a multicall is opened. */
-  #pendingCallsMax = 0;
+  #singleCallsMax: number;
+  /** Set once a multicall has proved too large, although each of its calls may fit. */
+  #isDisabled = false;
 
-  constructor(codec: MachineCodec, commands: HandlerTable) {
-    this.codec = codec;
+  constructor(target: MulticallTarget, codec: MachineCodec, commands?: HandlerTable) {
+    this.#target = target;
+    this.#codec = codec;
     this.#commands = commands;
+    this.#singleCallsMax = target.singleCallsPerBurst;
   }
 
-  /**
-   * Adds the call to a multicall, or proposes it alone if it is too large, and returns a promise of
-   * its result. Returns undefined if the caller must propose the call. Throws if the call is
-   * invalid.
-   */
-  add(call: Invocation, target: MulticallTarget): Promise<unknown> | undefined {
-    if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
+  /** Returns a promise of the call's result, or undefined if the caller must propose the call. */
+  add({ args, name }: Invocation): Promise<unknown> | undefined {
+    if (this.#callsInBurst === 0) this.#target.afterBurst(this.#endBurst);
     this.#callsInBurst += 1;
+    if (this.#callsInBurst <= this.#singleCallsMax || this.#isDisabled) return undefined;
     // Calls are not coalesced while they are traced through the diagnostics channel.
-    if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
-      return undefined;
-    const handler = this.#commands.get(call.name);
-    // A multicall is accepted or rejected as a whole. So do not coalesce a call that the group
-    // lacks, which may be rejected alone, or one that frees memory, which may be accepted alone.
-    if (!handler.isActive || handler.freesMemory) return undefined;
-    if (handler.auditsLeft > 0) return undefined; // The codec marks the calls to audit.
-    if (this.#openMulticall?.target !== target && !this.#measureRoom(target)) return undefined;
-    if (this.#pendingCalls >= this.#pendingCallsMax)
-      throw overloadedError(target.limits.pendingCommandsMax);
-    const args = validateArgument(handler, call.args);
-    const open = this.#openMulticall;
-    const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
-    if (!isAdded && !this.#addEntry(this.codec.tokenizeCall(call.name, args), target))
-      return target.propose(new ValidatedCall(call.name, args));
-    this.#pendingCalls += 1;
-    return new Promise(this.#addPromiseToMulticall);
+    if (commandChannel.hasSubscribers) return undefined;
+    try {
+      const handler = this.#commands?.get(name);
+      if (handler === undefined) return this.#addValid(name, args);
+      // A replica accepts or rejects its own multicall as a whole. So do not coalesce a call that
+      // the group lacks, which may be rejected alone, or one that frees memory, which may be
+      // accepted alone. The codec marks the calls to audit.
+      if (!handler.isActive || handler.freesMemory || handler.auditsLeft > 0) return undefined;
+      return this.#addValid(name, validateArgument(handler, args));
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
-  /** Call before each slot. */
-  forgetFailures(): void {
-    if (this.#pendingMulticalls === 0 && this.failures.size > 0) this.failures.clear();
+  #addValid(name: string, args: unknown): Promise<unknown> {
+    let multicall = this.#open;
+    if (multicall?.writer.tryAddToRun(name, args) !== true) {
+      const tokens = this.#codec.tokenizeCall(name, args);
+      multicall = this.#multicallFor(bytesMaxOfEntry(tokens));
+      if (multicall === undefined) return this.#target.propose(new ValidatedCall(name, args));
+      multicall.writer.add(tokens);
+    }
+    const promise = new Promise(multicall.calls.addCall);
+    if (multicall.writer.count >= multicall.callsMax) this.#flush();
+    return promise;
   }
 
-  /** Adds the tokens of a call to a multicall. Returns false if no multicall can take them. */
-  #addEntry(tokens: readonly unknown[], target: MulticallTarget): boolean {
-    const bytes = bytesMaxOfEntry(tokens);
-    if (bytes > target.multicallBytesMax / 2) return false;
-    const multicall = this.#multicallFor(target, bytes);
-    multicall?.writer.add(tokens);
-    return multicall !== undefined;
-  }
-
-  readonly #addPromiseToMulticall = (resolve: Settle, reject: Settle): void => {
-    this.#openMulticall?.resolves.push(resolve);
-    this.#openMulticall?.rejects.push(reject);
-  };
-
-  /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full multicall. */
-  #measureRoom(target: MulticallTarget): boolean {
-    const { bytes, commands } = target.remainingCapacity();
-    // The replica has subtracted one from `commands` for each pending multicall. Undo that, because
-    // `#pendingCalls` already includes the calls in those multicalls.
-    this.#pendingCallsMax = commands + this.#pendingMulticalls;
-    return bytes >= target.multicallBytesMax;
-  }
-
-  #multicallFor(target: MulticallTarget, bytes: number): Multicall | undefined {
-    const open = this.#openMulticall;
-    if (open?.target === target && bytes <= open.writer.freeBytes) return open;
+  /** Returns a multicall with room for `bytes`, or undefined if the call should go alone. */
+  #multicallFor(bytes: number): OpenMulticall | undefined {
+    const open = this.#open;
+    if (open !== undefined && bytes > open.bytesMax / 2) return undefined;
+    if (open !== undefined && bytes <= open.writer.freeBytes) return open;
     this.#flush();
-    target.beforeNextProposal(this.#flush);
-    if (!this.#measureRoom(target)) return undefined;
-    const writer = new ValueListWriter(multicallHeader, target.multicallBytesMax);
-    return (this.#openMulticall = { target, writer, resolves: [], rejects: [] });
+    this.#target.beforeNextProposal(this.#flush);
+    const { bytes: bytesMax, calls: callsMax } = this.#target.multicallCapacity();
+    const writer = new ValueListWriter(multicallHeader, bytesMax);
+    if (callsMax === 0 || bytes > Math.min(bytesMax / 2, writer.freeBytes)) return undefined;
+    return (this.#open = { writer, calls: new PendingMulticall(this.#codec), callsMax, bytesMax });
   }
 
   readonly #endBurst = (): void => {
-    this.#singleCallsMax = this.#callsInBurst >= largeBurstCalls ? 0 : singleCallsPerBurst;
+    const { singleCallsPerBurst } = this.#target;
+    const isLarge = this.#callsInBurst >= largeBurstFactor * singleCallsPerBurst;
+    this.#singleCallsMax = isLarge ? 0 : singleCallsPerBurst;
     this.#callsInBurst = 0;
     this.#flush();
   };
 
   /** Proposes the open multicall, so that its calls execute before any command proposed later. */
   readonly #flush = (): void => {
-    const multicall = this.#openMulticall;
-    if (multicall === undefined) return;
-    this.#openMulticall = undefined;
-    this.#pendingMulticalls += 1;
-    const fail = (error: unknown): void => {
-      this.#pendingMulticalls -= 1;
-      this.#pendingCalls -= multicall.rejects.length;
-      for (const reject of multicall.rejects) reject(error);
-    };
+    if (this.#open === undefined) return;
+    const { calls, writer } = this.#open;
+    this.#open = undefined;
+    const fail = (error: unknown): void => calls.reject(this.#explainFailure(error, writer.count));
     try {
-      multicall.target.proposeMany([multicall.writer.end()], {
-        result: (_, bytes) => {
-          try {
-            this.#settle(multicall, bytes);
-          } catch (cause) {
-            fail(
-              new RslError('RSL_RESULT_GONE', 'the command executed, but its result is unusable', {
-                cause,
-              }),
-            );
-          }
-        },
+      this.#target.proposeMulticall(packTokens(writer.end()), writer.count, {
+        result: (_, bytes) => calls.resolve(bytes),
         error: (_, error) => fail(error),
+        callFailed: (call, error) => calls.onCallFailed(call, error),
       });
     } catch (error) {
       fail(error);
     }
   };
 
-  #settle({ rejects, resolves }: Multicall, bytes: Uint8Array): void {
-    const { firstIndex, results, slot } = this.codec.decodeMulticallResult(bytes);
-    // Results are delivered in the order of their slots.
-    for (const earlier of this.failures.keys()) if (earlier < slot) this.failures.delete(earlier);
-    this.#pendingMulticalls -= 1;
-    this.#pendingCalls -= resolves.length;
-    let i = 0;
-    for (const { label, values } of results) {
-      for (const value of values) {
-        if (label === resultKinds.value) resolves[i]?.(value);
-        else rejects[i]?.(this.#errorAt(slot, firstIndex + i));
-        i += 1;
-      }
-    }
-  }
-
-  /** Returns the error of the call that has this index within `slot`. */
-  #errorAt(slot: number, index: number): unknown {
-    const failure = this.failures.get(slot)?.get(index);
-    if (!(failure instanceof Uint8Array))
-      return (
-        failure ??
-        new RslError('RSL_RESULT_GONE', 'the command failed, but its error is no longer known')
-      );
-    try {
-      return this.codec.decodeResult(failure); // Throws the encoded error.
-    } catch (error) {
-      return error;
-    }
+  /** Returns the error for each call of a multicall that has failed as a whole. */
+  #explainFailure(error: unknown, count: number): unknown {
+    if (count === 1 || !isRslError(error, 'RSL_COMMAND_TOO_LARGE')) return error;
+    // A schema has enlarged the calls enormously, or a limit has been lowered.
+    this.#isDisabled = true;
+    const problem = `the call was sent in one command with ${count - 1} others, which was too large`;
+    const advice = 'retry the call, which is sent alone from now on';
+    return new RslError(error.code, `${problem}; ${advice}`, { cause: error });
   }
 }
-
-const overloadedError = (max: number): OverloadedError =>
-  new OverloadedError(
-    'pendingCommandsMax',
-    `too many pending commands (pendingCommandsMax = ${max}); retry with backoff`,
-  );

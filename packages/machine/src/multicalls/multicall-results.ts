@@ -1,45 +1,43 @@
 /**
- * Collects the results of a *multicall*: one command that holds many calls. The encoded result
- * marks which calls failed, but omits their errors: the result must be identical on all replicas,
- * and error messages may not be. The errors are passed in memory instead, which works because all
- * callers are on the replica that proposed the multicall.
+ * Collects the results of a *multicall*: one command that holds many calls. Its result is a list of
+ * values (see value-lists.ts) whose header is the position of the first call.
  */
 import type { BatchResults, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
+import { packTokens } from '../values/tokens.ts';
 import { ValueListWriter } from './value-lists.ts';
 
-/** The error (or encoded error) of each failed call, by its slot and its index in the slot. */
-export type CallFailures = Map<Slot, Map<number, RslError | Uint8Array>>;
+/** The label of each call's value in the list. */
+export const callOutcomes = {
+  succeeded: 0, // The value is the call's result.
+  failed: 1, // The value holds the bytes that the call would have as its result on its own.
+  refused: 2, // The call did not enter the log. The value is the error's code.
+} as const;
 
-/** The entry for a failed call. Its value, 0, is a placeholder. */
-const failedCallTokens = [resultKinds.exception, 0];
 const emptyBytes = new Uint8Array(0);
 
 export class MulticallResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
-  readonly #failures: CallFailures;
   readonly #slot: Slot;
-  /** Encodes the first call's position, then each result. Undefined if no results are needed. */
+  /** Undefined if no results are needed. */
   readonly #writer: ValueListWriter | undefined;
   /** The index of the current call among all calls in the slot. */
   #offset: number;
+  #hasErrors = false;
 
   /**
    * `i` is the multicall's index in its batch. `offset` is the index of the multicall's first call
    * among all calls in `slot`.
    */
   constructor(
-    { codec, failures }: { readonly codec: MachineCodec; readonly failures: CallFailures },
+    codec: MachineCodec,
     results: BatchResults,
-    i: number,
-    slot: Slot,
-    offset: number,
+    { i, offset, slot }: { readonly i: number; readonly offset: number; readonly slot: Slot },
   ) {
     this.#slot = slot;
     this.#results = results;
     this.#codec = codec;
-    this.#failures = failures;
     this.#writer = results.isWanted(i)
       ? new ValueListWriter(`${slot}.${offset}`, /* bytesMax */ Infinity)
       : undefined;
@@ -53,10 +51,7 @@ export class MulticallResults implements BatchResults {
   /** Adds the result of a call that succeeded. */
   pushValue(value: unknown): void {
     try {
-      const writer = this.#writer;
-      if (writer !== undefined && !writer.tryAddToRun(resultKinds.value, value))
-        writer.add(this.#codec.tokenizeResult(value));
-      this.#offset += 1;
+      this.#add(callOutcomes.succeeded, value);
     } catch {
       // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
       this.push(this.#codec.encodeResult(resultKinds.value, value));
@@ -65,21 +60,32 @@ export class MulticallResults implements BatchResults {
 
   /** Adds the result of a call that failed. Successful calls use `pushValue`. */
   push(result: Uint8Array, error?: RslError): void {
-    if (this.#writer !== undefined) {
-      this.#writer.add(failedCallTokens);
-      let failures = this.#failures.get(this.#slot);
-      if (failures === undefined) this.#failures.set(this.#slot, (failures = new Map()));
-      failures.set(this.#offset, error ?? new Uint8Array(result));
-    }
+    if (error !== undefined && this.isWanted())
+      this.#codec.failures.add(this.#slot, this.#offset, error);
+    this.#add(callOutcomes.failed, this.isWanted() ? new Uint8Array(result) : undefined);
+  }
+
+  pushRefusal(code: string): void {
+    this.#add(callOutcomes.refused, code);
+  }
+
+  #add(outcome: number, value: unknown): void {
+    const writer = this.#writer;
+    if (writer !== undefined && !writer.tryAddToRun(outcome, value))
+      writer.add(this.#codec.tokenizeResult(outcome, value));
     this.#offset += 1;
   }
 
   recordError(code: string, exception?: unknown): void {
+    this.#hasErrors = true;
     this.#results.recordError(code, exception, this.#offset);
   }
 
   /** Pushes the result of the whole multicall. */
   end(): void {
-    this.#results.push(this.#writer?.end() ?? emptyBytes);
+    // Replicas must not compare the messages of errors, which may change between releases. They
+    // still compare the codes, and `Release.resultsChecksum` covers the other calls.
+    if (this.#hasErrors) this.#results.summarize?.(this.#offset);
+    this.#results.push(this.#writer === undefined ? emptyBytes : packTokens(this.#writer.end()));
   }
 }

@@ -3,7 +3,8 @@
  * has a label: the command name for an argument, or the result kind for a result. Consecutive
  * values tend to have the same label and property names, so these are not repeated.
  *
- * The array consists of a header token and a sequence of entries. There are two kinds of entry:
+ * The array consists of a header token, the number of values, and a sequence of entries. There are
+ * two kinds of entry:
  * - Full: a number n, then n tokens, which are the label and the encoded value.
  * - Run: `true`, a count, then that many values. They have the same label and shape as the last
  *   full entry, and are stored without property names.
@@ -13,7 +14,7 @@
  */
 import type { ClassTable } from '../values/class-table.ts';
 import { flatObjectKeys, flatObjectValues } from '../values/flat-object.ts';
-import { isSingleToken, packTokens } from '../values/tokens.ts';
+import { isSingleToken, tags } from '../values/tokens.ts';
 import { readValue } from '../values/value-codec.ts';
 
 const runMarker = true;
@@ -21,12 +22,21 @@ const noEntry = [undefined];
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
-/** The shape of a run's values: a scalar, or an object with a scalar under each of these keys. */
-type Shape = 'scalar' | readonly string[];
+/** The index of the first entry. */
+const entriesStart = 2;
+/** Stands for `undefined` in a run, so that every value takes at least one byte. */
+const undefinedPlaceholder = 0;
+
+/**
+ * The shape of a run's values: `undefined`, a scalar, or an object with a scalar under each of
+ * these keys.
+ */
+type Shape = 'undefined' | 'scalar' | readonly string[];
 
 /** Returns the shape of an entry's value, or undefined if a run cannot hold such values. */
 function shapeOf(entry: readonly unknown[]): Shape | undefined {
   if (entry.length === 2) return 'scalar';
+  if (entry.length === 3 && entry[1] === null && entry[2] === tags.undefined) return 'undefined';
   const keys = flatObjectKeys(entry, 1);
   // Empty objects would take no tokens, so a run of a few bytes could decode to billions of them.
   return keys?.length === 0 ? undefined : keys;
@@ -53,6 +63,8 @@ export class ValueListWriter {
   readonly tokens: unknown[];
   /** How many more bytes the encoded list may take. */
   freeBytes: number;
+  /** The number of values so far. */
+  count = 0;
   /** The label and the tokens of the last value that was passed to `add`. */
   #entry: readonly unknown[] = noEntry;
   /** The shape of that value, computed on first use. */
@@ -61,8 +73,8 @@ export class ValueListWriter {
   #countIndex = 0;
 
   constructor(header: unknown, bytesMax: number) {
-    this.tokens = [header];
-    this.freeBytes = bytesMax - 2 * tokenBytesMax; // The array's length, and the header.
+    this.tokens = [header, 0];
+    this.freeBytes = bytesMax - 3 * tokenBytesMax; // The array's length, the header and the count.
   }
 
   /** Appends a label and the tokens of a value. The caller must not change `entry` afterwards. */
@@ -71,6 +83,7 @@ export class ValueListWriter {
     this.#entry = entry;
     this.#shape = undefined;
     this.#countIndex = 0;
+    this.count += 1;
     this.freeBytes -= bytesMaxOfEntry(entry);
     tokens.push(entry.length);
     for (const token of entry) tokens.push(token);
@@ -87,8 +100,9 @@ export class ValueListWriter {
     if (shape === undefined) return false;
     const { tokens } = this;
     if (typeof shape === 'string') {
-      if (!isSingleToken(value) || !this.#growRun(bytesMaxOfToken(value))) return false;
-      tokens[tokens.length] = value; // Faster than `push`, which V8 does not inline here.
+      const hasShape = shape === 'scalar' ? isSingleToken(value) : value === undefined;
+      if (!hasShape || !this.#growRun(bytesMaxOfToken(value))) return false;
+      tokens[tokens.length] = value ?? undefinedPlaceholder; // V8 does not inline `push` here.
       return true;
     }
     const values = flatObjectValues(value, shape);
@@ -105,62 +119,78 @@ export class ValueListWriter {
     this.freeBytes -= bytes;
     if (this.#countIndex === 0) this.#countIndex = this.tokens.push(runMarker, 0) - 1;
     (this.tokens[this.#countIndex] as number) += 1;
+    this.count += 1;
     return true;
   }
 
-  /** Returns the encoded list. Afterwards, `tryAddToRun` refuses every value. */
-  end(): Uint8Array {
+  /** Returns the tokens of the list. Afterwards, `tryAddToRun` refuses every value. */
+  end(): unknown[] {
     this.#entry = noEntry;
-    return packTokens(this.tokens);
+    this.tokens[1] = this.count;
+    return this.tokens;
   }
 }
 
-/** Consecutive values that have the same label. */
+/** The value of a full entry, and the values of the run that follows it. */
 export interface LabeledValues<Label = unknown> {
   readonly label: Label;
+  /** The tokens of the full entry, starting with the label. */
+  readonly entry: readonly unknown[];
   readonly values: unknown[];
+  /** If true, the only value is the exception that decoding the entry has thrown. */
+  readonly isUndecodable: boolean;
 }
 
-/** Decodes the values that follow the header token. Throws if the tokens are malformed. */
+/**
+ * Decodes the values that follow the header. Throws if the list is malformed, but not if only a
+ * value is, so that the value does not affect the others.
+ */
 export function readValueList(
   tokens: readonly unknown[],
   classes: ClassTable,
   isArgument = false,
 ): LabeledValues[] {
   const list: LabeledValues[] = [];
-  let last: LabeledValues | undefined;
-  let entry: unknown[] = [];
-  for (let position = 1; position < tokens.length; ) {
-    const prefix = tokens[position];
-    position += 1;
-    if (prefix === runMarker && last !== undefined) {
-      position = readRun(tokens, position, shapeOf(entry), last.values);
-      continue;
-    }
-    if (!isInt32(prefix) || prefix < 2 || position + prefix > tokens.length) throw malformed();
-    entry = tokens.slice(position, position + prefix);
-    position += prefix;
-    const value = readValue(entry, 1, classes, isArgument);
-    if (last !== undefined && last.label === entry[0]) last.values.push(value);
-    else list.push((last = { label: entry[0], values: [value] }));
+  let count = 0;
+  for (let position = entriesStart; position < tokens.length; ) {
+    const length = tokens[position];
+    const start = position + 1;
+    if (!isInt32(length) || length < 2 || start + length > tokens.length) throw malformed();
+    position = start + length;
+    const labeled = readEntry(tokens.slice(start, position), classes, isArgument);
+    if (tokens[position] === runMarker) position = readRun(tokens, position + 1, labeled);
+    count += labeled.values.length;
+    list.push(labeled);
   }
+  if (count !== tokens[1]) throw malformed();
   return list;
 }
 
-/** Appends the values of a run to `values`, and returns the position after the run. */
+function readEntry(entry: unknown[], classes: ClassTable, isArgument: boolean): LabeledValues {
+  const label = entry[0];
+  try {
+    const values = [readValue(entry, 1, classes, isArgument)];
+    return { label, entry, values, isUndecodable: false };
+  } catch (exception) {
+    return { label, entry, values: [exception], isUndecodable: true };
+  }
+}
+
+/** Appends the values of a run to those of its full entry. Returns the position after the run. */
 function readRun(
   tokens: readonly unknown[],
   countIndex: number,
-  shape: Shape | undefined,
-  values: unknown[],
+  { entry, isUndecodable, values }: LabeledValues,
 ): number {
   const count = tokens[countIndex];
-  if (shape === undefined || !isInt32(count) || count < 1) throw malformed();
+  const shape = shapeOf(entry);
+  if (shape === undefined || isUndecodable || !isInt32(count) || count < 1) throw malformed();
   const start = countIndex + 1;
-  const end = start + count * (shape === 'scalar' ? 1 : shape.length);
+  const end = start + count * (typeof shape === 'string' ? 1 : shape.length);
   if (end > tokens.length) throw malformed();
-  if (shape === 'scalar') {
-    for (let i = start; i < end; i += 1) values.push(checkScalar(tokens[i]));
+  if (typeof shape === 'string') {
+    for (let i = start; i < end; i += 1)
+      values.push(shape === 'scalar' ? checkScalar(tokens[i]) : undefined);
     return end;
   }
   for (let position = start; position < end; position += shape.length) {

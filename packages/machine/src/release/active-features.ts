@@ -69,6 +69,11 @@ export class ActiveFeatures {
     this.#refused = new Map([...reasons].filter(([feature]) => !this.has(feature)));
   }
 
+  /** True if `admitCall` has nothing to check or count for this command. */
+  admitsAnyCall(handler: Handler): boolean {
+    return this.#refused.size === 0 && handler.auditsLeft === 0;
+  }
+
   /** Throws RSL_VERSION_NOT_ACTIVE if the call with these tokens must not enter the log. */
   admitCall(handler: Handler | undefined, tokens: readonly unknown[]): void {
     if (this.#refused.size > 0) {

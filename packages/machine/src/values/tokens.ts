@@ -147,6 +147,16 @@ export function tokenCountAt(bytes: Uint8Array, start: number): number {
   return width === 0 ? (bytes[start] as number) - 0x90 : uintAt(bytes, start + 1, width);
 }
 
+/** Returns the token at `position` if it is an integer of type fixint, uint 8, 16 or 32. */
+export function unsignedAt(bytes: Uint8Array, position: number, end: number): number | undefined {
+  if (position >= end) return undefined;
+  const type = bytes[position] as number;
+  if (type < 0x80) return type;
+  if (type < 0xcc || type > 0xce) return undefined;
+  const width = 1 << (type - 0xcc);
+  return position + width < end ? uintAt(bytes, position + 1, width) : undefined;
+}
+
 /**
  * Throws unless the range holds exactly one array of scalars. Deeply nested arrays could overflow
  * one replica's stack but not another's, and msgpackr's extension types let a few bytes expand to a

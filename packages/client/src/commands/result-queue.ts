@@ -1,9 +1,13 @@
 /** Buffers the results for one client, and packs consecutive ones into a single frame. */
-import { encodeClientMessage, type SessionKey } from './client-messages.ts';
-import { SubBatchBuilder } from './sub-batch-builder.ts';
+import { encodeClientMessage, type SessionKey } from '../client-messages.ts';
+import { fixedClientLimits } from '../client-options.ts';
+import { SubBatchBuilder } from '../sub-batch-builder.ts';
 
 /** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
+
+/** A connection must be able to carry a piece of this size. */
+const pieceBytesMin = 64;
 
 /** The estimated memory used by a `ResultRun`, excluding its results. */
 const runOverheadBytes = 1_024;
@@ -32,7 +36,14 @@ class ResultRun extends SubBatchBuilder {
     return encodeClientMessage({ kind: 'results', subBatch });
   }
 
-  split(): readonly ResultRun[] {
+  /** Returns halves that can be sent instead. Those of a single result start with a `Piece`. */
+  split(): readonly Outgoing[] {
+    if (this.count === 1) {
+      const [bytes, middle] = [this.bytes, this.usedBytes >> 1];
+      const rest = new ResultRun(this.session, this.firstSequence);
+      rest.add(bytes, middle, bytes.length);
+      return [new Piece(bytes.subarray(0, middle)), rest];
+    }
     const middle = this.count >> 1;
     return [this.#slice(0, middle), this.#slice(middle, this.count)];
   }
@@ -44,8 +55,33 @@ class ResultRun extends SubBatchBuilder {
   }
 }
 
+/** The start of a result that is too large for one frame. */
+class Piece {
+  readonly count = 0;
+  readonly #bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+  }
+
+  get usedBytes(): number {
+    return this.#bytes.length;
+  }
+
+  toFrame(): readonly Uint8Array[] {
+    return encodeClientMessage({ kind: 'piece', bytes: this.#bytes });
+  }
+
+  split(): readonly Outgoing[] {
+    const middle = this.usedBytes >> 1;
+    return [new Piece(this.#bytes.subarray(0, middle)), new Piece(this.#bytes.subarray(middle))];
+  }
+}
+
+type Outgoing = ResultRun | Piece;
+
 export class ResultQueue {
-  #runs: ResultRun[] = [];
+  #runs: Outgoing[] = [];
   /** The total encoded size of the queued results. */
   #usedBytes = 0;
 
@@ -58,32 +94,35 @@ export class ResultQueue {
     return this.#runs.length === 0;
   }
 
-  /** Queues a copy of `bytes[start, end)` as the result of command number `sequence`. */
+  /**
+   * Queues a copy of `bytes[start, end)` as the result of command number `sequence`. Returns false
+   * instead if the result is too large for a client.
+   */
   add(
     session: SessionKey,
     sequence: number,
     bytes: Uint8Array,
     start = 0,
     end = bytes.length,
-  ): void {
+  ): boolean {
+    if (end - start > fixedClientLimits.resultBytesMax) return false;
     const last = this.#runs.at(-1);
     const canExtendLast =
-      last?.isFollowedBy(session, sequence) === true &&
+      last instanceof ResultRun &&
+      last.isFollowedBy(session, sequence) &&
       last.usedBytes + end - start <= frameResultBytesMax;
     const run = canExtendLast ? last : new ResultRun(session, sequence);
     if (!canExtendLast) this.#runs.push(run);
     run.add(bytes, start, end);
     this.#usedBytes += end - start + endOffsetBytes;
+    return true;
   }
 
   /**
    * Sends frames until `send` returns false. If `send` throws RangeError, the frame is too large
-   * and is split in half; a single result that is too large is reported to `onTooLarge`.
+   * and is split in half. Returns false if the connection's frames are too small for any result.
    */
-  flush(
-    send: (parts: readonly Uint8Array[]) => boolean,
-    onTooLarge: (session: SessionKey, sequence: number) => void,
-  ): void {
+  flush(send: (parts: readonly Uint8Array[]) => boolean): boolean {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {
       try {
@@ -91,16 +130,13 @@ export class ResultQueue {
         sent += 1;
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
-        if (run.count > 1) {
-          this.#runs.splice(sent, 1, ...run.split());
-          continue;
-        }
-        onTooLarge(run.session, run.firstSequence);
-        sent += 1;
+        if (run.count <= 1 && run.usedBytes <= pieceBytesMin) return false;
+        this.#runs.splice(sent, 1, ...run.split());
       }
     }
     for (const run of this.#runs.splice(0, sent))
       this.#usedBytes -= run.usedBytes + endOffsetBytes * run.count;
+    return true;
   }
 
   clear(): void {

@@ -1,7 +1,7 @@
 /** Tests how ResultQueue packs results into frames. */
 import { expect, test } from 'vitest';
-import { checkSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
-import { readClientMessage } from './client-messages.ts';
+import { checkSubBatch, iterateCommands } from '../../../core/src/codec/sub-batch.ts';
+import { readClientMessage } from '../client-messages.ts';
 import { ResultQueue } from './result-queue.ts';
 
 const sessionA = { slot: 5, offset: 1 };
@@ -22,7 +22,7 @@ function framesOf(queue: ResultQueue, framesMax = Infinity): string[] {
     frames.push(`${session?.slot}.${session?.offset} ${session?.firstSequence}: ${results.join()}`);
     return true;
   };
-  queue.flush(send, () => frames.push('too large'));
+  queue.flush(send);
   return frames;
 }
 

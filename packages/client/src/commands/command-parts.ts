@@ -1,0 +1,31 @@
+/**
+ * Divides the commands in a client's frame into *parts*. A replica validates each part without a
+ * pause, and can do other work between parts.
+ */
+import { type PackedCommands, sessionLimits, type SessionRelay } from '@rsl/core';
+
+const { multicallBytesMax: partBytesMax, multicallCallsMax: partCallsMax } = sessionLimits;
+
+export interface Part {
+  /** The index of the first command after the part. */
+  readonly to: number;
+  /** How many calls each command holds. Only a multicall, which is a part by itself, holds many. */
+  readonly weight: number;
+}
+
+/** Returns the part that starts with command `from`. */
+export function partAt(
+  { bytes, offsets }: PackedCommands,
+  from: number,
+  { countCalls }: Pick<SessionRelay, 'countCalls'>,
+): Part {
+  const weightAt = (i: number): number | undefined =>
+    countCalls?.(bytes, offsets[i] as number, offsets[i + 1] as number);
+  const weight = weightAt(from);
+  if (weight !== undefined) return { to: from + 1, weight };
+  const endMax = (offsets[from] as number) + partBytesMax;
+  const toMax = Math.min(offsets.length - 1, from + partCallsMax);
+  let to = from + 1;
+  while (to < toMax && (offsets[to + 1] as number) <= endMax && weightAt(to) === undefined) to += 1;
+  return { to, weight: 1 };
+}

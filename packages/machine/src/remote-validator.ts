@@ -1,0 +1,167 @@
+/**
+ * Validates a remote client's commands before they enter the log. A command is encoded again only
+ * if a schema has changed an argument, or if a call was removed from a multicall.
+ */
+import { type CallGate, isRslError, RslError } from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
+import { handlerOfCall, readCall, unpackCall } from './call-format.ts';
+import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
+import {
+  type CoalescedCalls,
+  multicallHeader,
+  readMulticall,
+  refusedLabel,
+} from './multicalls/multicall-format.ts';
+import { ValueListWriter } from './multicalls/value-lists.ts';
+import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
+import { applySchemaWithinLimits } from './schemas.ts';
+import { ValidatedCommands } from './validated-commands.ts';
+import { type ClassTable, UnknownClassError } from './values/class-table.ts';
+import { packTokens } from './values/tokens.ts';
+import { tokensOf } from './values/value-codec.ts';
+
+type SimilarCalls = CoalescedCalls[number];
+
+export class RemoteValidator {
+  readonly validated = new ValidatedCommands();
+  readonly #classes: ClassTable;
+  readonly #commands: HandlerTable;
+  readonly #active: ActiveFeatures;
+  /** The handlers of the calls in the last multicall that `validateMulticall` has returned. */
+  #last: { readonly bytes: Uint8Array; readonly handlers: Handler[] } | undefined;
+
+  constructor(classes: ClassTable, commands: HandlerTable, active: ActiveFeatures) {
+    this.#classes = classes;
+    this.#commands = commands;
+    this.#active = active;
+  }
+
+  /** Returns the bytes to propose for a single call. */
+  validateCall(bytes: Uint8Array): Uint8Array {
+    const [handler, tokens, call] = decodeOrRefuse(() => {
+      const found = handlerOfCall(this.#commands, bytes);
+      const unpacked = unpackCall(bytes, 0, bytes.length);
+      return [found, unpacked, readCall(unpacked, this.#classes)] as const;
+    });
+    const args = this.#validateArgument(handler, call.args, tokens);
+    if (handler.schema === undefined) {
+      this.#active.admitCall(handler, tokens);
+      this.validated.add(bytes, () => call);
+      return bytes;
+    }
+    const validTokens = tokensOf(handler.name, args, 'args', this.#classes);
+    this.#active.admitCall(handler, validTokens);
+    if (!areSameTokens(validTokens, tokens)) return packTokens(validTokens);
+    // The schema may still refer to the objects that it has seen, so build new ones.
+    this.validated.add(bytes, () => readCall(validTokens, this.#classes));
+    return bytes;
+  }
+
+  /**
+   * Returns the bytes to propose for a multicall, whose number of calls `countCalls` could read.
+   * Reports each refused call to `gate`, and throws if no call is left.
+   */
+  validateMulticall(bytes: Uint8Array, gate: CallGate): Uint8Array {
+    const tokens = decodeOrRefuse(() => unpackCall(bytes, 0, bytes.length));
+    const calls = decodeOrRefuse(() => readMulticall(tokens, this.#classes));
+    const handlers: Handler[] = [];
+    let result = bytes;
+    if (calls.every((similar) => this.#passesUnchanged(similar, gate))) {
+      for (const { label } of calls) handlers.push(this.#commands.get(label as string));
+      this.validated.add(bytes, () => calls);
+    } else {
+      const validTokens = this.#rewrite(calls, gate, handlers);
+      if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
+      else this.validated.add(bytes, () => readMulticall(validTokens, this.#classes));
+    }
+    this.#last = { bytes: result, handlers };
+    return result;
+  }
+
+  /** Returns the handlers that a multicall's calls need. Throws if that is unknown. */
+  handlersOf(multicall: Uint8Array): readonly Handler[] {
+    if (this.#last?.bytes === multicall) return this.#last.handlers;
+    const calls = readMulticall(unpackCall(multicall, 0, multicall.length), this.#classes);
+    return calls.flatMap(({ label }) => (label === refusedLabel ? [] : this.#commands.get(label)));
+  }
+
+  /** True if `#rewrite` would accept these calls as they are, and note nothing about them. */
+  #passesUnchanged({ isUndecodable, label, values }: SimilarCalls, gate: CallGate): boolean {
+    const handler = label === refusedLabel ? undefined : this.#commands.find(label);
+    if (handler === undefined || isUndecodable || handler.schema !== undefined) return false;
+    // `checkArgument` looks only at objects. The values have the same shape, so one stands for all.
+    if (handler.ignoresArgument && typeof values[0] === 'object') return false;
+    const isRefused = gate.refusalOf(handler.role, handler.freesMemory) !== undefined;
+    return !isRefused && this.#active.admitsAnyCall(handler);
+  }
+
+  /** Validates each call. Returns the tokens to propose, and fills `handlers`. */
+  #rewrite(calls: CoalescedCalls, gate: CallGate, handlers: Handler[]): unknown[] {
+    const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
+    let firstError: RslError | undefined;
+    for (const similar of calls) {
+      for (const args of similar.values) {
+        try {
+          const handler = this.#addCall(similar, args, gate, writer);
+          if (handler !== handlers.at(-1)) handlers.push(handler);
+        } catch (cause) {
+          const error = cause instanceof RslError ? cause : commandUnreadableError(cause);
+          firstError ??= error;
+          gate.onRefused(writer.count, error);
+          writer.add([refusedLabel, error.code]);
+        }
+      }
+    }
+    if (firstError !== undefined && handlers.length === 0) throw firstError;
+    return writer.end();
+  }
+
+  /** Adds one of the `similar` calls to `writer`, or throws its refusal. */
+  #addCall(similar: SimilarCalls, args: unknown, gate: CallGate, writer: ValueListWriter): Handler {
+    const { entry, isUndecodable, label } = similar;
+    if (label === refusedLabel) throw new Error('the call has no name');
+    const handler = this.#commands.get(label);
+    const refusal = gate.refusalOf(handler.role, handler.freesMemory);
+    if (refusal !== undefined) throw refusal;
+    if (isUndecodable) throw refusalOfUndecodable(args);
+    const validArgs = this.#validateArgument(handler, args, entry);
+    const tokenize = (): unknown[] => tokensOf(label, validArgs, 'args', this.#classes);
+    if (!this.#active.admitsAnyCall(handler)) this.#active.admitCall(handler, tokenize());
+    if (!writer.tryAddToRun(label, validArgs)) writer.add(tokenize());
+    return handler;
+  }
+
+  /** Returns the schema's output, if any. `tokens` are those of the call, or of a similar one. */
+  #validateArgument(handler: Handler, args: unknown, tokens: readonly unknown[]): unknown {
+    checkArgument(handler, args);
+    if (handler.schema === undefined) return args;
+    return applySchemaWithinLimits(handler, args, tokens, this.#classes);
+  }
+}
+
+function decodeOrRefuse<T>(decode: () => T): T {
+  try {
+    return decode();
+  } catch (cause) {
+    throw refusalOfUndecodable(cause);
+  }
+}
+
+function refusalOfUndecodable(cause: unknown): RslError {
+  if (cause instanceof UnknownClassError)
+    return notActiveError(`class ${cause.className}`, 'this replica does not list it in `classes`');
+  return isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
+}
+
+function areSameTokens(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i += 1) {
+    const x = a[i];
+    const y = b[i];
+    // Unlike `===`, `Object.is` tells 0 from a -0 that a client has sent without its tag.
+    if (Object.is(x, y)) continue;
+    if (!(x instanceof Uint8Array && y instanceof Uint8Array && Buffer.compare(x, y) === 0))
+      return false;
+  }
+  return true;
+}
