@@ -10,6 +10,8 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./processes/client.ts')).clientFunctions);
     case 'bytes-node':
       return serveRpc((await import('./typed/processes.ts')).bytesNodeFunctions(setup));
+    case 'bytes-client':
+      return serveRpc((await import('./typed/processes.ts')).bytesClientFunctions(setup));
     case 'typed-node':
       return serveRpc((await import('./typed/processes.ts')).typedNodeFunctions(setup));
     case 'typed-client':

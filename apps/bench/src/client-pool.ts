@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { ChildRpc } from './child.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
-import { roundTo, sum } from './math.ts';
+import { sum } from './math.ts';
 import type { ClientFunctions } from './processes/client.ts';
 import type { ClientTrace } from './tracing/spans.ts';
 import type { Measurement, Workload } from './workload.ts';
@@ -85,7 +85,6 @@ export class ClientPool {
  */
 export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
   const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
-  const totalCores = sum(parts.map(({ cores }) => cores));
   return {
     ms: Math.max(...parts.map(({ ms }) => ms)),
     completed: sum(parts.map(({ completed }) => completed)),
@@ -96,6 +95,6 @@ export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
     ),
     latencies: LatencyHistogram.merge(parts.map(({ latencies }) => latencies)).encoded,
     offeredPerSecond: sum(parts.map(({ offeredPerSecond = 0 }) => offeredPerSecond)),
-    cores: roundTo(totalCores, 2),
+    cores: sum(parts.map(({ cores }) => cores)),
   };
 }

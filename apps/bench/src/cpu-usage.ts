@@ -1,4 +1,5 @@
-/** Measures the CPU time of this process, including all of its threads. */
+/** Measures the CPU time of this process, including all threads, and its cost per command. */
+import { mean, roundTo } from './math.ts';
 
 export interface CpuSample {
   readonly atMs: number;
@@ -8,7 +9,34 @@ export interface CpuSample {
 export const sampleCpu = (): CpuSample => ({ atMs: performance.now(), usage: process.cpuUsage() });
 
 /** Returns the average number of busy cores: CPU time divided by elapsed time. */
-export function coresUsedSince({ atMs, usage }: CpuSample, decimals = 2): number {
+export function coresUsedSince({ atMs, usage }: CpuSample, decimals = 4): number {
   const { system, user } = process.cpuUsage(usage);
-  return Number(((system + user) / 1_000 / (performance.now() - atMs)).toFixed(decimals));
+  return roundTo((system + user) / 1_000 / (performance.now() - atMs), decimals);
+}
+
+/** CPU time per command in each kind of process. A field is absent if there is no such process. */
+export interface CpuPerCommand {
+  readonly leaderCpuUs?: number;
+  /** The mean of the followers. */
+  readonly followerCpuUs?: number;
+  /** The sum of the client processes, including the code that generates and checks the load. */
+  readonly clientCpuUs?: number;
+}
+
+/** The average number of busy cores during a run. */
+export interface CoresUsed {
+  /** One number for each replica process, leader first. */
+  readonly replicaCores: readonly number[];
+  /** Undefined if the leader's process generated the load. */
+  readonly clientCores: number | undefined;
+}
+
+export function cpuPerCommand(cores: CoresUsed, commandsPerSecond: number): CpuPerCommand {
+  const [leader, ...followers] = cores.replicaCores;
+  const toUs = (count: number): number => roundTo((1e6 * count) / commandsPerSecond, 2);
+  return {
+    ...(leader !== undefined && { leaderCpuUs: toUs(leader) }),
+    ...(followers.length > 0 && { followerCpuUs: toUs(mean(followers)) }),
+    ...(cores.clientCores !== undefined && { clientCpuUs: toUs(cores.clientCores) }),
+  };
 }

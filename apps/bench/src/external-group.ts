@@ -33,7 +33,8 @@ export class ExternalGroup {
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
     const measurement = await this.#clients.measurement();
-    return { ...measurement, leader: undefined, replicaCores: [], memoryMiB: [] };
+    const clientCores = measurement.cores;
+    return { ...measurement, clientCores, leader: undefined, replicaCores: [], memoryMiB: [] };
   }
 
   /** Profiles each client process during an extra run, whose results are discarded. */

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaMetrics } from '@rsl/core';
 import { ChildRpc } from './child.ts';
 import { ClientPool } from './client-pool.ts';
+import type { CoresUsed } from './cpu-usage.ts';
 import { findFreePorts } from './free-ports.ts';
 import type { BenchReplicaStatus } from './processes/bench-replica.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
@@ -18,9 +19,7 @@ const convergenceTimeoutMs = 30_000;
 /** The number of slots that each replica must trace. The first and last may be incomplete. */
 const tracedSlotsMin = 5;
 
-export interface GroupMeasurement extends Measurement {
-  /** The CPU usage of each replica process, as an average number of busy cores, leader first. */
-  readonly replicaCores: readonly number[];
+export interface GroupMeasurement extends Measurement, CoresUsed {
   /** The resident memory of each replica process at the end of the run, leader first. */
   readonly memoryMiB: readonly number[];
   /** The metrics that the leader itself recorded during the run. */
@@ -101,6 +100,7 @@ export class LocalGroup {
       ...measurement,
       leader,
       replicaCores: leaderFirst(cores),
+      clientCores: this.#leaderLoad === undefined ? measurement.cores : undefined,
       memoryMiB: leaderFirst(memory),
     };
   }

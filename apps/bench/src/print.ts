@@ -1,9 +1,10 @@
 /** Prints benchmark results as human-readable tables. */
 import type { Distribution, ReplicaMetrics } from '@rsl/core';
 import type { Comparison } from './compare.ts';
-import type { WorkloadSummary } from './summary.ts';
+import type { Spread, Spreads } from './math.ts';
+import type { CostStats, WorkloadSummary } from './summary.ts';
 import type { LatencyBreakdown } from './tracing/explain.ts';
-import type { TypedSummary } from './typed/summary.ts';
+import { type TypedSummary, typedLoadNames, typedLoads } from './typed/summary.ts';
 
 export function printSummary(summary: WorkloadSummary): void {
   const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
@@ -34,15 +35,38 @@ function printLeaderMetrics(leader: ReplicaMetrics): void {
   });
 }
 
-export function printTypedSummary({ errors, firstError, loads, targets }: TypedSummary): void {
-  console.table({
-    'proposeMany with bytes': loads.bytes,
-    'typed commands': loads.typed,
-    'remote writes': loads.remoteWrites,
-    'remote queries': loads.remoteQueries,
-  });
-  console.table(targets);
-  console.log(`${loads.typed.commandsPerSecond.toLocaleString('en')} commands/s; ${errors} errors`);
+/** Formats a number with three significant digits. */
+const formatNumber = (value: number): string =>
+  value.toLocaleString('en', { maximumSignificantDigits: 3 });
+
+function formatSpread({ highest, lowest, median }: Spread): string {
+  const range = lowest === highest ? '' : ` (${formatNumber(lowest)}–${formatNumber(highest)})`;
+  return formatNumber(median) + range;
+}
+
+/** Prints a table in which each cell is a median and a range. Prints only the given `columns`. */
+export function printSpreads<K extends string>(
+  rows: readonly (readonly [title: string, spreads: Partial<Record<K, Spread>>])[],
+  columns: readonly K[],
+): void {
+  const toCells = (spreads: Partial<Record<K, Spread>>) =>
+    columns.flatMap((name) => (spreads[name] ? [[name, formatSpread(spreads[name])]] : []));
+  const table = rows.map(([title, spreads]) => [title, Object.fromEntries(toCells(spreads))]);
+  console.table(Object.fromEntries(table) as object);
+}
+
+/** Prints the speed and the CPU time per command of several loads. */
+export function printCosts(rows: readonly (readonly [string, Spreads<CostStats>])[]): void {
+  printSpreads(rows, ['commandsPerSecond', 'p50Us', 'p99Us']);
+  printSpreads(rows, ['leaderCpuUs', 'followerCpuUs', 'clientCpuUs']);
+}
+
+export function printTypedSummary({ errors, firstError, loads, ratios }: TypedSummary): void {
+  printCosts(typedLoadNames.map((name) => [typedLoads[name].title, loads[name]]));
+  for (const { min, name, ...spread } of ratios)
+    console.log(`${name}: ${formatSpread(spread)}${min === undefined ? '' : `, target ≥ ${min}`}`);
+  const rate = formatSpread(loads.remoteWrites.commandsPerSecond);
+  console.log(`${rate} remote writes/s; ${errors} errors`);
   if (firstError !== undefined) console.log(`first error: ${firstError}`);
 }
 

@@ -1,6 +1,7 @@
 /** Summarizes the runs of a workload. The summary is what `--json` prints. */
 import { cpus } from 'node:os';
 import type { ReplicaMetrics } from '@rsl/core';
+import { type CoresUsed, type CpuPerCommand, cpuPerCommand } from './cpu-usage.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import type { GroupMeasurement } from './local-group.ts';
 import { mean, roundTo, sum } from './math.ts';
@@ -14,13 +15,11 @@ export interface PerformanceStats {
   readonly maxUs: number;
 }
 
-export interface RunStats extends PerformanceStats {
+export interface CostStats extends PerformanceStats, CpuPerCommand {}
+
+export interface RunStats extends CostStats {
   /** The rate at which all clients together scheduled commands. Zero without `--rate`. */
   readonly offeredPerSecond: number;
-  /** The average number of CPU cores that all client processes together kept busy. */
-  readonly clientCores: number;
-  /** The average number of CPU cores that each replica kept busy, leader first. */
-  readonly cores: readonly number[];
   /** The memory use of each replica, leader first. */
   readonly memoryMiB: readonly number[];
   readonly completedPer100Ms: readonly number[];
@@ -39,8 +38,8 @@ export interface Percentile {
 
 const percents = [50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99];
 
-/** The inherited `PerformanceStats` fields come from the run with the median throughput. */
-export interface WorkloadSummary extends PerformanceStats {
+/** The inherited `CostStats` fields come from the run with the median throughput. */
+export interface WorkloadSummary extends CostStats {
   readonly workload: Workload;
   /** The lowest and highest throughput of any run. */
   readonly throughputRange: readonly [number, number];
@@ -76,16 +75,18 @@ export function computeStats({ completed, latencies, ms }: Measurement): Perform
   };
 }
 
+export function computeCostStats(run: Measurement & CoresUsed): CostStats {
+  return { ...computeStats(run), ...cpuPerCommand(run, (1_000 * run.completed) / run.ms) };
+}
+
 export function summarizeRuns(
   workload: Workload,
   results: readonly GroupMeasurement[],
   baselines: readonly Measurement[],
 ): WorkloadSummary {
   const runs = results.map((run) => ({
-    ...computeStats(run),
+    ...computeCostStats(run),
     offeredPerSecond: Math.round(run.offeredPerSecond ?? 0),
-    clientCores: run.cores,
-    cores: run.replicaCores,
     memoryMiB: run.memoryMiB,
     completedPer100Ms: run.completedPer100Ms,
   }));
@@ -96,22 +97,18 @@ export function summarizeRuns(
     throw new Error('expected at least one run');
   }
   const baseline = baselines.map(computeStats);
-  const { commandsPerSecond, maxUs, p50Us, p999Us, p99Us } = median;
-  const ratio = commandsPerSecond / mean(baseline.map((stats) => stats.commandsPerSecond));
+  const medianResult = results[runs.indexOf(median)] as GroupMeasurement;
+  const ratio = median.commandsPerSecond / mean(baseline.map((stats) => stats.commandsPerSecond));
   const firstError = results.find((run) => run.firstError !== undefined)?.firstError;
   return {
-    commandsPerSecond,
-    p50Us,
-    p99Us,
-    p999Us,
-    maxUs,
+    ...computeCostStats(medianResult),
     workload,
     throughputRange: [lowest.commandsPerSecond, highest.commandsPerSecond],
     errors: sum(results.map((run) => run.errors)),
     ...(firstError === undefined ? {} : { firstError }),
     runs,
     percentiles: computePercentiles(results, baselines),
-    leader: results[runs.indexOf(median)]?.leader,
+    leader: medianResult.leader,
     baseline,
     ...(baseline.length === 0 ? {} : { baselineRatio: roundTo(ratio, 3) }),
     machine: describeMachine(),

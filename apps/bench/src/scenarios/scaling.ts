@@ -1,5 +1,4 @@
 /** `rsl-bench scaling`: measures the cost of a durable command as one parameter grows. */
-import { roundTo, sum } from '../math.ts';
 import type { WorkloadSummary } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
 import { runBenchProcess, selectByName, smallRunFlags } from './shared/run-workload.ts';
@@ -37,8 +36,7 @@ function toRow(summary: WorkloadSummary) {
   const { commandsPerSecond, errors, p50Us, p99Us, runs, baselineRatio } = summary;
   // The summary's throughput is that of the median run.
   const medianRun = runs.find((stats) => stats.commandsPerSecond === commandsPerSecond);
-  const busyCores = medianRun === undefined ? NaN : medianRun.clientCores + sum(medianRun.cores);
-  const cpuUsPerCommand = roundTo((1e6 * busyCores) / commandsPerSecond, 1);
+  const { leaderCpuUs } = summary;
   const leaderMiB = medianRun?.memoryMiB[0]; // The leader is listed first.
-  return { commandsPerSecond, p50Us, p99Us, baselineRatio, cpuUsPerCommand, leaderMiB, errors };
+  return { commandsPerSecond, p50Us, p99Us, baselineRatio, leaderCpuUs, leaderMiB, errors };
 }

@@ -27,6 +27,7 @@ export interface LedgerCalls {
 const depositMax = 997;
 
 interface Account {
+  readonly calls: LedgerCalls;
   readonly id: string;
   /** The sum of the deposits that were sent. */
   balance: number;
@@ -34,12 +35,15 @@ interface Account {
 
 /** Runs concurrent callers. Each uses a separate account, so it can predict every result. */
 export class LedgerCallers {
-  readonly #calls: LedgerCalls;
   readonly #accounts: readonly Account[];
 
-  constructor(calls: LedgerCalls, idPrefix: string, count: number) {
-    this.#calls = calls;
-    this.#accounts = Array.from({ length: count }, (_, i) => ({ id: idPrefix + i, balance: 0 }));
+  /** Spreads `count` callers evenly over `targets`. */
+  constructor(targets: readonly LedgerCalls[], idPrefix: string, count: number) {
+    this.#accounts = Array.from({ length: count }, (_, i) => ({
+      calls: targets[i % targets.length] as LedgerCalls,
+      id: idPrefix + i,
+      balance: 0,
+    }));
   }
 
   /** The expected entries in the state machine's `balances` for these callers' accounts. */
@@ -51,12 +55,12 @@ export class LedgerCallers {
     return this.#measure(ms, (account) => {
       const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
-      return this.#calls.commands.deposit({ id: account.id, amount });
+      return account.calls.commands.deposit({ id: account.id, amount });
     });
   }
 
   measureQueries(ms: number): Promise<Measurement> {
-    return this.#measure(ms, ({ id }) => this.#calls.queries.balance(id));
+    return this.#measure(ms, ({ calls, id }) => calls.queries.balance(id));
   }
 
   /** Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. */

@@ -1,6 +1,8 @@
-/** The child processes of `--api typed`. Each one runs a node or a client of @rsl/node. */
+/** The child processes of a `NodeGroup`. Each one runs a node or a client. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connectClient } from '@rsl/client';
 import { connect, type NodeMachine, type RslNode, startNode } from '@rsl/node';
+import { tcpConnector } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
 import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
@@ -16,6 +18,26 @@ export interface ProcessSetup {
   readonly workload: Workload;
 }
 
+/** The RPC functions of every process that can generate load. */
+interface LoadSource extends Readonly<typeof profilerFunctions> {
+  measureWrites(ms: number): Promise<Measurement>;
+  /** What this process's acknowledged commands have added to the `totals` of the state. */
+  acknowledgedTotals(): Promise<[name: string, total: number][]>;
+}
+
+export interface NodeProcess extends LoadSource {
+  isLeader(): Promise<boolean>;
+  resetCpu(): Promise<void>;
+  /** The CPU time of the process since `resetCpu`. */
+  cpuMs(): Promise<number>;
+  /** `totals` holds the balance of each account, or the number of raw commands. */
+  state(): Promise<{ readonly totals: ReadonlyMap<string, number>; readonly checksum?: number }>;
+}
+
+export interface ClientProcess extends LoadSource {
+  measureQueries(ms: number): Promise<Measurement>;
+}
+
 async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
   const { isolation, store } = workload;
@@ -28,56 +50,91 @@ async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Pr
   return node;
 }
 
+function commonNodeFunctions(started: Promise<Pick<RslNode, 'status'>>) {
+  let cpuAtStart = process.cpuUsage();
+  return {
+    isLeader: async () => (await started).status().state === 'leader',
+    async resetCpu() {
+      cpuAtStart = process.cpuUsage();
+    },
+    async cpuMs() {
+      const { system, user } = process.cpuUsage(cpuAtStart);
+      return (system + user) / 1_000;
+    },
+  };
+}
+
+function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload) {
+  const commands = new RandomCommands(workload.payloadBytes);
+  let acknowledged = 0;
+  const measure = async (send: SendCommands, ms: number): Promise<Measurement> => {
+    const stats = new LoadStats();
+    const generator = new LoadGenerator(send, commands, stats);
+    generator.startClosedLoop(workload.inFlight);
+    await sleep(ms);
+    await generator.drain();
+    return stats.measurement;
+  };
+  const source: LoadSource = {
+    ...profilerFunctions,
+    async measureWrites(ms) {
+      const measurement = await measure(await sender, ms);
+      acknowledged += measurement.completed;
+      return measurement;
+    },
+    acknowledgedTotals: async () => [['commands', acknowledged]],
+  };
+  return source;
+}
+
 /** Starts a node whose commands are raw bytes, and returns its RPC functions. */
-export function bytesNodeFunctions(setup: ProcessSetup) {
-  const { inFlight, payloadBytes } = setup.workload;
+export function bytesNodeFunctions(setup: ProcessSetup): NodeProcess {
   const machine = new ChecksumStateMachine();
   const started = start(machine, setup);
-  const commands = new RandomCommands(payloadBytes);
+  const sender = started.then(({ replica }): SendCommands => {
+    return (commands, results) => replica.proposeMany(commands, results);
+  });
   return {
-    ...profilerFunctions,
-    isLeader: async () => (await started).status().state === 'leader',
-    async measure(ms: number): Promise<Measurement> {
-      const { replica } = await started;
-      const send: SendCommands = (list, results) => replica.proposeMany(list, results);
-      const stats = new LoadStats();
-      const generator = new LoadGenerator(send, commands, stats);
-      generator.startClosedLoop(inFlight);
-      await sleep(ms);
-      await generator.drain();
-      return stats.measurement;
-    },
+    ...commonNodeFunctions(started),
+    ...bytesLoadSource(sender, setup.workload),
     async state() {
       await (await started).replica.barrier('linearizable');
-      return { commandCount: machine.commandCount, checksum: machine.checksum };
+      return { totals: new Map([['commands', machine.commandCount]]), checksum: machine.checksum };
     },
   };
 }
 
-export function typedNodeFunctions(setup: ProcessSetup) {
+export function bytesClientFunctions({ members, workload }: ProcessSetup): LoadSource {
+  const addresses = Object.values(members);
+  const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
+  const send: SendCommands = (commands, results) => client.proposeMany(commands, results);
+  return bytesLoadSource(Promise.resolve(send), workload);
+}
+
+export function typedNodeFunctions(setup: ProcessSetup): NodeProcess {
   const { id, workload } = setup;
   const started = start(ledger, setup);
-  const callers = started.then((node) => new LedgerCallers(node, `node${id}-`, workload.inFlight));
+  const callers = started.then(
+    (node) => new LedgerCallers([node], `node${id}-`, workload.inFlight),
+  );
   return {
     ...profilerFunctions,
-    isLeader: async () => (await started).status().state === 'leader',
-    measure: async (ms: number) => (await callers).measureDeposits(ms),
-    expectedBalances: async () => (await callers).balances,
-    state: async () => (await started).queries.balances(),
+    ...commonNodeFunctions(started),
+    measureWrites: async (ms) => (await callers).measureDeposits(ms),
+    acknowledgedTotals: async () => (await callers).balances,
+    state: async () => ({ totals: await (await started).queries.balances() }),
   };
 }
 
-export function typedClientFunctions({ members, workload }: ProcessSetup) {
-  const client = connect({ machine: ledger, addresses: Object.values(members) });
-  const callers = new LedgerCallers(client, 'client-', workload.inFlight);
+export function typedClientFunctions({ members, workload }: ProcessSetup): ClientProcess {
+  const clients = Array.from({ length: workload.sessions }, () =>
+    connect({ machine: ledger, addresses: Object.values(members) }),
+  );
+  const callers = new LedgerCallers(clients, 'client-', workload.inFlight);
   return {
     ...profilerFunctions,
-    measureWrites: (ms: number) => callers.measureDeposits(ms),
-    measureQueries: (ms: number) => callers.measureQueries(ms),
-    expectedBalances: async () => callers.balances,
+    measureWrites: (ms) => callers.measureDeposits(ms),
+    measureQueries: (ms) => callers.measureQueries(ms),
+    acknowledgedTotals: async () => callers.balances,
   };
 }
-
-export type BytesNode = ReturnType<typeof bytesNodeFunctions>;
-export type TypedNode = ReturnType<typeof typedNodeFunctions>;
-export type TypedClient = ReturnType<typeof typedClientFunctions>;

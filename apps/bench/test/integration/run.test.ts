@@ -13,7 +13,8 @@ test('measures three replicas with file logs in a closed loop', async () => {
   expect(summary.p50Us).toBeGreaterThan(0);
   expect(summary.p99Us).toBeGreaterThanOrEqual(summary.p50Us);
   expect(summary.baseline.every(({ commandsPerSecond }) => commandsPerSecond > 0)).toBe(true);
-  expect(summary.runs[0]?.cores).toHaveLength(3);
+  const { clientCpuUs, followerCpuUs, leaderCpuUs } = summary;
+  for (const us of [leaderCpuUs, followerCpuUs, clientCpuUs]) expect(us).toBeGreaterThan(0);
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 120_000);
 
@@ -46,7 +47,8 @@ test('measures file logs without fsync', async () => {
 test('measures all replicas in one process', async () => {
   const summary = await measure('--processes', 'one', '--store', 'memory', '--in-flight', '64');
   expect(summary.errors).toBe(0);
-  expect(summary.runs[0]?.cores).toHaveLength(1);
+  expect(summary.leaderCpuUs).toBeGreaterThan(0);
+  expect(summary).not.toHaveProperty('followerCpuUs');
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 60_000);
 

@@ -3,14 +3,18 @@ import { expect, test } from 'vitest';
 import { typedLoadNames, type TypedSummary } from '../../src/typed/summary.ts';
 import { parseLastJsonLine, quickRunFlags, runBench } from './program.ts';
 
-test('measures all four loads, and its exit code matches its verdict', async () => {
+test('measures all five loads, and its exit code matches its verdict', async () => {
   const flags = ['--api', 'typed', '--runs', '1', '--in-flight', '50', ...quickRunFlags];
   const { code, stdout } = await runBench(...flags);
   const summary = parseLastJsonLine(stdout) as TypedSummary;
   expect(summary).toMatchObject({ errors: 0, isCorrect: true });
-  for (const name of typedLoadNames)
-    expect(summary.loads[name].commandsPerSecond).toBeGreaterThan(0);
-  expect(summary.targets.map(({ target }) => target)).toEqual(['≥ 0.5', '≥ 2']);
+  for (const name of typedLoadNames) {
+    const { clientCpuUs, commandsPerSecond, leaderCpuUs } = summary.loads[name];
+    expect(commandsPerSecond.median).toBeGreaterThan(0);
+    expect(leaderCpuUs?.median).toBeGreaterThan(0);
+    expect(clientCpuUs !== undefined).toBe(name.startsWith('remote'));
+  }
+  expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7]);
   expect(code).toBe(summary.isFast ? 0 : 3);
 }, 120_000);
 

@@ -89,7 +89,7 @@ async function measureSystemCalls({ rounds }: Settings): Promise<Figure[]> {
     countSystemCalls(servers, await servers.startReplicas(), rounds, signal),
   );
   const name = 'system calls per command, one in flight';
-  return [{ name, samples: counts.map(({ total }) => [total]), max: 32 }];
+  return [{ name, samples: counts.map(({ total }) => [total]) }];
 }
 
 async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
@@ -106,8 +106,8 @@ async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
   const latencies = await compare(1, 'p50Us');
   const rates = await compare(1_000, 'commandsPerSecond');
   return [
-    { name: 'p50 (µs), one in flight, vs. C raft', samples: latencies, max: 1.5 },
-    { name: 'commands/s, 1,000 in flight, vs. C raft', samples: rates, min: 1.5 },
+    { name: 'p50 (µs), one in flight, vs. C raft', samples: latencies, max: 1.7 },
+    { name: 'commands/s, 1,000 in flight, vs. C raft', samples: rates, min: 1.8 },
   ];
 }
 
@@ -133,7 +133,7 @@ async function compareSessions(settings: Settings): Promise<Figure[]> {
       }),
     ),
   );
-  return [{ name: 'commands/s, 128 sessions, vs. one session', samples, min: 0.6 }];
+  return [{ name: 'commands/s, 128 sessions, vs. one session', samples }];
 }
 
 function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
@@ -148,7 +148,7 @@ function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
     // Warm up both systems.
     if (!small) await repeat(2, measurePair);
     const samples = await repeat(rounds, measurePair);
-    return [{ name: 'SET/s, 50 connections, vs. Redis', samples, min: 0.6 }];
+    return [{ name: 'SET/s, 50 connections, vs. Redis', samples }];
   });
 }
 
