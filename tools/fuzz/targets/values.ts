@@ -1,6 +1,7 @@
 /** The calls, multicalls, results and snapshots of a machine from `defineMachine`. */
 import { equal } from 'node:assert/strict';
-import { ApplicationError, RslError } from '../../../packages/core/src/index.ts';
+import { ApplicationError, RslError, sessionLimits } from '../../../packages/core/src/index.ts';
+import { defineMachine } from '../../../packages/machine/src/define-machine.ts';
 import {
   type Invocation,
   MachineCodec,
@@ -11,6 +12,7 @@ import { UnknownClassError } from '../../../packages/machine/src/values/class-ta
 import { SnapshotMap } from '../../../packages/machine/src/values/snapshot-map.ts';
 import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
 import {
+  Base,
   classes,
   Derived,
   describeValue,
@@ -87,6 +89,28 @@ const multicalls: Decoder = {
   },
 };
 
+const machine = defineMachine({
+  state: () => ({}),
+  classes: { Base, Derived },
+  schemas: { b: { '~standard': { version: 1, vendor: 'fuzz', validate: (value) => ({ value }) } } },
+  commands: { a: (_state, value: unknown) => value, b: (_state, value: unknown) => value },
+});
+
+/** A multicall as the replica that receives it sees it. Each call is either refused or kept. */
+const remoteMulticalls: Decoder = {
+  seeds: multicalls.seeds,
+  run(input, measure) {
+    const { codec: validator } = machine.create({ checks: false });
+    const count = validator.countCalls?.(input, 0, input.length) ?? Infinity;
+    const { multicallBytesMax, multicallCallsMax } = sessionLimits;
+    if (count > multicallCallsMax || input.length > multicallBytesMax) return;
+    let refusals = 0;
+    const gate = { refusalOf: () => undefined, onRefused: () => void (refusals += 1) };
+    const valid = measure(() => validator.validateCommand?.(input, gate)) as Uint8Array;
+    equal(codec.decodeCommands(valid).length + refusals, count);
+  },
+};
+
 const encodeResult = (kind: number, value: unknown): Uint8Array =>
   codec.encodeResult(kind, value).slice();
 
@@ -133,7 +157,8 @@ export const target: FuzzTarget = {
     .concat(
       'packages/machine/src/multicalls/value-lists.ts',
       'packages/machine/src/machine-codec.ts',
+      'packages/machine/src/remote-validator.ts',
     ),
   isRefusal,
-  ...oneOf(calls, multicalls, results, errors, states),
+  ...oneOf(calls, multicalls, results, errors, states, remoteMulticalls),
 };

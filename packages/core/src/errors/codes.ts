@@ -91,7 +91,7 @@ const descriptions = {
     outcome: 'executed',
     meaning:
       'The command already executed in this session, but its result is unavailable: it was ' +
-      'acknowledged by the client, is no longer retained, or does not fit in a frame.',
+      'acknowledged by the client, is no longer retained, or is larger than 256 MiB.',
     action: 'Do not retry the command. Read the state to see its effect.',
   },
   RSL_QUERY_FAILED: {
