@@ -251,14 +251,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       writeText(message.auth.username, out);
       return writeText(message.auth.password, out);
     case 'welcome':
-      fields.u16(message.replica);
-      fields.u32(message.commandBytesMax);
-      fields.u32(message.multicallBytesMax);
-      fields.u32(message.pendingBytesMax);
-      fields.u32(message.pendingCommandsMax);
-      writeText(message.leader, out);
-      writeText(message.condition, out);
-      return writeGroupIdentity(message, out);
+      return writeWelcome(message, out);
     case 'refused':
       return writeText(message.reason, out);
     case 'leader':
@@ -302,6 +295,18 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     default:
       return unreachable(message);
   }
+}
+
+function writeWelcome(message: Welcome, out: FrameWriter): void {
+  const { fields } = out;
+  fields.u16(message.replica);
+  fields.u32(message.commandBytesMax);
+  fields.u32(message.multicallBytesMax);
+  fields.u32(message.pendingBytesMax);
+  fields.u32(message.pendingCommandsMax);
+  writeText(message.leader, out);
+  writeText(message.condition, out);
+  writeGroupIdentity(message, out);
 }
 
 /** Throws RSL_FRAME_INVALID unless the frame is a valid client protocol message. */

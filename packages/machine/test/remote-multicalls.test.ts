@@ -111,7 +111,7 @@ test('each call gets the result or error that it would get on its own', async ()
     ]),
   ];
   const describeError = (error: Error) => ({
-    ...error,
+    ...Object.fromEntries(Object.entries(error)),
     slot: undefined,
     message: error.message.replace(/slot \d+/, ''),
   });
@@ -170,7 +170,7 @@ test.each([1, 2, 3])(
       await Promise.all(calls);
     }
     const outcomes = await Promise.all(calls);
-    const [{ log = [] } = {}] = await group.states();
+    const log = (await group.states())[0]?.log ?? [];
     expect(log.toSorted((a, b) => Number(a) - Number(b))).toEqual(
       times(calls.length, Number).filter(isValid),
     );
@@ -231,7 +231,7 @@ describe('limits', () => {
     expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
   });
 
-  test('calls that schemas make too large together are refused once, and then sent alone', async () => {
+  test('calls that schemas make too large together fail once, and are then sent alone', async () => {
     const { commands } = await start();
     const calls = times(100, (i) => commands.padded(i).catch((error: unknown) => error));
     expect((await Promise.all(calls))[99]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));

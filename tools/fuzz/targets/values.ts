@@ -92,7 +92,9 @@ const multicalls: Decoder = {
 const machine = defineMachine({
   state: () => ({}),
   classes: { Base, Derived },
-  schemas: { b: { '~standard': { version: 1, vendor: 'fuzz', validate: (value) => ({ value }) } } },
+  schemas: {
+    b: { '~standard': { version: 1, vendor: 'fuzz', validate: (value: unknown) => ({ value }) } },
+  },
   commands: { a: (_state, value: unknown) => value, b: (_state, value: unknown) => value },
 });
 

@@ -127,7 +127,7 @@ export class CallCoalescer {
     if (count === 1 || !isRslError(error, 'RSL_COMMAND_TOO_LARGE')) return error;
     // A schema has enlarged the calls enormously, or a limit has been lowered.
     this.#isDisabled = true;
-    const problem = `the call was sent in one command with ${count - 1} others, which was too large`;
+    const problem = `the call was too large together with the ${count - 1} that were sent with it`;
     const advice = 'retry the call, which is sent alone from now on';
     return new RslError(error.code, `${problem}; ${advice}`, { cause: error });
   }
