@@ -287,6 +287,9 @@ importers:
       '@rsl/client':
         specifier: workspace:0.x
         version: link:../../packages/client
+      '@rsl/config-change':
+        specifier: workspace:0.x
+        version: link:../../packages/config-change
       '@rsl/core':
         specifier: workspace:0.x
         version: link:../../packages/core

@@ -18,6 +18,8 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./baseline/replica.ts')).baselineReplicaFunctions);
     case 'baseline-client':
       return serveRpc((await import('./baseline/client.ts')).baselineClientFunctions);
+    case 'counted-slots':
+      return (await import('./scenarios/instructions/slots.ts')).runCountedSlots(setup);
     case 'log-thread':
       return (await import('./baseline/log-thread.ts')).runWriteLoop();
     case 'large-state-replica':

@@ -13,7 +13,7 @@ export const programPath = (): string => realpathSync(process.argv[1] ?? '');
  * Without this flag, allocating buffers while the heap is almost empty makes V8 run a full GC
  * several times per second. See "Memory" in docs/guide/operations.md.
  */
-const largeOldSpaceFlag = '--initial-old-space-size=512';
+export const largeOldSpaceFlag = '--initial-old-space-size=512';
 
 export interface ChildOptions {
   /** Passed to the child as JSON on its command line. */

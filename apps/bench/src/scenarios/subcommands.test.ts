@@ -16,6 +16,7 @@ const names = [
   'block',
   'efficiency',
   'groups',
+  'instructions',
   'machine-save',
   'nvm',
   'pipelining',

@@ -22,6 +22,7 @@ const loaders = {
   scaling: () => import('./scaling.ts'),
   set: () => import('./set/main.ts'),
   allocations: () => import('./allocations.ts'),
+  instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
   nvm: () => import('./nvm/main.ts'),
   restart: () => import('./restart.ts'),
@@ -84,6 +85,9 @@ function addThroughputScenarios(add: AddScenario): void {
       parseSeconds,
       4,
     );
+  add('instructions', 'Checks the number of CPU instructions per slot.').addOption(
+    choiceOption('--api <kind>', 'propose raw bytes or typed commands', ['bytes', 'typed']),
+  );
   const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
   pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);
   const nvm = add('nvm', 'Measures the commit latency of the NVM log.');
