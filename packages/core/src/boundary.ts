@@ -47,6 +47,8 @@ export interface ExecutionProgress {
 export interface CommandSource {
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
+  /** False if `takeSubBatches` has nothing to take. */
+  readonly hasQueued: boolean;
   /**
    * Dequeues commands to send to the leader of `ballot`, and returns them as sub-batches (encoded
    * lists of consecutive commands). Stays within both limits, except that the first command is

@@ -9,9 +9,10 @@ export class CarriedInputs {
   #isDiskFull = false;
 
   record(input: Input): void {
-    if (input.kind === 'read') this.#pendingReads.add(input.read);
-    else if (input.kind === 'cancel-read') this.#pendingReads.delete(input.read);
-    else if (input.kind === 'storage') this.#isDiskFull = input.isDiskFull;
+    const { kind } = input;
+    if (kind === 'read') this.#pendingReads.add(input.read);
+    else if (kind === 'cancel-read') this.#pendingReads.delete(input.read);
+    else if (kind === 'storage') this.#isDiskFull = input.isDiskFull;
   }
 
   onReadReady(read: ReadId): void {

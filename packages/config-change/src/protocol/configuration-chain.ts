@@ -146,12 +146,12 @@ export class ConfigurationChain implements Protocol {
         this.#stepInner(input, nowMs);
         return exchange.onTurnEnd(nowMs);
       default:
+        this.#carriedInputs.record(input);
         return this.#stepInner(input, nowMs);
     }
   }
 
   #stepInner(input: Input, nowMs: number): void {
-    this.#carriedInputs.record(input);
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
     const stop = this.#observeEffects(effects);
@@ -164,12 +164,13 @@ export class ConfigurationChain implements Protocol {
     let stop: DispatchedStop | undefined;
     let value: Value | undefined;
     for (const effect of effects) {
-      if (effect.kind === 'execute' && valueKindOf(effect.value) === 'stop') value = effect.value;
-      else if (effect.kind === 'stopped' && value !== undefined) {
+      const { kind } = effect;
+      if (kind === 'execute' && valueKindOf(effect.value) === 'stop') value = effect.value;
+      else if (kind === 'stopped' && value !== undefined) {
         stop = { slot: effect.slot, value, wasLeader: this.#isLeader };
-      } else if (effect.kind === 'leading') this.#isLeader = true;
-      else if (effect.kind === 'following') this.#isLeader = false;
-      else if (effect.kind === 'read-ready') this.#carriedInputs.onReadReady(effect.read);
+      } else if (kind === 'leading') this.#isLeader = true;
+      else if (kind === 'following') this.#isLeader = false;
+      else if (kind === 'read-ready') this.#carriedInputs.onReadReady(effect.read);
     }
     return stop;
   }

@@ -7,6 +7,7 @@
 import { ensures, requires } from '@rsl/contracts';
 import { OverloadedError, RslError, StreamBehindError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
+import { SlotQueue } from '../paxos/learning/slot-queue.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 
@@ -29,12 +30,10 @@ const slotOverheadBytes = 256;
 
 export class ExecutedSlots {
   readonly #limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>;
-  readonly #slots = new Map<Slot, RetainedSlot>();
+  readonly #slots = new SlotQueue<RetainedSlot>(/* nextSlot */ 1);
   readonly #waiters = new Set<() => void>();
   #wasLastSlotAwaited = false;
   #bytes = 0;
-  #first: Slot = 1;
-  #next: Slot = 1;
   isClosed = false;
   /** The error with which streams fail, if the replica has failed. */
   failure: RslError | undefined;
@@ -61,15 +60,13 @@ export class ExecutedSlots {
 
   /** The oldest retained slot, or the next slot to execute if none is retained. */
   get firstSlot(): Slot {
-    return this.#first;
+    return this.#slots.firstSlot;
   }
 
   /** Discards all slots. The next one added must be `slot + 1`. */
   reset(slot: Slot): void {
-    this.#slots.clear();
+    this.#slots.reset(slot + 1);
     this.#bytes = 0;
-    this.#first = slot + 1;
-    this.#next = slot + 1;
   }
 
   /**
@@ -82,18 +79,19 @@ export class ExecutedSlots {
   }
 
   add(entry: RetainedSlot): void {
-    requires(() => entry.slot === this.#next, 'retained-1: slots are added in order (P7)');
-    this.#slots.set(entry.slot, entry);
+    const slots = this.#slots;
+    requires(() => entry.slot === slots.nextSlot, 'retained-1: slots are added in order (P7)');
+    slots.push(entry);
     this.#bytes += retainedBytesOf(entry);
-    this.#next = entry.slot + 1;
-    this.#evict();
+    // Always keep the newest slot, however large, so that a reader that keeps up misses nothing.
+    while (this.#bytes > this.#limits.streamBytesMax && slots.size > 1)
+      this.#bytes -= retainedBytesOf(slots.shift());
     ensures(
-      () => this.#bytes <= this.#limits.streamBytesMax || this.#first === entry.slot,
+      () => this.#bytes <= this.#limits.streamBytesMax || slots.firstSlot === entry.slot,
       'retained-2: the byte limit holds unless only the newest slot is retained',
     );
-    ensures(() => this.#slots.size === this.#next - this.#first, 'retained-3: slots have no gaps');
     this.#wasLastSlotAwaited = this.#waiters.size > 0;
-    this.#wake();
+    if (this.#wasLastSlotAwaited) this.#wake();
   }
 
   /**
@@ -102,8 +100,8 @@ export class ExecutedSlots {
    */
   at(slot: Slot): RetainedSlot | undefined {
     if (this.failure !== undefined) throw this.failure;
-    if (slot < this.#first) throw new StreamBehindError(slot, this.#first);
-    return this.#slots.get(slot);
+    if (slot < this.firstSlot) throw new StreamBehindError(slot, this.firstSlot);
+    return this.#slots.at(slot);
   }
 
   /** Resolves when a slot executes, the signal aborts, or the replica stops. */
@@ -130,24 +128,12 @@ export class ExecutedSlots {
       const message = `the replica stopped: ${cause.message}; resume on another replica`;
       this.failure = new RslError('RSL_CLOSED', message, { cause });
     }
-    this.reset(this.#next - 1);
+    this.reset(this.#slots.nextSlot - 1);
     this.#wake();
   }
 
   #wake(): void {
     for (const wake of this.#waiters) wake();
-  }
-
-  /**
-   * Evicts the oldest slots to stay within the byte limit. Always keeps the newest slot, however
-   * large, so that a reader that keeps up misses nothing.
-   */
-  #evict(): void {
-    while (this.#bytes > this.#limits.streamBytesMax && this.#first < this.#next - 1) {
-      this.#bytes -= retainedBytesOf(this.#slots.get(this.#first) as RetainedSlot);
-      this.#slots.delete(this.#first);
-      this.#first += 1;
-    }
   }
 }
 

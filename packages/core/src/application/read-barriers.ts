@@ -87,6 +87,7 @@ export class ReadBarriers {
   /** Resolves the reads that were waiting for `slot`. Must be called for every slot, in order. */
   onExecuted(slot: Slot): void {
     this.#resolveDeferred(slot);
+    if (this.#waitersBySlot.size === 0) return;
     for (const waiter of this.#waitersBySlot.get(slot) ?? []) this.#resolve(waiter, slot);
   }
 

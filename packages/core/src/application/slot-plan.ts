@@ -58,10 +58,14 @@ export class SlotPlan implements Batch {
   #includedCount = 0;
   /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
-  #hasResult = new Uint8Array(16);
+  /** For each position, the last slot that stored a result there, so it never needs clearing. */
+  #resultSlots = new Float64Array(16);
   /** The session commands that execute or are duplicates. Usually a whole sub-batch is one run. */
   #runs: Run[] = [];
-  /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
+  /**
+   * For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. Unused if
+   * `#executesAll` is true.
+   */
   #runNumbers = new Uint32Array(16);
   /** True if the slot has no session or control commands, and none that need a higher version. */
   #executesAll = true;
@@ -132,7 +136,6 @@ export class SlotPlan implements Batch {
     this.slot = slot;
     this.timeMs = timeMs;
     this.live = live;
-    this.closedSessions = [];
     this.resetsTime = false;
     const { count, subBatches } = this.#reader;
     this.#clear(count);
@@ -142,6 +145,7 @@ export class SlotPlan implements Batch {
         !isControl && session === undefined && version <= this.version,
     );
     if (this.#executesAll) return;
+    this.#runNumbers.fill(0, 0, count);
     let first = 0;
     for (const subBatch of subBatches) {
       this.#planSubBatch(subBatch, first);
@@ -153,12 +157,11 @@ export class SlotPlan implements Batch {
     this.results.reset(count);
     if (this.#outcomes.size > 0) this.#outcomes.clear();
     this.#includedCount = 0;
-    this.#runs = [];
-    this.#runNumbers.fill(0, 0, count);
-    this.#hasResult.fill(0, 0, count);
+    if (this.#runs.length > 0) this.#runs = [];
+    if (this.closedSessions.length > 0) this.closedSessions = [];
     if (this.#includedPositions.length >= count) return;
     this.#runNumbers = new Uint32Array(2 * count);
-    this.#hasResult = new Uint8Array(2 * count);
+    this.#resultSlots = new Float64Array(2 * count);
     this.#includedPositions = new Uint32Array(2 * count);
   }
 
@@ -261,7 +264,7 @@ export class SlotPlan implements Batch {
   storeResult(i: number, result: Uint8Array): void {
     const position = this.positionOf(i);
     this.results.put(position, result);
-    this.#hasResult[position] = 1;
+    this.#resultSlots[position] = this.slot;
   }
 
   /**
@@ -293,7 +296,7 @@ export class SlotPlan implements Batch {
 
   /** True if the command executed and its result was stored in `results`. */
   hasResult(position: number): boolean {
-    return this.#hasResult[position] === 1;
+    return this.#resultSlots[position] === this.slot;
   }
 
   /** The outcome of a control, duplicate or rejected command. Undefined for any other. */

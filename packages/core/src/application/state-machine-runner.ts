@@ -105,14 +105,6 @@ export class StateMachineRunner {
     this.timers = new TimerMonitor(machine);
   }
 
-  /**
-   * The state machine has already applied the slots up to this one, so they update only the rest of
-   * the replicated state.
-   */
-  get #appliedThrough(): Slot {
-    return this.stored.appliedThrough;
-  }
-
   /** The total time spent executing slots that a restart would have to execute again. */
   get replayCostMs(): number {
     return this.stored.resumesAfterRestart ? 0 : (this.#machine.executionMs ?? 0);
@@ -182,12 +174,12 @@ export class StateMachineRunner {
 
   /** True if the state machine's own durable state includes slots after `executedThrough`. */
   get isMachineAheadOfExecution(): boolean {
-    return this.#appliedThrough > this.executedThrough;
+    return this.stored.appliedThrough > this.executedThrough;
   }
 
   /** The last slot whose effects the state machine's state includes. */
   get stateThrough(): Slot {
-    return Math.max(this.#appliedThrough, this.executedThrough);
+    return Math.max(this.stored.appliedThrough, this.executedThrough);
   }
 
   hasApplied(slot: Slot): boolean {
@@ -261,7 +253,7 @@ export class StateMachineRunner {
     );
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
-    const isSkipped = this.#slotsToSkip.has(slot);
+    const isSkipped = this.#isSkipped(slot);
     const previousTimeMs = this.timeMs;
     let isUsableBatch = false;
     this.isExecuting = true;
@@ -273,11 +265,11 @@ export class StateMachineRunner {
       const isKnownError = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
       throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
-    if (slot <= this.#appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
+    if (slot <= this.stored.appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
     if (live && isUsableBatch && this.#plan.isAudited) this.#beginAudit(slot);
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
-    if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
+    if (slot <= this.stored.appliedThrough) this.checksums.restart(slot, undefined);
     else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
     this.isExecuting = false;
@@ -295,6 +287,10 @@ export class StateMachineRunner {
     if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
 
+  #isSkipped(slot: Slot): boolean {
+    return this.#slotsToSkip.size > 0 && this.#slotsToSkip.has(slot);
+  }
+
   #beginAudit(slot: Slot): void {
     this.#dispatcher.auditedThrough = slot;
     this.journal.unconfirmedFrom = Math.min(this.journal.unconfirmedFrom, slot);
@@ -303,7 +299,7 @@ export class StateMachineRunner {
   /** Adds what a slot has produced to the journal and to the running checksums. */
   #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
     const { release } = this.#machine;
-    const isSkipped = this.#slotsToSkip.has(slot);
+    const isSkipped = this.#isSkipped(slot);
     let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     let isReproducible = true;
     if (!isUsableBatch) hash = 0;
@@ -321,7 +317,8 @@ export class StateMachineRunner {
   #checkApplied(slot: Slot, value: Value, isLiveBatch: boolean): void {
     if (isLiveBatch && this.#reader.subBatches.some(this.#dispatcher.isLocalSubBatch))
       throw this.stored.error(`cannot include slot ${slot}, whose commands are from this run`);
-    if (slot === this.#appliedThrough) this.stored.confirm(value.checksum, this.#plan.version);
+    if (slot === this.stored.appliedThrough)
+      this.stored.confirm(value.checksum, this.#plan.version);
   }
 
   /** Records the slot for `Replica.executed` streams, which omit commands that did not execute. */
@@ -348,13 +345,13 @@ export class StateMachineRunner {
   }
 
   #processBatch(slot: Slot, value: Value, live: boolean, previousTimeMs: number): void {
-    const isSkipped = this.#slotsToSkip.has(slot);
+    const isSkipped = this.#isSkipped(slot);
     const previousSettings = this.settings;
     this.#plan.begin(slot, this.timeMs, live);
     if (this.stored.status !== 'in-memory')
       this.#plan.history = this.stored.historyOf(slot, value.checksum);
     if (this.settings !== previousSettings) this.announceSettings(this.settings);
-    const isApplied = slot <= this.#appliedThrough;
+    const isApplied = slot <= this.stored.appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
     if (!isApplied && !isSkipped) return this.#executeAndMonitor(slot, live, previousTimeMs);
@@ -369,11 +366,11 @@ export class StateMachineRunner {
     this.timeMs = this.#reader.timestampMs;
     this.#plan.timeMs = this.timeMs;
     if (this.timeMs < previousMs && !isApplied)
-      this.#machine.timeReset?.(previousMs, this.#context);
+      this.#machine.timeReset?.(previousMs, this.#copyContext());
   }
 
   /** A copy of the current slot's context, which the state machine may keep. */
-  get #context(): SlotContext {
+  #copyContext(): SlotContext {
     const { history, live, requestSnapshot, slot, timeMs, version } = this.#plan;
     return { slot, timeMs, version, history, live, requestSnapshot };
   }
@@ -399,10 +396,10 @@ export class StateMachineRunner {
     this.commandsExecuted += plan.count;
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());
-    this.#machine.endSlot?.(this.#context);
+    this.#machine.endSlot?.(this.#copyContext());
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {
-    for (const { id } of sessions) this.#machine.sessionEnded?.(id, this.#context);
+    for (const { id } of sessions) this.#machine.sessionEnded?.(id, this.#copyContext());
   }
 }

@@ -65,16 +65,16 @@ export class TimerMonitor {
 
   /** How long the leader must wait after a slot before it proposes another one for a timer. */
   get backoffMs(): number {
-    if (this.#retries < 0 || this.#isConfirming) return 0;
-    return Math.min(2 ** this.#retries, backoffMsMax);
+    if (this.#retries() < 0 || this.#isConfirming) return 0;
+    return Math.min(2 ** this.#retries(), backoffMsMax);
   }
 
   get isStuck(): boolean {
-    return this.#retries >= retriesBeforeAlarm;
+    return this.#retries() >= retriesBeforeAlarm;
   }
 
   /** The number of slots that have been delayed. Negative while fast slots remain. */
-  get #retries(): number {
+  #retries(): number {
     return this.#stalledSlots - (this.#fastSlots ?? fastSlotsMin);
   }
 
@@ -107,7 +107,7 @@ export class TimerMonitor {
   /** Calls `execute` to run a slot without commands, and records whether it made progress. */
   observeEmptySlot(previousTimeMs: number, timeMs: number, execute: () => void): void {
     const { wakeAtMs: beforeMs = Infinity } = this;
-    const isCheckDue = this.#retries >= -1 && (this.#retries + 1) % retriesPerCheck === 0;
+    const isCheckDue = this.#retries() >= -1 && (this.#retries() + 1) % retriesPerCheck === 0;
     const checksBacklog = isCheckDue || this.#isConfirming;
     if (checksBacklog) this.#lowestCounts ??= [...this.#readBacklog()];
     execute();
@@ -145,7 +145,7 @@ export class TimerMonitor {
     }
     if ((hasShrunk && mayRenew) || this.#fastSlots === undefined)
       this.#fastSlots = Math.min(largest, fastSlotsMax);
-    if (!hasShrunk && this.#retries === -1 && this.#restarts < restartsMax) {
+    if (!hasShrunk && this.#retries() === -1 && this.#restarts < restartsMax) {
       this.#restarts += 1;
       this.#lowestCounts = undefined;
     }

@@ -23,7 +23,7 @@ const observationMs = 10_000;
 /** The leader stops waiting once the batch in flight is this old. */
 const waitMsMax = 10;
 
-export interface BatchSize {
+interface BatchSize {
   readonly bytes: number;
   readonly commands: number;
 }

@@ -22,7 +22,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { encodeControl } from '../sessions/control.ts';
-import { BatchPacer, type BatchSize } from './batch-pacer.ts';
+import { BatchPacer } from './batch-pacer.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
@@ -30,7 +30,7 @@ import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 export interface GroupView {
   /** Returns a batch's timestamp in Unix ms, or undefined until a quorum has reported its time. */
   timestampMs(): number | undefined;
-  /** True if no quorum agrees on the time. `timestampMs` may then be far behind the real time. */
+  /** True if no quorum agreed on the last timestamp, which may then be far behind the real time. */
   readonly isTimeDisputed: boolean;
   /** Estimates `timestampMs` from the local clocks, without waiting for a quorum. */
   estimateTimeMs(): number;
@@ -52,8 +52,11 @@ export interface BatcherOptions {
   readonly links?: LinkView;
 }
 
-/** `isLast` is true if the leader must propose nothing after `value` in its ballot. */
-type Propose = (value: Value, isLast: boolean) => void;
+/**
+ * Proposes `value`, and returns the protocol's new view. `isLast` is true if the leader must propose
+ * nothing after `value` in its ballot.
+ */
+type Propose = (value: Value, isLast: boolean) => ReplicaView;
 
 /** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
@@ -93,7 +96,7 @@ export class Batcher {
       {
         runId: proposals.runId,
         takeSubBatches: (ballot, commandsMax, bytesMax) =>
-          proposals.takeSubBatches(ballot, commandsMax, Math.min(bytesMax, this.#batchBytesMax)),
+          proposals.takeSubBatches(ballot, commandsMax, Math.min(bytesMax, this.#batchBytesMax())),
       },
       send,
       options.links,
@@ -109,9 +112,8 @@ export class Batcher {
   }
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
-  proposeOrForward(protocol: Protocol, propose: Propose): void {
+  proposeOrForward(view: ReplicaView, propose: Propose): void {
     const { clock, execution, group, proposals } = this.#options;
-    let { view } = protocol;
     const { leader, role, ballot } = view; // The role 'phase2' means that this replica leads.
     // A batch is skipped if a batch from a higher ballot has already executed. Commands that are
     // still pending in a lower ballot can therefore never execute, so resend them.
@@ -123,6 +125,7 @@ export class Batcher {
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwardedToUs.setBallot(undefined);
+      if (!proposals.hasQueued && this.#forwarder.isIdle) return;
       if (leader === undefined || !group.hasStatusOf(leader.id)) return;
       this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
@@ -132,13 +135,25 @@ export class Batcher {
     const nowMs = clock.nowMs();
     this.#pacer.onDecided(view.dispatchedThrough, nowMs);
     if (this.#pacer.shouldWait(nowMs)) return;
-    for (let count = 1; view.freeSlots > 0; count += 1) {
-      const size = this.#proposeBatch(view, propose);
-      if (size === undefined) return;
-      view = protocol.view;
-      const isOnlyBatch = count === 1 && view.freeSlots > 0;
-      this.#pacer.onProposed(view.proposedThrough, size, isOnlyBatch, nowMs);
+    let current = view;
+    for (let count = 1; current.freeSlots > 0 && this.#mayNeedBatch(current); count += 1) {
+      const batch = this.#createBatch(current, nowMs);
+      if (batch === undefined) return;
+      const { isLast, value } = batch;
+      current = propose(value, isLast);
+      const size = { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
+      const isOnlyBatch = count === 1 && current.freeSlots > 0;
+      this.#pacer.onProposed(current.proposedThrough, size, isOnlyBatch, nowMs);
     }
+  }
+
+  /** False if `#createBatch` would find nothing to propose, whatever the batch's timestamp. */
+  #mayNeedBatch(view: ReplicaView): boolean {
+    const { execution, group, proposals } = this.#options;
+    if (proposals.hasQueued || !this.#forwardedToUs.isEmpty) return true;
+    if (this.#deferred.length > 0 || !sameBallot(view.ballot, this.#lastBallot)) return true;
+    const { settings } = execution;
+    return group.targetSettings(settings) !== settings || this.#isTimerDue(view, Number.MAX_VALUE);
   }
 
   /**
@@ -182,8 +197,8 @@ export class Batcher {
     this.#forwardedToUs.sendAcks(this.#options.send);
   }
 
-  /** Proposes one batch and returns its size, or returns undefined if no batch is ready. */
-  #proposeBatch(view: ReplicaView, propose: Propose): BatchSize | undefined {
+  /** Returns the next batch, which the caller must propose, or undefined if no batch is ready. */
+  #createBatch(view: ReplicaView, nowMs: number): { value: Value; isLast: boolean } | undefined {
     const { ballot } = view;
     const { group } = this.#options;
     const timestampMs = group.timestampMs();
@@ -200,12 +215,11 @@ export class Batcher {
     if (subBatches.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs))
       return undefined;
     this.#lastBallot = ballot;
-    this.#lastBatchAtMs = this.#options.clock.nowMs();
+    this.#lastBatchAtMs = nowMs;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, group.isTimeDisputed);
-    propose(value, subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last');
-    return { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
+    return { value, isLast: subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last' };
   }
 
   /** Returns the next batch's sub-batches: shared ones, or one exclusive one. Defers the rest. */
@@ -252,7 +266,7 @@ export class Batcher {
     subBatches.unshift(encodeSubBatch(header, [command]));
   }
 
-  get #batchBytesMax(): number {
+  #batchBytesMax(): number {
     const { execution, group, limits } = this.#options;
     return Math.min(limits.batchBytesMax, group.targetSettings(execution.settings).payloadBytesMax);
   }
@@ -260,7 +274,7 @@ export class Batcher {
   /** Divides the batch's capacity between local and forwarded commands, so neither starves. */
   #takeSubBatches(ballot: Ballot): Uint8Array[] {
     const { batchCommandsMax } = this.#options.limits;
-    const batchBytesMax = this.#batchBytesMax;
+    const batchBytesMax = this.#batchBytesMax();
     this.#preferForwarded = !this.#preferForwarded;
     if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwardedToUs.isEmpty) {
       return this.#forwardedToUs.take(1, batchBytesMax);
@@ -273,6 +287,7 @@ export class Batcher {
       Math.floor(batchBytesMax / sourceCount),
       this.#scratch,
     );
+    if (this.#forwardedToUs.isEmpty) return local;
     if (local.length === 0) return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);
     const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
     if (batchCommandsMax === 1 || bytesLeft <= 0) return local;

@@ -285,7 +285,7 @@ export class ForwardQueue {
    */
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
-    if (ballot === undefined) return;
+    if (ballot === undefined || this.#sources.size === 0) return;
     // Divide only half of the queue among the senders, because a sender can exceed its room: a
     // frame always holds at least one whole command.
     const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);

@@ -18,8 +18,9 @@ import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import type { Protocol, ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
+import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
@@ -280,8 +281,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- the loop
 
   #turn(): void {
-    const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { election, outcomeWriter, ticker, timer, transferCalls } = this.#components;
+    const { audits, disk, election, groupCommit, links, outbound } = this.#components;
+    const { outcomeWriter, ticker, timer, transferCalls } = this.#components;
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
     // Session expiry uses a clock called *leader time*, which must advance even without ticks.
@@ -291,34 +292,42 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#drainInputs();
     election.resolvePolicyChanges();
     transferCalls.advance();
-    const { protocol } = this;
-    if (protocol !== undefined) {
-      if (!this.#isLogQueueFull() && !logSpace.pausesProposals) {
-        batcher.proposeOrForward(protocol, (value, isLast) => {
-          quiescence.recordActivity();
-          this.#step({ kind: 'propose', value, isLast });
-          this.#options.metrics.onProposed(protocol.view.proposedThrough);
-          if (logSpace.onProposed(value.bytes.length))
-            this.#step({ kind: 'storage', isDiskFull: true });
-        });
-      }
-      const { isClosing } = outcomeWriter;
-      const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
-      this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
-      this.#drainInputs();
-      batcher.sendAcks();
-    }
-    if (this.#components.audits.advance()) this.#components.readGate.release();
-    outcomeWriter.onTurnEnd(this.protocol);
+    if (this.protocol !== undefined) this.#proposeAndAnnounce(this.protocol);
+    if (audits.advance()) this.#components.readGate.release();
+    outcomeWriter.onTurnEnd(this.protocol, isTick);
     groupCommit.flush();
-    this.#components.disk.onAppended();
-    this.#components.links.flush();
+    disk.onAppended();
+    links.flush();
     this.#advanceQuiescence();
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
     if (isTick || timer.sleepsUntilMs !== undefined)
       ticker.onTurnEnd(isTick, this.protocol?.isIdle === true && this.#isIdle());
+  }
+
+  /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
+  #proposeAndAnnounce(protocol: Protocol): void {
+    const { batcher, logSpace, outcomeWriter } = this.#components;
+    const { view } = protocol;
+    if (!this.#isLogQueueFull() && !logSpace.pausesProposals)
+      batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
+    const { isClosing } = outcomeWriter;
+    const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
+    if (awaitsDecisions || view.role === 'phase2')
+      this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
+    this.#drainInputs();
+    batcher.sendAcks();
+  }
+
+  #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
+    const { logSpace, quiescence } = this.#components;
+    quiescence.recordActivity();
+    this.#step({ kind: 'propose', value, isLast });
+    if (logSpace.onProposed(value.bytes.length)) this.#step({ kind: 'storage', isDiskFull: true });
+    const { view } = protocol;
+    this.#options.metrics.onProposed(view.proposedThrough);
+    return view;
   }
 
   #advanceQuiescence(): void {

@@ -44,7 +44,7 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
   const turn = (ms: number, ...records: LogRecord[]): number[] => {
     nowMs = ms;
     writer.onPersist(records);
-    writer.onTurnEnd(protocol);
+    writer.onTurnEnd(protocol, /* isTick */ true);
     return written.splice(0);
   };
   return { writer, execute, turn, written, finalFlags, progress, disk, lifecycle };

@@ -85,7 +85,7 @@ export class OutcomeWriter {
   }
 
   /** Call before the turn's records are flushed. */
-  onTurnEnd(protocol: Protocol | undefined): void {
+  onTurnEnd(protocol: Protocol | undefined, isTick: boolean): void {
     const { application, clock, disk, groupCommit } = this.#deps;
     const hasDecisionRecord = this.#hasDecisionRecord;
     this.#hasDecisionRecord = false;
@@ -95,6 +95,8 @@ export class OutcomeWriter {
         application.progress.executedThrough >= through && !this.#deps.audits.isWaiting;
       if (isDone || clock.nowMs() >= untilMs) resolve();
     }
+    // A deadline can wait for the next tick, unless it is that of the replay's records.
+    if (!hasDecisionRecord && !isTick && this.#pendingSinceMs !== -Infinity) return;
     if (!application.hasOutcomes) this.#pendingSinceMs = undefined;
     if (protocol === undefined || !application.hasOutcomes) return;
     const nowMs = clock.nowMs();

@@ -3,6 +3,7 @@ import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
 import { zeroDelayLinks } from './links/link-view.ts';
 import type { Member, ReplicaId } from './membership.ts';
+import type { Phase2a } from './messages.ts';
 import type { Outbox } from './outbox.ts';
 import { FollowerProgress } from './follower-progress.ts';
 import type { PaxosSettings } from './settings.ts';
@@ -72,8 +73,11 @@ export class FollowerTracker {
     this.#progress.clear();
   }
 
+  /** Followers that need the same 2a get the same object, so that it is encoded only once. */
   replicateToAll(nowMs: number, out: Outbox): void {
-    for (const progress of this.#progress.values()) this.replicateTo(progress, nowMs, out);
+    let last2a: Phase2a | undefined;
+    for (const progress of this.#progress.values())
+      last2a = this.replicateTo(progress, nowMs, out, last2a);
   }
 
   /** Retransmits to the followers that have stopped making progress. */
@@ -132,21 +136,31 @@ export class FollowerTracker {
 
   /**
    * Sends the unsent slots that fit in the follower's send window. Stops at the first value that is
-   * not in memory; the follower must request that value itself.
+   * not in memory; the follower must request that value itself. Reuses `last2a`, which must be from
+   * the same step, if it fits. Returns the last 2a that was sent.
    */
-  replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
+  replicateTo(
+    progress: FollowerProgress,
+    nowMs: number,
+    out: Outbox,
+    last2a?: Phase2a,
+  ): Phase2a | undefined {
     const { ballot } = this.#leader;
     const { base } = progress;
-    if (progress.nextSlot < base || this.#observers.includes(progress.id)) return;
+    if (progress.nextSlot < base || this.#observers.includes(progress.id)) return last2a;
     const last = this.#lastSendableSlot(progress);
+    let message = last2a;
     while (progress.nextSlot <= last) {
       const slot = progress.nextSlot;
       const value = this.#leader.valueAt(slot);
-      if (value === undefined || !progress.hasRoomFor(value.bytes.length)) return;
+      if (value === undefined || !progress.hasRoomFor(value.bytes.length)) break;
       progress.markSent(slot, nowMs, value.bytes.length);
       const decidedThrough = this.#learner.dispatchedThrough;
       progress.announcedThrough = decidedThrough;
-      out.send(progress.id, { kind: '2a', ballot, base, slot, value, decidedThrough });
+      if (message?.slot !== slot || message.base !== base)
+        message = { kind: '2a', ballot, base, slot, value, decidedThrough };
+      out.send(progress.id, message);
     }
+    return message;
   }
 }

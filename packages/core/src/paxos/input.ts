@@ -76,7 +76,8 @@ export type Input =
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
    * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`,
-   * the replica is about to close, so it announces and records its decisions without delay.
+   * the replica is about to close, so it announces and records its decisions without delay. A
+   * replica that does not lead gets this input only if `awaitsDecisions` is true.
    */
   | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean; readonly isClosing?: boolean }
   /**

@@ -229,6 +229,7 @@ export class MultiPaxos implements Protocol {
 
   #dispatch(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
+    if (dispatchedBefore >= this.learner.knownThrough) return;
     if (this.executor.stoppedAt === undefined) {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
     }
@@ -407,8 +408,9 @@ export class MultiPaxos implements Protocol {
 
   #onMessage(from: ReplicaId, message: Message, nowMs: number): void {
     if ('ballot' in message) {
-      if (message.ballot.configuration !== this.membership.number) return;
-      this.#maxRound = Math.max(this.#maxRound, message.ballot.round);
+      const { configuration, round } = message.ballot;
+      if (configuration !== this.membership.number) return;
+      this.#maxRound = Math.max(this.#maxRound, round);
     }
     switch (message.kind) {
       case 'pre-vote':

@@ -15,6 +15,7 @@ import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
+import { SlotQueue } from './learning/slot-queue.ts';
 import { electionTimeoutOf, stallTimeoutOf } from './links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type {
@@ -47,8 +48,8 @@ export class Proposer implements LeaderState {
   readonly #followers: FollowerTracker;
   /** Decides when each follower is told of new decisions. */
   readonly #notices: NoticeSchedule;
-  /** Values proposed in this ballot and not yet decided, in slot order. */
-  readonly #proposed = new Map<Slot, Value>();
+  /** Values proposed in this ballot and not yet decided. */
+  readonly #proposed = new SlotQueue<Value>(/* nextSlot */ 0);
   /** The total size of the values in `#proposed`. */
   #undecidedBytes = 0;
   /** The total size of all values proposed in this ballot. */
@@ -158,7 +159,7 @@ export class Proposer implements LeaderState {
 
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined {
-    return this.#proposed.get(slot) ?? this.#options.learner.decidedValue(slot);
+    return this.#proposed.at(slot) ?? this.#options.learner.decidedValue(slot);
   }
 
   /**
@@ -242,13 +243,16 @@ export class Proposer implements LeaderState {
       // Give up the lease: the next configuration may elect a leader before the lease would expire.
       this.#reads?.lease.relinquish();
     }
-    this.#proposed.set(slot, value);
+    this.#proposed.push(value);
     this.#undecidedBytes += value.bytes.length;
     this.#ballotBytes += value.bytes.length;
     this.#followers.replicateToAll(nowMs, out);
     if (learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
     else acceptor.vote(this.#ballot, this.#base, slot, value, out);
-    ensures(() => this.#nextSlot === slot + 1, 'propose-5: each slot is proposed once (P3)');
+    ensures(
+      () => this.#nextSlot === slot + 1 && this.#proposed.at(slot) === value,
+      'propose-5: each slot is proposed once (P3)',
+    );
     ensures(
       () => valueKindOf(value) !== 'stop' || this.freeSlots === 0,
       'propose-6: no slot is free after a stop (R9)',
@@ -279,6 +283,8 @@ export class Proposer implements LeaderState {
   /** Decides every slot up to the highest watermark that a quorum has reached. */
   countVotes(): void {
     requires(() => this.isLeading, 'count-3: only a leader counts votes (P5)');
+    const proposed = this.#proposed;
+    if (proposed.size === 0) return;
     const { learner, quorum } = this.#options;
     const quorumWatermark = quorum.highestReached((m) => this.#watermarkOf(m));
     ensures(
@@ -286,14 +292,14 @@ export class Proposer implements LeaderState {
       'count-1: every decided slot is durable on a quorum of distinct voters (P5)',
       () => quorumWatermark >= this.#base,
     );
-    for (const [slot, value] of this.#proposed) {
+    for (let slot = proposed.firstSlot; slot < proposed.nextSlot; slot += 1) {
       if (slot > quorumWatermark) break;
-      this.#proposed.delete(slot);
+      const value = proposed.shift();
       this.#undecidedBytes -= value.bytes.length;
       learner.decide(slot, value);
     }
     ensures(
-      () => [...this.#proposed.keys()].every((slot) => slot > quorumWatermark),
+      () => proposed.size === 0 || proposed.firstSlot > quorumWatermark,
       'count-4: every slot that a quorum holds is decided immediately (P5)',
     );
   }
@@ -365,7 +371,9 @@ export class Proposer implements LeaderState {
 
   /** The oldest slot that this leader has proposed and that is not decided, with its value. */
   get oldestUndecided(): readonly [Slot, Value] | undefined {
-    return this.#proposed.entries().next().value;
+    const slot = this.#proposed.firstSlot;
+    const value = this.#proposed.at(slot);
+    return value && [slot, value];
   }
 
   /**
@@ -477,7 +485,7 @@ export class Proposer implements LeaderState {
     this.#reads = undefined;
     this.#stopProposed = false;
     this.#isAdoptionPartial = false;
-    this.#proposed.clear();
+    this.#proposed.reset(/* nextSlot */ 0);
     this.#undecidedBytes = 0;
     this.#ballotBytes = 0;
     this.#followers.clear();
@@ -501,6 +509,7 @@ export class Proposer implements LeaderState {
     this.#reads = new LeaderReads(settings.self, quorum, nowMs, settings.lease);
     this.#base = base;
     this.#nextSlot = base;
+    this.#proposed.reset(base);
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
     // All slots below `base` are decided, even if no 1b's `decidedThrough` is that high. Tell the

@@ -50,6 +50,10 @@ export class ProposalQueue {
     this.#onSize = options.onSize;
   }
 
+  get hasQueued(): boolean {
+    return this.pending.queuedCount > 0;
+  }
+
   /**
    * Adds all commands and returns the first sequence number, or adds none and throws RSL_OVERLOADED
    * or RSL_COMMAND_TOO_LARGE. The library's own commands are exempt from the size limits.
@@ -117,7 +121,7 @@ export class ProposalQueue {
   ): Uint8Array[] {
     const subBatches: Uint8Array[] = [];
     const queuedBefore = this.pending.queuedCount;
-    for (let bytes = 0; bytes < bytesMax || subBatches.length === 0; ) {
+    for (let bytes = 0; this.hasQueued && (bytes < bytesMax || subBatches.length === 0); ) {
       const commandsLeft = commandsMax - (queuedBefore - this.pending.queuedCount);
       if (
         commandsLeft <= 0 ||
@@ -132,10 +136,9 @@ export class ProposalQueue {
     return subBatches;
   }
 
-  /** An upper bound on the size of a sub-batch with only the next queued command; 0 if none. */
+  /** An upper bound on the size of a sub-batch with only the next queued command. */
   get #nextSubBatchBytes(): number {
-    const { firstQueued, queuedCount, ring } = this.pending;
-    if (queuedCount === 0) return 0;
+    const { firstQueued, ring } = this.pending;
     const bytes = ring.byteLengthAt(ring.indexOf(firstQueued));
     return subBatchHeaderBytesMax + encodedCommandBytesOf(bytes);
   }

@@ -39,6 +39,10 @@ export class StagedSubBatches implements CommandSource {
     return this.#bytes;
   }
 
+  get hasQueued(): boolean {
+    return this.#subBatches.length > 0;
+  }
+
   add(ballot: Ballot, bytes: Uint8Array): void {
     const [first] = this.#subBatches;
     this.#hasMixedBallots =

@@ -44,9 +44,10 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   };
   const pump = (view: Partial<ReplicaView>): void => {
     currentView = view;
-    batcher.proposeOrForward(protocol as Protocol, (value) => {
+    batcher.proposeOrForward(protocol.view as ReplicaView, (value) => {
       freeSlots -= 1;
       proposed.push(value);
+      return protocol.view as ReplicaView;
     });
   };
   return {

@@ -45,6 +45,11 @@ export class InitialCatchUp {
     this.#context = context;
   }
 
+  /** False if there is neither a `neededSlot` nor a held reply. */
+  get isInProgress(): boolean {
+    return this.#slot !== undefined || this.#held !== undefined;
+  }
+
   /** The slot that a fetched snapshot must cover. Undefined if no snapshot should be fetched. */
   get neededSlot(): Slot | undefined {
     return this.#isActive() && [...this.#hasSnapshot.values()].includes(true)
@@ -67,6 +72,7 @@ export class InitialCatchUp {
 
   /** Keeps a reply that contains the first slot for `takeReply`. Returns true if it did. */
   holds(input: MessageInput, nowMs: number): boolean {
+    if (this.#slot === undefined) return false;
     const { from, message } = input;
     if (message.kind !== 'learn-reply' || message.fromSlot !== this.#slot) return false;
     if (message.values.length === 0 || from === this.#context.self || !this.#isActive())

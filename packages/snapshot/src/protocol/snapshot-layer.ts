@@ -35,10 +35,6 @@ type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' 
  */
 const truncateIntervalMs = 1_000;
 
-const isForCatchUp = (effect: Effect): boolean =>
-  effect.kind === 'snapshot-needed' ||
-  (effect.kind === 'send' && effect.message.kind === 'learn-request');
-
 export class SnapshotLayer implements Protocol {
   readonly #inner: Protocol;
   readonly #context: LayerContext;
@@ -114,7 +110,7 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = old(() => this.#fetcher.isInstalling);
     const dispatchedBefore = old(() => this.#inner.view.dispatchedThrough);
     this.#route(input, nowMs);
-    this.#advanceInitialCatchUp(nowMs);
+    if (this.#initialCatchUp.isInProgress) this.#advanceInitialCatchUp(nowMs);
     this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
@@ -186,39 +182,38 @@ export class SnapshotLayer implements Protocol {
     this.#stepInner({ kind: 'loading', isLoading: this.#isLoading }, nowMs);
   }
 
+  /**
+   * Steps the protocol and emits its effects, except `snapshot-needed`, which this class handles
+   * itself, and requests for slots that a snapshot is to supply.
+   */
   #stepInner(input: Input, nowMs: number): void {
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
     let neededSlot: Slot | undefined;
+    // The effects from `start` on are yet to be emitted. Most steps emit them all, without a copy.
     let start = 0;
     for (let i = 0; i < effects.length; i += 1) {
       const effect = effects[i] as Effect;
-      if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
-      else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
-      // The application must learn of a membership or leadership change before the effect runs.
+      const { kind } = effect;
+      if (kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
+      else if (kind === 'snapshot-needed') neededSlot = effect.neededSlot;
       const request = this.#notifier.notificationToSendBefore(effect);
-      if (request === undefined) continue;
-      this.#forward(effects.slice(start, i));
-      this.#out.sendToApplication(request);
-      start = i;
+      const isForCatchUp =
+        kind === 'snapshot-needed' || (kind === 'send' && effect.message.kind === 'learn-request');
+      if (request === undefined && !isForCatchUp) continue;
+      this.#out.addAll(effects.slice(start, i));
+      // The application must learn of a membership or leadership change before the effect runs.
+      if (request !== undefined) this.#out.sendToApplication(request);
+      start = this.#isWithheld(effect) ? i + 1 : i;
     }
-    this.#forward(start === 0 ? effects : effects.slice(start));
+    this.#out.addAll(start === 0 ? effects : effects.slice(start));
     if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
   }
 
-  /**
-   * Emits the protocol's effects, except `snapshot-needed`, which this class handles itself, and
-   * requests for slots that a snapshot is to supply.
-   */
-  #forward(effects: readonly Effect[]): void {
-    if (!effects.some(isForCatchUp)) return this.#out.addAll(effects);
-    for (const effect of effects) {
-      const isWithheld =
-        effect.kind === 'send' && effect.message.kind === 'learn-request'
-          ? !this.#initialCatchUp.onLearnRequest(effect.message.fromSlot, this.#out)
-          : effect.kind === 'snapshot-needed';
-      if (!isWithheld) this.#out.add(effect);
-    }
+  #isWithheld(effect: Effect): boolean {
+    return effect.kind === 'send' && effect.message.kind === 'learn-request'
+      ? !this.#initialCatchUp.onLearnRequest(effect.message.fromSlot, this.#out)
+      : effect.kind === 'snapshot-needed';
   }
 
   #onTick(nowMs: number): void {

@@ -216,7 +216,7 @@ export class SavePolicy {
     if (this.#isPaused) return false;
     if (this.#isSpaceNeeded) return true;
     if (this.#isNeededByPeer) return true;
-    if (this.#leavesSavesToFollowers) return false;
+    if (this.#leavesSavesToFollowers()) return false;
     if (this.#isSnapshotMissing) return true;
     if (this.#slotTrigger.isDue || this.#timeTrigger.isDue) return true;
     return this.#byteTrigger.isDue || this.isReplayTooLong;
@@ -224,14 +224,14 @@ export class SavePolicy {
 
   /** True if this leader should shorten its replay by downloading a follower's snapshot. */
   get isDownloadDue(): boolean {
-    return this.#leavesSavesToFollowers && !this.#isPaused && this.isReplayTooLong;
+    return this.#leavesSavesToFollowers() && !this.#isPaused && this.isReplayTooLong;
   }
 
   onDownloadStarted(): void {
     this.#executionTrigger.onSaved();
   }
 
-  get #leavesSavesToFollowers(): boolean {
+  #leavesSavesToFollowers(): boolean {
     return this.#options.followersOnly && this.#isLeader && this.#memberCount > 1;
   }
 }

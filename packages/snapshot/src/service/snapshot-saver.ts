@@ -194,9 +194,9 @@ export class SnapshotSaver {
       this.#waiters = this.#waiters.filter(({ slot }) => slot > requested.slot);
       return this.#start(this.#runSave(requested, waiters));
     }
+    if (this.#waiters.length === 0 && !this.#isDue()) return;
     const membership = this.#currentMembership;
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
-    if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
     const divergenceError = this.#context.divergenceError();
     if (divergenceError !== undefined) {
@@ -259,7 +259,7 @@ export class SnapshotSaver {
       : undefined;
   }
 
-  get #isDue(): boolean {
+  #isDue(): boolean {
     const { clock, policy } = this.#context;
     if (policy.isSpaceNeeded && clock.nowMs() >= this.#earlyRetryAtMs) return policy.isDue;
     return policy.isDue && clock.nowMs() >= this.#retryAtMs;

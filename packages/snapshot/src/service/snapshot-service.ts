@@ -147,7 +147,7 @@ export class SnapshotService implements ApplicationLayer {
    * they may need this replica's checksums to find out which of them is correct.
    */
   #replayLogIfPossible(): void {
-    const { state } = this.#startedComponents.replica;
+    const { state } = this.#startedComponents().replica;
     if (!this.#isWaitOptional || state.executedThrough > 0) return;
     this.#context.logger.warn({}, 'no usable snapshot; replaying the whole log');
     this.#isAwaitingSnapshot = false;
@@ -156,7 +156,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   onExecuted(slot: Slot, value: Value): void {
-    const { hasher, replica, saver } = this.#startedComponents;
+    const { hasher, replica, saver } = this.#startedComponents();
     this.#countReplayed(slot, value.bytes.length);
     const { leaderTimeMs, replayCostMs } = replica.state;
     this.#policy.onExecuted(slot, value.bytes.length, leaderTimeMs, replayCostMs);
@@ -196,7 +196,7 @@ export class SnapshotService implements ApplicationLayer {
     );
     this.#queue = this.#queue
       .then(() => (this.#closing === undefined ? task() : undefined))
-      .catch((cause: unknown) => this.#startedComponents.replica.fail(toError(cause)))
+      .catch((cause: unknown) => this.#startedComponents().replica.fail(toError(cause)))
       .finally(() => {
         this.#queueLength -= 1;
       });
@@ -210,19 +210,21 @@ export class SnapshotService implements ApplicationLayer {
 
   /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
-    return this.#startedComponents.saver.saveNow().then((saved) => {
-      // Notify the engine, which manages the free space if the log and snapshots share a disk.
-      // A store that never shares a disk may omit the `footprint` method.
-      const mayShareDisk = this.#store.footprint !== undefined;
-      if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
-      return saved;
-    });
+    return this.#startedComponents()
+      .saver.saveNow()
+      .then((saved) => {
+        // Notify the engine, which manages the free space if the log and snapshots share a disk.
+        // A store that never shares a disk may omit the `footprint` method.
+        const mayShareDisk = this.#store.footprint !== undefined;
+        if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
+        return saved;
+      });
   }
 
   fetchNow(): Promise<SavedSnapshot | undefined> {
     // Refuse to fetch while the state may be wrong. A new snapshot would replace the older
     // snapshots, which may be needed to rebuild a correct state.
-    const error = this.#startedComponents.divergence.error;
+    const error = this.#startedComponents().divergence.error;
     if (error !== undefined) return Promise.reject(error);
     // Share the result of the running fetch, or start a fetch if there is none.
     return this.#fetchCall.join(() => this.#sendToEngine({ kind: 'fetch-requested' }));
@@ -256,7 +258,7 @@ export class SnapshotService implements ApplicationLayer {
     return this.#components?.reporter.operations ?? [];
   }
 
-  get #startedComponents(): Components {
+  #startedComponents(): Components {
     if (this.#components === undefined)
       throw new RslError('RSL_CLOSED', 'the snapshot service is not started');
     return this.#components;
@@ -280,7 +282,7 @@ export class SnapshotService implements ApplicationLayer {
       if (!this.#isStartupLoadDone) return;
       this.#sendToEngine({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
-      this.#startedComponents.space.onSnapshots();
+      this.#startedComponents().space.onSnapshots();
     });
     const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
     const respond = (response: SnapshotResponse): void => this.#sendToEngine(response);
@@ -313,7 +315,7 @@ export class SnapshotService implements ApplicationLayer {
       respond: (response) => this.#sendToEngine(response),
       enqueue: (task) => this.#enqueue(task),
       onCorrupt: (meta, error) => this.#onSnapshotLost(meta, error),
-      onFreed: () => this.#startedComponents.saver.onSpaceFreed(),
+      onFreed: () => this.#startedComponents().saver.onSpaceFreed(),
     });
   }
 
@@ -346,12 +348,12 @@ export class SnapshotService implements ApplicationLayer {
   #sendToEngine(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
     if (response.kind === 'copy-failed' && response.code === 'RSL_STORAGE_FULL')
-      this.#startedComponents.space.onStoreFull('download');
-    this.#startedComponents.replica.sendToEngine(response);
+      this.#startedComponents().space.onStoreFull('download');
+    this.#startedComponents().replica.sendToEngine(response);
   }
 
   #handleImmediate(request: ImmediateRequest): void {
-    const { catalog, divergence, reporter, saver, space } = this.#startedComponents;
+    const { catalog, divergence, reporter, saver, space } = this.#startedComponents();
     switch (request.kind) {
       case 'membership-changed':
         this.#appliedMembership.onMembershipChanged(request);
@@ -406,7 +408,7 @@ export class SnapshotService implements ApplicationLayer {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
     this.#policy.restartIntervals(slot, replica.state.leaderTimeMs);
-    this.#startedComponents.hasher.onLoaded();
+    this.#startedComponents().hasher.onLoaded();
     if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
@@ -415,7 +417,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   async #handleQueued(request: Exclude<SnapshotRequest, ImmediateRequest>): Promise<void> {
-    const { copyWriter, readers } = this.#startedComponents;
+    const { copyWriter, readers } = this.#startedComponents();
     switch (request.kind) {
       case 'read':
         return this.#read(request);
@@ -446,7 +448,7 @@ export class SnapshotService implements ApplicationLayer {
 
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
-    const { divergence, readers } = this.#startedComponents;
+    const { divergence, readers } = this.#startedComponents();
     // Serve no snapshots while the state may be wrong. A peer that loaded a wrong state would agree
     // with this replica's digests, and together they could outvote a correct member.
     const refusal = divergence.error?.code;
@@ -466,25 +468,25 @@ export class SnapshotService implements ApplicationLayer {
 
   /** Handles a corrupt or missing snapshot. If it was the newest, saves a replacement. */
   async #onSnapshotLost(meta: SnapshotMeta, corruption: Error | undefined): Promise<void> {
-    const { catalog } = this.#startedComponents;
+    const { catalog } = this.#startedComponents();
     const isNewest = catalog.snapshots[0]?.digest === meta.digest;
     if (corruption !== undefined) await catalog.quarantine(meta, corruption);
     // Old snapshots are deleted routinely, so report a missing snapshot only if it is the newest.
     else if (isNewest) await catalog.onMissing(meta);
     if (!isNewest) return;
     this.#policy.markSnapshotMissing();
-    this.#startedComponents.saver.saveIfDue();
+    this.#startedComponents().saver.saveIfDue();
   }
 
   async #commit(): Promise<void> {
-    const { copyWriter, catalog } = this.#startedComponents;
+    const { copyWriter, catalog } = this.#startedComponents();
     const response = await copyWriter.commit();
     this.#sendToEngine(response);
     if (response?.kind === 'copied') await catalog.onAdded();
   }
 
   async #install({ digest }: SnapshotMeta): Promise<void> {
-    const { replica, catalog, hasher, loader, saver } = this.#startedComponents;
+    const { replica, catalog, hasher, loader, saver } = this.#startedComponents();
     const meta = catalog.findByDigest(digest);
     if (meta === undefined) {
       return this.#sendToEngine({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });

@@ -99,11 +99,11 @@ export class HeapGuard {
     if (!this.#hasExecutedSinceTick && this.#stopTimer !== undefined)
       this.#shared.busyReplicas.add(this);
     this.#hasExecutedSinceTick = true;
-    const isDue = this.#isWindowUsed || clock.nowMs() - this.#sampledAtMs >= slotSampleIntervalMs;
+    const isDue = this.#isWindowUsed() || clock.nowMs() - this.#sampledAtMs >= slotSampleIntervalMs;
     this.#usageBeforeSlot = isDue ? heap.measure() : undefined;
   }
 
-  get #isWindowUsed(): boolean {
+  #isWindowUsed(): boolean {
     return this.#windowBytes > 0 && this.#executedBytes >= this.#windowBytes / 2;
   }
 
@@ -115,7 +115,7 @@ export class HeapGuard {
     this.#sampledAtMs = clock.nowMs();
     const allocatedBytes = totalOf(usage) - totalOf(this.#usageBeforeSlot);
     // If the usage fell, a collection has hidden what the slot allocated.
-    if (this.#isWindowUsed && allocatedBytes >= 0) {
+    if (this.#isWindowUsed() && allocatedBytes >= 0) {
       this.#executedBytes = 0;
       this.#expansion = Math.max(expansionMin, this.#expansion / expansionStep);
     }

@@ -139,6 +139,8 @@ export class MemberMonitor implements GroupView {
   /** How far the last batch timestamp was ahead of the local wall clock and monotonic clock. */
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
+  /** True if no quorum of clocks agreed on the time in the last call of `timestampMs`. */
+  isTimeDisputed = false;
 
   constructor(deps: MemberMonitorDeps) {
     const { application, clock, logger, self, timings } = deps;
@@ -166,7 +168,9 @@ export class MemberMonitor implements GroupView {
     const nowMs = clock.nowMs();
     const wallMs = readWallMs(clock);
     let timeMs: number | undefined = wallMs;
+    this.isTimeDisputed = false;
     if (!this.#quorumClock.isLocalClockConfirmed(this.#quorum, nowMs, wallMs)) {
+      this.isTimeDisputed = !this.#quorumClock.hasQuorumInSync(this.#quorum, nowMs, wallMs);
       if (this.#isAwaitingReadings(nowMs, wallMs)) return undefined;
       timeMs = this.#quorumClock.quorumTimeMs(this.#quorum, nowMs, wallMs);
       if (timeMs === undefined) return undefined;
@@ -190,12 +194,6 @@ export class MemberMonitor implements GroupView {
 
   #needsReading(id: ReplicaId, nowMs: number, wallMs: number): boolean {
     return this.#isMember(id) && !this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
-  }
-
-  /** True if no quorum of clocks agrees on the time. */
-  get isTimeDisputed(): boolean {
-    const { clock } = this.#deps;
-    return !this.#quorumClock.hasQuorumInSync(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
   /**

@@ -2,6 +2,7 @@
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
+import { SlotQueue } from './slot-queue.ts';
 
 /**
  * Each entry has a memory overhead, so the number of values is limited too. For example, a 1 MiB
@@ -11,16 +12,13 @@ const assumedBytesPerValue = 256;
 const lowestCountLimit = 1_024;
 
 export class ValueCache {
-  readonly #values = new Map<Slot, Value>();
+  readonly #values: SlotQueue<Value>;
   readonly #bytesMax: number;
   readonly #valuesMax: number;
   #bytes = 0;
-  #firstSlot: Slot;
-  #nextSlot: Slot;
 
   constructor(nextSlot: Slot, bytesMax: number) {
-    this.#firstSlot = nextSlot;
-    this.#nextSlot = nextSlot;
+    this.#values = new SlotQueue(nextSlot);
     this.#bytesMax = bytesMax;
     this.#valuesMax = Math.max(lowestCountLimit, bytesMax / assumedBytesPerValue);
   }
@@ -31,48 +29,33 @@ export class ValueCache {
 
   /** The oldest cached slot, or the next slot to be added if the cache is empty. */
   get firstSlot(): Slot {
-    return this.#firstSlot;
+    return this.#values.firstSlot;
   }
 
   at(slot: Slot): Value | undefined {
-    return this.#values.get(slot);
+    return this.#values.at(slot);
   }
 
+  /** Adds a value, and evicts the oldest values down to the limits, but never the newest value. */
   add(slot: Slot, value: Value): void {
-    requires(() => slot === this.#nextSlot, 'cache-1: slots are consecutive');
-    this.#values.set(slot, value);
+    const values = this.#values;
+    requires(() => slot === values.nextSlot, 'cache-1: slots are consecutive');
+    values.push(value);
     this.#bytes += value.bytes.length;
-    this.#nextSlot = slot + 1;
-    this.#evict();
+    while (this.#isOverfull() && values.size > 1) this.#bytes -= values.shift().bytes.length;
     ensures(
-      () => this.#bytes <= this.#bytesMax || this.#firstSlot === slot,
+      () => this.#bytes <= this.#bytesMax || values.firstSlot === slot,
       'cache-2: only a single large value may exceed the byte limit',
-    );
-    ensures(
-      () => this.#values.size === this.#nextSlot - this.#firstSlot,
-      'cache-3: there are no gaps',
     );
   }
 
   /** Empties the cache. The next slot to be added is `slot + 1`. */
   skipThrough(slot: Slot): void {
-    this.#values.clear();
+    this.#values.reset(slot + 1);
     this.#bytes = 0;
-    this.#firstSlot = slot + 1;
-    this.#nextSlot = slot + 1;
   }
 
-  get #isOverfull(): boolean {
+  #isOverfull(): boolean {
     return this.#bytes > this.#bytesMax || this.#values.size > this.#valuesMax;
-  }
-
-  /** Evicts the oldest values down to the limits, but never the newest value. */
-  #evict(): void {
-    while (this.#isOverfull && this.#firstSlot < this.#nextSlot - 1) {
-      const oldest = this.#values.get(this.#firstSlot) as Value;
-      this.#bytes -= oldest.bytes.length;
-      this.#values.delete(this.#firstSlot);
-      this.#firstSlot += 1;
-    }
   }
 }

@@ -35,7 +35,8 @@ export class PendingReads {
   }
 
   get isIdle(): boolean {
-    return this.#allReads().length === 0 && this.#inFlight === undefined;
+    if (this.#unsent.length > 0 || this.#inFlight !== undefined) return false;
+    return this.#answered.every(({ reads }) => reads.length === 0);
   }
 
   add(read: ReadId): void {

@@ -65,6 +65,7 @@ export class ReadIndex {
 
   /** Runs after every input. Sends and answers read requests, and emits reads that are ready. */
   advance(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
+    if (this.isIdle) return;
     // A leader answers its own requests, and has only one in flight at a time. Loop so that the
     // next request is sent as soon as the previous one is answered.
     do this.#sendRequest(leader, nowMs, out);
