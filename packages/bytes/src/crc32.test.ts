@@ -5,15 +5,17 @@ import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
 
 test('matches zlib for any length, range and initial value', () => {
-  const bytes = fc.uint8Array({ maxLength: 300 });
+  const bytes = fc.uint8Array({ maxLength: 700, size: 'max' });
   const initial = fc.integer({ min: 0, max: 2 ** 32 - 1 });
   fc.assert(
-    fc.property(bytes, initial, fc.nat(300), fc.nat(300), (data, seed, a, b) => {
-      const [start, end] = [Math.min(a, b, data.length), Math.min(Math.max(a, b), data.length)];
+    fc.property(bytes, initial, fc.nat(700), fc.nat(150), (data, seed, offset, length) => {
+      const start = offset % (data.length + 1);
+      const end = Math.min(start + length, data.length);
       // zlib may reset the checksum when given an empty buffer.
       const expected = start === end ? seed : zlibCrc32(data.subarray(start, end), seed);
       expect(crc32(data, seed, start, end)).toBe(expected);
       expect(crc32(data)).toBe(zlibCrc32(data));
     }),
+    { numRuns: 1_000 },
   );
 });

@@ -6,4 +6,4 @@
 export { copyBytes, copyTo, plainViewOf } from './copy.ts';
 export { crc32 } from './crc32.ts';
 export { put16, put32, put64, u16At, u32At } from './little-endian.ts';
-export { allocateFromSlab } from './slab.ts';
+export { allocateFromSlab, SlabAllocator } from './slab.ts';

@@ -11,8 +11,10 @@ export function put16(bytes: Uint8Array, offset: number, value: number): void {
 }
 
 export function put32(bytes: Uint8Array, offset: number, value: number): void {
-  put16(bytes, offset, value);
-  put16(bytes, offset + 2, value >>> 16);
+  bytes[offset] = value;
+  bytes[offset + 1] = value >>> 8;
+  bytes[offset + 2] = value >>> 16;
+  bytes[offset + 3] = value >>> 24;
 }
 
 export function put64(bytes: Uint8Array, offset: number, value: number): void {
@@ -24,4 +26,8 @@ export const u16At = (bytes: Uint8Array, offset: number): number =>
   (bytes[offset] as number) | ((bytes[offset + 1] as number) << 8);
 
 export const u32At = (bytes: Uint8Array, offset: number): number =>
-  (u16At(bytes, offset) | (u16At(bytes, offset + 2) << 16)) >>> 0;
+  ((bytes[offset] as number) |
+    ((bytes[offset + 1] as number) << 8) |
+    ((bytes[offset + 2] as number) << 16) |
+    ((bytes[offset + 3] as number) << 24)) >>>
+  0;

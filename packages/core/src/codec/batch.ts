@@ -14,11 +14,11 @@
  *            leader could not propose. Client sessions age by this amount.
  *   32  …    sub-batches
  */
-import { put16, put32, put64, u32At } from '@rsl/bytes';
+import { put16, put32, put64, type SlabAllocator, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
-import { ByteReader } from './bytes.ts';
+import { ballotAt, u64At } from './bytes.ts';
 import { sealValue } from './checksum.ts';
 import { checkSubBatch, subBatchHeaderBytesOf, type SubBatchHeader } from './sub-batch.ts';
 
@@ -32,10 +32,11 @@ export function sealBatch(
   subBatches: readonly Uint8Array[],
   leaderTimeMs = 0,
   isTimeDisputed = false,
+  allocator?: SlabAllocator,
 ): Value {
   let size = batchHeaderBytes;
   for (const subBatch of subBatches) size += subBatch.length;
-  const bytes = new Uint8Array(size);
+  const bytes = allocator?.allocate(size) ?? new Uint8Array(size);
   let count = 0;
   let offset = batchHeaderBytes;
   for (const subBatch of subBatches) {
@@ -73,16 +74,17 @@ export class BatchReader {
   /** Parses a batch. Throws RSL_FRAME_INVALID if it is invalid, which indicates a bug. */
   open(value: Value): void {
     const { bytes } = value;
-    const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchKindByte || reader.u8() !== format) throw frameError('not a batch');
-    const subBatchCount = reader.u16();
-    const count = reader.u32();
-    this.timestampMs = reader.u64();
-    this.ballot = reader.ballot();
-    this.isTimeDisputed = reader.u16() === 1;
-    this.leaderTimeMs = reader.u32();
+    if (bytes.length < batchHeaderBytes || bytes[0] !== batchKindByte || bytes[1] !== format)
+      throw frameError('not a batch');
+    const subBatchCount = u16At(bytes, 2);
+    const count = u32At(bytes, 4);
+    this.timestampMs = u64At(bytes, 8);
+    this.ballot = ballotAt(bytes, 16);
+    this.isTimeDisputed = u16At(bytes, 26) === 1;
+    this.leaderTimeMs = u32At(bytes, 28);
     // Each command needs at least 4 bytes, for its end offset.
-    if (4 * count > reader.remaining) throw frameError('batch command count is too high');
+    if (4 * count > bytes.length - batchHeaderBytes)
+      throw frameError('batch command count is too high');
     this.bytes = bytes;
     this.count = count;
     this.#ensureCapacity(count);

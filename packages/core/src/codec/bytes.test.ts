@@ -50,6 +50,22 @@ test('writes raw bytes and ballots correctly across a buffer resize', () => {
   }
 });
 
+test('take returns bytes that later writes, resets and resizes leave unchanged', () => {
+  const writer = new ByteWriter();
+  const taken = Array.from({ length: 2_000 }, (_, i) => {
+    writer.u64(2 ** 53 - 1);
+    writer.reset();
+    writer.u32(0);
+    writer.u16(i);
+    writer.overwriteU32(0, i + 1);
+    return writer.take();
+  });
+  for (const [i, bytes] of taken.entries()) {
+    const reader = new ByteReader(bytes);
+    expect([reader.u32(), reader.u16(), reader.remaining]).toEqual([i + 1, i, 0]);
+  }
+});
+
 test('reset empties the writer without affecting earlier copies', () => {
   const writer = new ByteWriter();
   writer.u32(1);

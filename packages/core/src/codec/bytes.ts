@@ -2,21 +2,26 @@
 import { copyBytes, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import { isSlot, type Slot } from '../paxos/slot.ts';
+import type { Slot } from '../paxos/slot.ts';
 
 const twoPow32 = 2 ** 32;
+const ballotBytes = 10;
+/** A writer that outgrows its buffer allocates at least this much, so `take` rarely allocates. */
+const grownBytesMin = 4_096;
 
 export class ByteWriter {
   #bytes = new Uint8Array(512);
   #view = new DataView(this.#bytes.buffer);
-  #length = 0;
+  /** The contents are `#bytes[#start, #end)`. Earlier bytes belong to the callers of `take`. */
+  #start = 0;
+  #end = 0;
 
   get length(): number {
-    return this.#length;
+    return this.#end - this.#start;
   }
 
   reset(): void {
-    this.#length = 0;
+    this.#end = this.#start;
   }
 
   u8(value: number): void {
@@ -51,9 +56,11 @@ export class ByteWriter {
   }
 
   ballot({ configuration, round, proposer }: Ballot): void {
-    this.u32(configuration);
-    this.u32(round);
-    this.u16(proposer);
+    const offset = this.#reserve(ballotBytes);
+    const view = this.#view;
+    view.setUint32(offset, configuration, true);
+    view.setUint32(offset + 4, round, true);
+    view.setUint16(offset + 8, proposer, true);
   }
 
   raw(bytes: Uint8Array): void {
@@ -63,32 +70,57 @@ export class ByteWriter {
 
   /** Overwrites 32 bits that were written earlier, such as a length field. */
   overwriteU32(offset: number, value: number): void {
-    this.#view.setUint32(offset, value, true);
+    this.#view.setUint32(this.#start + offset, value, true);
   }
 
   /** Returns a view of the contents, valid until the next write. */
   peek(): Uint8Array {
-    return this.#bytes.subarray(0, this.#length);
+    return this.#bytes.subarray(this.#start, this.#end);
+  }
+
+  /** Empties the writer, and returns its contents as a view that it never overwrites. */
+  take(): Uint8Array {
+    const bytes = this.peek();
+    this.#start = this.#end;
+    return bytes;
   }
 
   copy(): Uint8Array {
-    return this.#bytes.slice(0, this.#length);
+    return this.#bytes.slice(this.#start, this.#end);
   }
 
   #reserve(count: number): number {
-    const offset = this.#length;
-    this.#length = offset + count;
-    if (this.#length > this.#bytes.length) {
-      const bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#length));
-      bytes.set(this.#bytes);
-      this.#bytes = bytes;
-      this.#view = new DataView(bytes.buffer);
-    }
+    if (this.#end + count > this.#bytes.length) this.#grow(count);
+    const offset = this.#end;
+    this.#end = offset + count;
     return offset;
+  }
+
+  #grow(count: number): void {
+    const { length } = this;
+    const bytes = new Uint8Array(Math.max(2 * length, length + count, grownBytesMin));
+    bytes.set(this.peek());
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer);
+    this.#start = 0;
+    this.#end = length;
   }
 }
 
-const scratchView = new DataView(new ArrayBuffer(8));
+/** Throws RSL_FRAME_INVALID unless the integer is safe. The caller checks the bounds. */
+export function u64At(bytes: Uint8Array, offset: number): number {
+  const low = u32At(bytes, offset);
+  const high = u32At(bytes, offset + 4);
+  if (high >= 2 ** 21) throw frameError('integer exceeds 53 bits');
+  return high === 0 ? low : low + high * twoPow32;
+}
+
+/** The caller checks the bounds. */
+export const ballotAt = (bytes: Uint8Array, offset: number): Ballot => ({
+  configuration: u32At(bytes, offset),
+  round: u32At(bytes, offset + 4),
+  proposer: u16At(bytes, offset + 8),
+});
 
 /**
  * Reads little-endian fields from untrusted bytes. Reading past the end throws RSL_FRAME_INVALID.
@@ -129,29 +161,23 @@ export class ByteReader {
   }
 
   u64(): number {
-    const offset = this.skip(8);
-    const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * twoPow32;
-    if (!Number.isSafeInteger(value)) throw frameError('integer exceeds 53 bits');
-    return value;
+    return u64At(this.#bytes, this.skip(8));
   }
 
   big64(): bigint {
     const offset = this.skip(8);
-    scratchView.setUint32(0, u32At(this.#bytes, offset), true);
-    scratchView.setUint32(4, u32At(this.#bytes, offset + 4), true);
-    return scratchView.getBigUint64(0, true);
+    const low = u32At(this.#bytes, offset);
+    const high = u32At(this.#bytes, offset + 4);
+    if (low === 0 && high === 0) return 0n; // The usual value needs no allocation.
+    return (BigInt(high) << 32n) | BigInt(low);
   }
 
   slot(): Slot {
-    const slot = this.u64();
-    if (!isSlot(slot)) throw frameError('invalid slot number');
-    return slot;
+    return this.u64();
   }
 
   ballot(): Ballot {
-    const configuration = this.u32();
-    const round = this.u32();
-    return { configuration, round, proposer: this.u16() };
+    return ballotAt(this.#bytes, this.skip(ballotBytes));
   }
 
   /** Reads `count` items. The list grows as they are read, so a false count costs no memory. */

@@ -1,8 +1,14 @@
 /** Checksums for values, and the hash used for group IDs. */
 import { createHash } from 'node:crypto';
-import { crc32 } from '@rsl/bytes';
+import { crc32, SlabAllocator } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { batchKindByte, noOpKindByte, stopKindByte, type Value } from '../paxos/value.ts';
+
+/**
+ * Creates the allocator for one replica's values. Replicas must not share one: the cached values of
+ * an idle group would each keep a slab of a busy group in memory.
+ */
+export const createValueAllocator = (): SlabAllocator => new SlabAllocator(4_096);
 
 /** Pairs `bytes` with their checksum to form a Paxos value. Never modify the bytes afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
@@ -19,4 +25,4 @@ export function verifyValue(bytes: Uint8Array, checksum: number): Value {
 
 /** Returns the first 8 bytes of the SHA-256 hash of `text`, as 16 hexadecimal digits. */
 export const digest64 = (text: string): string =>
-  createHash('sha256').update(text).digest('hex').slice(0, 16);
+  createHash('sha256').update(text).digest().toString('hex', 0, 8);

@@ -16,7 +16,7 @@
  *       32      …  message fields; see message-codec.ts
  *        …      …  value bytes; the length and checksum of each value are message fields
  */
-import { allocateFromSlab, copyBytes, crc32, put32 } from '@rsl/bytes';
+import { copyBytes, crc32, put32, type SlabAllocator, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
@@ -27,6 +27,9 @@ export const frameVersion = 1;
 export const frameHeaderBytes = 32;
 const magic = 0x52;
 const checksumOffset = 4;
+const groupOffset = 8;
+const configurationOffset = 16;
+const fingerprintOffset = 20;
 const headLengthOffset = 24;
 const frameLengthOffset = 28;
 
@@ -67,28 +70,22 @@ export class FrameWriter {
   readonly fields = new ByteWriter();
   #values: Uint8Array[] = [];
   #valueBytes = 0;
-  #cachedGroup: GroupId = '';
-  #cachedGroupBytes = encodeGroupId('');
+  readonly #group = new CachedGroupId();
 
   /** Starts a new frame, discarding any unfinished one. */
   begin(channel: number, kind: number, { group, configuration, fingerprint }: Envelope): void {
-    this.fields.reset();
+    const { fields } = this;
+    fields.reset();
     if (this.#values.length > 0) this.#values = [];
     this.#valueBytes = 0;
-    this.fields.u8(magic);
-    this.fields.u8(frameVersion);
-    this.fields.u8(channel);
-    this.fields.u8(kind);
-    this.fields.u32(0); // `end` fills in the checksum.
-    if (group !== this.#cachedGroup) {
-      this.#cachedGroup = group;
-      this.#cachedGroupBytes = encodeGroupId(group);
-    }
-    this.fields.raw(this.#cachedGroupBytes);
-    this.fields.u32(configuration);
-    this.fields.u32(fingerprint);
-    this.fields.u32(0); // `end` fills in the two lengths.
-    this.fields.u32(0);
+    this.#group.setId(group);
+    fields.u32(magic | (frameVersion << 8) | (channel << 16) | (kind << 24));
+    fields.u32(0); // `end` fills in the checksum.
+    fields.u32(this.#group.low);
+    fields.u32(this.#group.high);
+    fields.u32(configuration);
+    fields.u32(fingerprint);
+    fields.u64(0); // `end` fills in the two lengths.
   }
 
   /** Adds a value without copying its bytes. Its length and checksum become message fields. */
@@ -108,8 +105,7 @@ export class FrameWriter {
   end(): readonly Uint8Array[] {
     this.fields.overwriteU32(headLengthOffset, this.fields.length);
     this.fields.overwriteU32(frameLengthOffset, this.fields.length + this.#valueBytes);
-    const head = allocateFromSlab(this.fields.length);
-    head.set(this.fields.peek());
+    const head = this.fields.take();
     put32(head, checksumOffset, headChecksumOf(head, head.length));
     if (this.#values.length === 0) return [head];
     const parts = [head, ...this.#values];
@@ -120,42 +116,45 @@ export class FrameWriter {
 
 /**
  * Validates the head of a frame. Throws RSL_FRAME_INVALID if it is truncated, corrupt or
- * unsupported.
+ * unsupported. If `allocator` is given, it provides the memory for the frame's values.
  */
-export function readFrame(bytes: Uint8Array): Frame {
+export function readFrame(bytes: Uint8Array, allocator?: SlabAllocator): Frame {
   if (bytes.length < frameHeaderBytes) throw frameError('frame is shorter than its header');
   if (bytes[0] !== magic) throw frameError('not a frame: wrong magic byte');
   if (bytes[1] !== frameVersion) throw frameError(`unsupported frame version ${bytes[1]}`);
-  const header = new ByteReader(bytes, 2, frameHeaderBytes);
-  const channel = header.u8();
-  const kind = header.u8();
-  const checksum = header.u32();
-  const group = groupIdDecoder.decode(bytes, header.skip(8));
-  const configuration = header.u32();
-  const fingerprint = header.u32();
-  const headBytes = header.u32();
+  const headBytes = u32At(bytes, headLengthOffset);
   if (headBytes < frameHeaderBytes || headBytes > bytes.length)
     throw frameError(`invalid frame head length ${headBytes}`);
-  if (header.u32() !== bytes.length) throw frameError('frame length mismatch');
-  if (headChecksumOf(bytes, headBytes) !== checksum) throw frameError('frame head is corrupt');
-  const fields = new ByteReader(bytes, frameHeaderBytes, headBytes);
-  const values = new ValueReader(bytes, headBytes);
-  return { channel, kind, group, configuration, fingerprint, fields, values };
+  if (u32At(bytes, frameLengthOffset) !== bytes.length) throw frameError('frame length mismatch');
+  if (headChecksumOf(bytes, headBytes) !== u32At(bytes, checksumOffset))
+    throw frameError('frame head is corrupt');
+  lastReadGroup.setWords(u32At(bytes, groupOffset), u32At(bytes, groupOffset + 4));
+  return {
+    channel: bytes[2] as number,
+    kind: bytes[3] as number,
+    group: lastReadGroup.id,
+    configuration: u32At(bytes, configurationOffset),
+    fingerprint: u32At(bytes, fingerprintOffset),
+    fields: new ByteReader(bytes, frameHeaderBytes, headBytes),
+    values: new ValueReader(bytes, headBytes, allocator),
+  };
 }
 
 class ValueReader {
   readonly #bytes: Uint8Array;
   #offset: number;
+  readonly #allocator: SlabAllocator | undefined;
 
-  constructor(bytes: Uint8Array, offset: number) {
+  constructor(bytes: Uint8Array, offset: number, allocator: SlabAllocator | undefined) {
     this.#bytes = bytes;
     this.#offset = offset;
+    this.#allocator = allocator;
   }
 
   /** Reads a length and a checksum from `fields`, and returns a verified copy of the value. */
   next(fields: ByteReader): Value {
-    const bytes = copyBytes(this.#take(fields.u32()));
-    return verifyValue(bytes, fields.u32());
+    const view = this.#take(fields.u32());
+    return verifyValue(this.#allocator?.copy(view) ?? copyBytes(view), fields.u32());
   }
 
   /** Like `next`, for bytes written with `FrameWriter.bytes`. */
@@ -187,24 +186,30 @@ function headChecksumOf(frame: Uint8Array, headBytes: number): number {
   return crc32(frame, crcBeforeChecksum, checksumOffset + 4, headBytes);
 }
 
-const encodeGroupId = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');
+/**
+ * A group ID and its encoding, as two 32-bit words. The conversion runs only if the ID changes,
+ * because consecutive frames usually have the same one.
+ */
+class CachedGroupId {
+  id: GroupId = noGroup;
+  low = 0;
+  high = 0;
 
-/** Caches the last decoded group ID, because consecutive frames usually have the same one. */
-class GroupIdDecoder {
-  readonly #bytes = Buffer.from(noGroup, 'hex');
-  #groupId: GroupId = noGroup;
+  setId(id: GroupId): void {
+    if (id === this.id) return;
+    const bytes = Buffer.from(id, 'hex');
+    this.id = id;
+    this.low = u32At(bytes, 0);
+    this.high = u32At(bytes, 4);
+  }
 
-  decode(bytes: Uint8Array, start: number): GroupId {
-    let isSame = true;
-    for (let i = 0; i < this.#bytes.length; i += 1) {
-      const byte = bytes[start + i] as number;
-      if (this.#bytes[i] === byte) continue;
-      this.#bytes[i] = byte;
-      isSame = false;
-    }
-    if (!isSame) this.#groupId = this.#bytes.toString('hex');
-    return this.#groupId;
+  setWords(low: number, high: number): void {
+    if (low === this.low && high === this.high) return;
+    const bytes = Buffer.alloc(8);
+    put32(bytes, 0, low);
+    put32(bytes, 4, high);
+    this.setId(bytes.toString('hex'));
   }
 }
 
-const groupIdDecoder = new GroupIdDecoder();
+const lastReadGroup = new CachedGroupId();

@@ -71,9 +71,9 @@ const transferOutcomes = [
 /** Writes the fields and values of `message`. Call `out.begin` first. */
 export function writeMessage(message: Message, out: FrameWriter): void {
   const { fields } = out;
-  if ('ballot' in message) fields.ballot(message.ballot);
   switch (message.kind) {
     case '1a':
+      fields.ballot(message.ballot);
       fields.u64(message.fromSlot);
       fields.ballot(message.releasedLeaseBallot); // Identifies a leader that gave up its lease.
       fields.u32(message.bytesMax);
@@ -81,33 +81,41 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case '1b':
       return write1b(message, out);
     case '2a':
+      fields.ballot(message.ballot);
       fields.u64(message.base); // The first slot in which the leader needs the receiver's vote.
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
       return out.value(message.value);
     case '2b':
+      fields.ballot(message.ballot);
       fields.u64(message.through);
       return fields.big64(message.payload); // Application data that Paxos does not interpret.
     case 'nack':
+      fields.ballot(message.ballot);
       return fields.ballot(message.promised);
     case 'heartbeat':
+      fields.ballot(message.ballot);
       fields.u64(message.base);
       fields.u64(message.decidedThrough);
       fields.u64(message.round);
       fields.u32(message.leaseMs);
       return writeCookie(message.cookie, fields);
     case 'lease-grant':
+      fields.ballot(message.ballot);
       return fields.u64(message.round);
     case 'heartbeat-reply':
       return writeHeartbeatReply(message, fields);
     case 'decided':
+      fields.ballot(message.ballot);
       fields.u64(message.base);
       return fields.u64(message.decidedThrough);
     case 'pre-vote':
     case 'pre-vote-granted':
+      return fields.ballot(message.ballot);
     case 'subscribe':
       return;
     case 'timeout-now':
+      fields.ballot(message.ballot);
       return fields.u8(message.isOperatorChoice ? 1 : 0);
     case 'transfer-request':
     case 'transfer-reply':
@@ -225,6 +233,7 @@ const replyFlags = { isDiskFull: 1, hasEligibility: 2 };
 
 function writeHeartbeatReply(reply: HeartbeatReply, fields: ByteWriter): void {
   const { isDiskFull, eligibility } = reply;
+  fields.ballot(reply.ballot);
   fields.u64(reply.round);
   fields.u64(reply.executedThrough);
   fields.u8(
@@ -264,6 +273,7 @@ function writeLearnReply(message: LearnReply, out: FrameWriter): void {
 }
 
 function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWriter): void {
+  fields.ballot(message.ballot);
   fields.u16(message.to ?? 0);
   if (message.kind === 'transfer-reply') fields.u8(transferOutcomes.indexOf(message.outcome));
 }
@@ -288,6 +298,7 @@ function readReadReply(fields: ByteReader): Message {
 
 function write1b(message: Phase1b, out: FrameWriter): void {
   const { fields } = out;
+  fields.ballot(message.ballot);
   fields.u64(message.fromSlot);
   fields.u64(message.nextSlot ?? 0);
   fields.u64(message.firstSlot);

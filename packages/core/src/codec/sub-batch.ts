@@ -21,12 +21,12 @@
  *
  * Next come the commands' end offsets (u32 each, relative to the first command), then the commands.
  */
-import { allocateFromSlab, copyTo, put16, put32, put64, u32At } from '@rsl/bytes';
+import { allocateFromSlab, copyTo, put16, put32, put64, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ScratchBuffer } from './scratch-buffer.ts';
-import { ByteReader } from './bytes.ts';
+import { u64At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
@@ -179,30 +179,29 @@ function kindOf(session: SubBatchSession | undefined, isControl: boolean): (type
 
 /** Validates the sub-batch at `offset` and returns its header. Throws RSL_FRAME_INVALID. */
 export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
-  const reader = new ByteReader(bytes, offset);
-  const origin = reader.u16();
-  const kindByte = reader.u8();
-  const kind = kinds[kindByte % auditedBit];
+  const availableBytes = bytes.length - offset;
+  if (availableBytes < plainHeaderBytes) throw frameError('sub-batch is shorter than its header');
+  const kindByte = bytes[offset + 2] as number;
+  const kind = kinds[kindByte & ~auditedBit];
   if (kind === undefined) throw frameError('unknown sub-batch kind');
-  const placement = placements[reader.u8()];
+  const placement = placements[bytes[offset + 3] as number];
   if (placement === undefined) throw frameError('unknown sub-batch placement');
-  const count = reader.u32();
+  const count = u32At(bytes, offset + 4);
   if (placement !== 'shared' && count !== 1)
     throw frameError(`a sub-batch that is alone in its batch has ${count} commands`);
-  const runId = reader.u64();
-  const firstSequence = reader.u64();
-  const length = reader.u32();
-  const version = reader.u32();
-  const session = kind === 'session' ? readSession(reader, count) : undefined;
-  checkCommands(reader, bytes.length - offset, length, count, subBatchHeaderBytesOf({ session }));
-  const isControl = kind === 'control';
+  const length = u32At(bytes, offset + 24);
+  const headerBytes = kind === 'session' ? subBatchHeaderBytesMax : plainHeaderBytes;
+  const commandBytes = length - headerBytes - 4 * count;
+  if (length > availableBytes || commandBytes < 0)
+    throw frameError(`invalid sub-batch length ${length}`);
+  checkEndOffsets(bytes, offset + headerBytes, count, commandBytes);
   return {
-    origin,
-    runId,
-    firstSequence,
-    isControl,
-    session,
-    version,
+    origin: u16At(bytes, offset),
+    runId: u64At(bytes, offset + 8),
+    firstSequence: u64At(bytes, offset + 16),
+    isControl: kind === 'control',
+    session: kind === 'session' ? readSession(bytes, offset, count) : undefined,
+    version: u32At(bytes, offset + 28),
     placement,
     isAudited: kindByte >= auditedBit,
     count,
@@ -241,32 +240,21 @@ export function commandOffsetsOf(subBatch: Uint8Array, header: SubBatchHeader): 
   return offsets;
 }
 
-function readSession(reader: ByteReader, count: number): SubBatchSession {
-  const slot = reader.slot();
-  const firstSequence = reader.u64();
-  const acknowledged = reader.u64();
-  const offset = reader.u32();
-  reader.u32(); // Reserved.
+function readSession(bytes: Uint8Array, subBatchOffset: number, count: number): SubBatchSession {
+  const slot = u64At(bytes, subBatchOffset + 32);
+  const firstSequence = u64At(bytes, subBatchOffset + 40);
+  const acknowledged = u64At(bytes, subBatchOffset + 48);
+  const offset = u32At(bytes, subBatchOffset + 56);
   if (firstSequence === 0 || !Number.isSafeInteger(firstSequence + count)) {
     throw frameError('session sequence numbers must be from 1 to 2^53 − 1');
   }
   return { slot, offset, firstSequence, acknowledged };
 }
 
-function checkCommands(
-  reader: ByteReader,
-  availableBytes: number,
-  length: number,
-  count: number,
-  headerBytes: number,
-): void {
-  if (length > availableBytes || length < headerBytes + 4 * count) {
-    throw frameError(`invalid sub-batch length ${length}`);
-  }
-  const commandBytes = length - headerBytes - 4 * count;
+function checkEndOffsets(bytes: Uint8Array, at: number, count: number, commandBytes: number): void {
   let previousEnd = 0;
   for (let i = 0; i < count; i += 1) {
-    const end = reader.u32();
+    const end = u32At(bytes, at + 4 * i);
     if (end < previousEnd || end > commandBytes)
       throw frameError('invalid command offset in sub-batch');
     previousEnd = end;

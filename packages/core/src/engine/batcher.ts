@@ -8,6 +8,7 @@
  * batch carries the leader time that has elapsed since the previous batch.
  */
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
+import { createValueAllocator } from '../codec/checksum.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import { checksumOfManifest } from '../codec/manifest.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
@@ -63,6 +64,7 @@ const subBatchesMax = 65_535;
 const firstBatchWaitMsMax = 1_000;
 
 export class Batcher {
+  readonly #valueAllocator = createValueAllocator();
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
   readonly #forwardedToUs: ForwardQueue;
@@ -203,7 +205,9 @@ export class Batcher {
     this.#lastBatchAtMs = this.#options.clock.nowMs();
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, group.isTimeDisputed);
+    const { isTimeDisputed } = group;
+    const slabs = this.#valueAllocator;
+    const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, isTimeDisputed, slabs);
     propose(value, subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last');
     return { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
   }

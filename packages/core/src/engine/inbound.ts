@@ -61,9 +61,10 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (!isBootstrapped) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
   // `otherGroup` raises an alarm, which is cleared when the peer disconnects. Disconnections are
   // tracked only for peers that may read the log, so no other peer may raise that alarm.
-  if (frame.group !== envelope.group && !isAllowed(logReaderClasses, classes)) return denied;
   if (frame.group !== envelope.group)
-    return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
+    return isAllowed(logReaderClasses, classes)
+      ? { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group }
+      : denied;
   if (frame.channel === channels.paxos) {
     const isSameConfiguration =
       frame.configuration === envelope.configuration && frame.fingerprint === envelope.fingerprint;
@@ -72,7 +73,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
         ? routeCrossConfig(frame, from, layers)
         : denied;
   }
-  const layer = layers.get(frame.channel);
+  const layer = frame.channel === channels.paxos ? undefined : layers.get(frame.channel);
   if (layer !== undefined) {
     const message = layer.read(frame);
     if (message === undefined) return unknownKind;

@@ -10,6 +10,7 @@
  */
 import { requires, unreachable } from '@rsl/contracts';
 import type { Application, Engine, EngineCalls, EngineStatus } from '../boundary.ts';
+import { createValueAllocator } from '../codec/checksum.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -17,7 +18,7 @@ import { type DivergenceFinding, RslError, storeRollbackError } from '../errors/
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
-import type { Message } from '../paxos/messages.ts';
+import type { Message, MessageKind } from '../paxos/messages.ts';
 import type { Protocol, ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -53,6 +54,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #slowExecution: SlowExecution;
   readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
+  readonly #valueAllocator = createValueAllocator();
   /** Layer responses that arrived before the protocol was created. */
   readonly #earlyLayerResponses: Input[] = [];
   #restored: RestoredState;
@@ -173,28 +175,36 @@ export class LocalEngine implements Engine, TransportEvents {
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#lifecycle.isStopped) return;
-    const { admission, election, memberMonitor, outbound, peers, quiescence } = this.#components;
+    const { admission, memberMonitor, outbound, peers, tracker } = this.#components;
     const { counters, layers } = this.#options;
     const { envelope } = outbound;
-    const { membership } = this.#components.tracker;
-    const frame = readFrame(bytes);
+    const { membership } = tracker;
+    const frame = readFrame(bytes, this.#valueAllocator);
     const classes = peers.classesOfSender(from);
     const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
     admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
+    if (routed.to === 'protocol')
+      return this.#onPaxosMessage(from.id, routed.message, bytes.length);
     const configuration = otherConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
       this.#lifecycle.runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
-    const isReplicationTraffic = routed.to !== 'engine' || routed.message.kind === 'forward';
+    const isReplicationTraffic = routed.to === 'layer' || routed.message.kind === 'forward';
     if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
-    if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
-    if (routed.to === 'layer') return this.#components.quiescence.wake(routed.input);
-    if (!this.#tryReserveLogSpace(routed.message, bytes.length))
-      return counters.increment('framesDroppedLogFull');
-    quiescence.onPaxosMessage(from.id, routed.message.kind);
-    const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);
+    if (routed.to === 'engine') this.#onEngineMessage(from, routed.message);
+    else this.#components.quiescence.wake(routed.input);
+  }
+
+  #onPaxosMessage(from: ReplicaId, message: Message, bytes: number): void {
+    const { election, links, quiescence } = this.#components;
+    const { kind } = message;
+    links.onFrame(from, bytes);
+    if (!this.#tryReserveLogSpace(kind, bytes))
+      return this.#options.counters.increment('framesDroppedLogFull');
+    quiescence.onPaxosMessage(from, kind);
+    const input = { kind: 'message', from, message } as const;
+    if (kind !== 'timeout-now' || !election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);
     this.#inbox.scheduleTurn();
   }
 
@@ -340,12 +350,12 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
   }
 
-  /** Returns false if the log or its queue has no room for `message`, a frame of size `bytes`. */
-  #tryReserveLogSpace(message: Message, bytes: number): boolean {
+  /** Returns false if the log or its queue has no room for a message of size `bytes`. */
+  #tryReserveLogSpace(kind: MessageKind, bytes: number): boolean {
     const { appends, logSpace } = this.#components;
     if (appends.isOverfull) return false;
-    if (!carriesValues(message)) return true;
-    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(message, bytes);
+    if (!carriesValues(kind)) return true;
+    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(kind, bytes);
   }
 
   /** True if no API call, input, write or forwarded command is pending. */

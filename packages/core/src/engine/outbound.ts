@@ -12,7 +12,7 @@ import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
 import type { Send } from '../paxos/effect.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
-import type { Message } from '../paxos/messages.ts';
+import type { Message, MessageKind } from '../paxos/messages.ts';
 import { logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Lane } from '../ports/transport.ts';
@@ -37,8 +37,7 @@ export class Outbound {
   #membership = emptyMembership;
   #envelope = noGroupEnvelope;
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
-  #lastMessage: Message | undefined;
-  #lastFrame: readonly Uint8Array[] = [];
+  #last: { readonly message: Message; readonly frame: readonly Uint8Array[] } | undefined;
   framesSent = 0;
   framesDropped = 0;
 
@@ -55,7 +54,7 @@ export class Outbound {
     const { group, number: configuration } = membership;
     this.#membership = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
-    this.#lastMessage = undefined;
+    this.#last = undefined;
   }
 
   /** Sends a Paxos message that has waited for the log. It may be addressed to this replica. */
@@ -68,33 +67,27 @@ export class Outbound {
   };
 
   sendPaxosMessage(to: ReplicaId, message: Message): void {
+    const { kind } = message;
     const classes = this.#deps.peers.classesOf(to);
-    if (!isAllowed(messageAccess[message.kind].to, classes)) return;
+    if (!isAllowed(messageAccess[kind].to, classes)) return;
     // A former member may read only the slots of earlier configurations.
-    const isForFormerMember =
-      message.kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
+    const isForFormerMember = kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
     const allowed = isForFormerMember
       ? trimToEarlierConfigurations(message, this.#membership)
       : message;
-    if (allowed !== undefined) this.#encodeAndSend(to, allowed);
-  }
-
-  #encodeAndSend(to: ReplicaId, message: Message): void {
-    if (message !== this.#lastMessage) {
-      const [channel, kind] = messageKinds[message.kind];
-      this.#writer.begin(channel, kind, this.#envelope);
-      writeMessage(message, this.#writer);
-      this.#lastFrame = this.#writer.end();
-      this.#lastMessage = message;
+    if (allowed === undefined) return;
+    if (this.#last?.message !== allowed) {
+      const code = messageKinds[kind];
+      this.#writer.begin(code[0], code[1], this.#envelope);
+      writeMessage(allowed, this.#writer);
+      this.#last = { message: allowed, frame: this.#writer.end() };
     }
-    this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastFrame);
+    this.#send(to, carriesValues(kind) ? 'bulk' : 'votes', this.#last.frame);
   }
 
   /** Called after each event loop pass. Drops the cached frame so it can be garbage collected. */
   onTurnEnd(): void {
-    if (this.#lastFrame.length === 0) return;
-    this.#lastMessage = undefined;
-    this.#lastFrame = [];
+    this.#last = undefined;
   }
 
   readonly sendEngineMessage = (to: ReplicaId, message: EngineMessage): void => {
@@ -113,7 +106,6 @@ export class Outbound {
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
     const classes = this.#deps.peers.classesOf(to);
     if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;
-    this.#lastMessage = undefined;
     this.#writer.begin(channel, codec.kindOf(message), this.#envelope);
     codec.write(message, this.#writer);
     this.#send(to, codec.laneOf(message), this.#writer.end());
@@ -143,6 +135,6 @@ function laneOf(message: EngineMessage): Lane {
  * True for messages that contain values. They can be large, so they use a separate stream (the
  * `bulk` lane), where they do not delay votes.
  */
-export function carriesValues({ kind }: Message): boolean {
+export function carriesValues(kind: MessageKind): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

@@ -85,12 +85,11 @@ export class ElectionControl {
   }
 
   /**
-   * Holds a `timeout-now` (a leader's request to take over) while the application polls `canLead`.
-   * Returns true if `input` is held, in which case the caller must not queue it.
+   * Holds `input`, a `timeout-now` (a leader's request to take over), while the application polls
+   * `canLead`. Returns true if `input` is held, in which case the caller must not queue it.
    */
   tryHoldTakeoverRequest(input: Input & { kind: 'message' }): boolean {
     const notify = this.#notifyOfRequest;
-    if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldRequest === undefined) return false;
     const untilMs = this.#deps.clock.nowMs() + this.#state.timings.heartbeatMs;
     // A repeated request replaces the held one, but keeps the original deadline.

@@ -6,7 +6,7 @@
 import type { Alarm } from '../../api/alarm.ts';
 import { logFullAdvice } from '../../errors/log-full.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
-import type { Message } from '../../paxos/messages.ts';
+import type { MessageKind } from '../../paxos/messages.ts';
 import type { Protocol } from '../../paxos/protocol.ts';
 import type { LogUsage } from '../../ports/layer.ts';
 import type { LogStore } from '../../ports/log-store.ts';
@@ -80,7 +80,7 @@ export class LogSpace {
    * Reserves log space for the values in a message of size `bytes`. Returns false if the values
    * must be refused.
    */
-  tryReserveForValues({ kind }: Message, bytes: number): boolean {
+  tryReserveForValues(kind: MessageKind, bytes: number): boolean {
     if (this.#disk.isExhausted) {
       // Less than half of the reserve is left. If a quorum has space, refuse the values, because
       // the group does not need this replica. Otherwise use the remaining reserve to help elect a
