@@ -14,7 +14,7 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P7: executes slots that the state machine has already applied',
     file: 'packages/core/src/application/state-machine-runner.ts',
-    find: 'const isApplied = slot <= this.#appliedThrough;',
+    find: 'const isApplied = slot <= this.stored.appliedThrough;',
     replace: 'const isApplied = slot < 0;',
     killer: 'packages/core/test/regressions.test.ts',
   },

@@ -250,8 +250,8 @@ export const paxosMutants: readonly Mutant[] = [
   {
     name: 'P5: counts the leader’s own vote before it is durable',
     file: 'packages/core/src/paxos/proposer.ts',
-    find: 'this.#proposed.set(slot, value);',
-    replace: 'this.#proposed.set(slot, value); this.#ownWatermark = slot;',
+    find: 'this.#proposed.push(value);',
+    replace: 'this.#proposed.push(value); this.#ownWatermark = slot;',
     killer: 'packages/core/test/paxos/durability.test.ts',
   },
   {

@@ -12,7 +12,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
   {
     name: 'R1: accepts messages from another configuration',
     file: 'packages/core/src/paxos/multi-paxos.ts',
-    find: 'if (message.ballot.configuration !== this.membership.number) return;',
+    find: 'if (ballot.configuration !== this.membership.number) return;',
     replace: '',
     killer: 'packages/core/test/paxos/members.test.ts',
     unexplored: 'such messages go to the config-change layer, and never get this far',

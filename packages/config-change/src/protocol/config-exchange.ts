@@ -364,9 +364,13 @@ export class ConfigExchange {
     this.#coordinator.onFreeSlot(view, this.#announcer.isQuorumCaughtUp, nowMs);
   }
 
+  get needsTurnEnd(): boolean {
+    return !this.#coordinator.isIdle || this.#peers.nonMembers.size > 0;
+  }
+
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
   onTurnEnd(nowMs: number): void {
-    if (this.#coordinator.isIdle && this.#peers.nonMembers.size === 0) return;
+    if (!this.needsTurnEnd) return;
     const { dispatchedThrough, freeSlots, role } = this.#context.view();
     this.#coordinator.refuseIfIncompatible(this.#membership, freeSlots, nowMs);
     if (role !== 'phase2' || !this.#coordinator.checkForNewDecisions(dispatchedThrough)) return;

@@ -94,7 +94,8 @@ export class ConfigurationChain implements Protocol {
   }
 
   get view(): ReplicaView {
-    return this.#inner.view;
+    const { view } = this.#inner;
+    return this.#exchange.needsTurnEnd ? { ...view, needsTurnEnd: true } : view;
   }
 
   get isIdle(): boolean {

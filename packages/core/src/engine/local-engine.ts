@@ -32,6 +32,7 @@ import type { WriteMonitor } from './health/write-monitor.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
+import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { SlowExecution } from './leadership/slow-execution.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
@@ -324,7 +325,8 @@ export class LocalEngine implements Engine, TransportEvents {
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
-    if (awaitsDecisions || view.role === 'phase2')
+    const maySubscribe = awaitsDecisions && view.role !== 'phase2';
+    if (view.needsTurnEnd === true || maySubscribe || isClosing)
       this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
     this.#drainInputs();
     batcher.sendAcks();
@@ -495,7 +497,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'following':
       case 'transfer-reply':
       case 'stalled':
-        return this.#performLeadership(effect);
+        return performLeadershipEffect(effect, this.#options, this.#components);
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -508,32 +510,6 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#afterDurable(() => this.#routeLayerMessage(effect));
       case 'layer-request':
         return application.handleLayerRequest(effect.channel, effect.request);
-      default:
-        return unreachable(effect);
-    }
-  }
-
-  #performLeadership(
-    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
-  ): void {
-    const { application, counters, metrics } = this.#options;
-    switch (effect.kind) {
-      case 'leading': {
-        counters.increment('leading');
-        const { initialState } = this.#components.tracker.membership;
-        return application.leadership.begin(effect.ballot, initialState?.slot ?? 0);
-      }
-      case 'recovered':
-        counters.increment('recovered');
-        return application.leadership.markRecovered(effect.ballot);
-      case 'following':
-        application.leadership.end();
-        metrics.onLeadershipLost();
-        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
-      case 'transfer-reply':
-        return this.#components.transferCalls.onReply(effect);
-      case 'stalled':
-        return this.#components.election.onSlotStalled(effect.slot);
       default:
         return unreachable(effect);
     }

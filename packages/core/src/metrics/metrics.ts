@@ -36,7 +36,7 @@ export class Metrics {
   readonly #proposalTimes: ProposalTimes;
   #tickMs: number;
   /** A cached clock reading, which `LocalEngine` updates before each input to the protocol. */
-  nowMs: number;
+  nowMs = 0;
   /** When the last tick fired. Starts at infinity, so that the first tick is never late. */
   #lastTickMs = Infinity;
   #turnStartedMs = 0;

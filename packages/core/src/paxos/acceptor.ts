@@ -245,7 +245,8 @@ export class Acceptor {
     let through = Math.max(base - 1, dispatchedThrough, isCached ? this.#lastWatermark.through : 0);
     while (this.#isDecidedOrVoted(ballot, through + 1))
       through = this.#endOfBacklogRange(through + 1);
-    this.#lastWatermark = { ballot, base, through };
+    if (isCached) this.#lastWatermark.through = through;
+    else this.#lastWatermark = { ballot, base, through };
     ensures(
       () => this.#isRangeDecidedOrVoted(ballot, Math.max(base, dispatchedThrough + 1), through),
       'watermark-1: every slot from the base on is decided or has a vote in the ballot (P6)',

@@ -76,8 +76,9 @@ export type Input =
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
    * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`,
-   * the replica is about to close, so it announces and records its decisions without delay. A
-   * replica that does not lead gets this input only if `awaitsDecisions` is true.
+   * the replica is about to close, so it announces and records its decisions without delay. The
+   * engine sends this input only if `view.needsTurnEnd` or `isClosing` is true, or if a replica
+   * that does not lead awaits decisions.
    */
   | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean; readonly isClosing?: boolean }
   /**

@@ -125,6 +125,7 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
+      needsTurnEnd: proposer.mayOweNotices,
       idleDeadlineMs: proposer.isLeading
         ? proposer.nextHeartbeatMs
         : this.#electionHold.firstCheckAtMs,
@@ -230,9 +231,7 @@ export class MultiPaxos implements Protocol {
   #dispatch(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
     if (dispatchedBefore >= this.learner.knownThrough) return;
-    if (this.executor.stoppedAt === undefined) {
-      this.learner.dispatchDecided(this.acceptor.votes, this.#out);
-    }
+    this.learner.dispatchDecided(this.acceptor.votes, this.#out);
     if (this.executor.dispatchedThrough > dispatchedBefore) {
       this.#executionGrace.onDispatched(nowMs);
       this.acceptor.forgetDispatchedVotes();
@@ -407,10 +406,10 @@ export class MultiPaxos implements Protocol {
   // ---- messages
 
   #onMessage(from: ReplicaId, message: Message, nowMs: number): void {
-    if ('ballot' in message) {
-      const { configuration, round } = message.ballot;
-      if (configuration !== this.membership.number) return;
-      this.#maxRound = Math.max(this.#maxRound, round);
+    const { ballot } = message as { readonly ballot?: Ballot };
+    if (ballot !== undefined) {
+      if (ballot.configuration !== this.membership.number) return;
+      this.#maxRound = Math.max(this.#maxRound, ballot.round);
     }
     switch (message.kind) {
       case 'pre-vote':

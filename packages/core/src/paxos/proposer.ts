@@ -14,7 +14,7 @@ import { Candidacy } from './election/candidacy.ts';
 import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
-import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
+import { NoticeSchedule } from './learning/decision-notices.ts';
 import { SlotQueue } from './learning/slot-queue.ts';
 import { electionTimeoutOf, stallTimeoutOf } from './links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -447,10 +447,15 @@ export class Proposer implements LeaderState {
     }
   }
 
-  /** Handles a follower's request to be told of decisions at once for the next `subscriptionMs`. */
+  /** Handles a follower's request to be told of decisions at once, for a limited time. */
   onSubscribe(from: ReplicaId, nowMs: number): void {
     const progress = this.#followers.get(from);
-    if (progress !== undefined) progress.subscribedUntilMs = nowMs + subscriptionMs;
+    if (progress !== undefined) this.#notices.onSubscribe(progress, nowMs);
+  }
+
+  /** False if `announceDecisionsIfDue` has nothing to do. */
+  get mayOweNotices(): boolean {
+    return this.isLeading && this.#notices.mayBeDue(this.#options.learner.dispatchedThrough);
   }
 
   /**

@@ -50,6 +50,8 @@ export interface ReplicaView {
   readonly proposedThrough: Slot;
   /** The number of slots that may be proposed now; 0 if the replica is not the leader. */
   readonly freeSlots: number;
+  /** True if the protocol may have deferred work until the next `turn-end` input. */
+  readonly needsTurnEnd?: boolean;
   /** While the protocol is idle, it needs no `tick` before this time. */
   readonly idleDeadlineMs?: number;
   /** The other members, while this replica leads. */

@@ -148,6 +148,7 @@ export class ProposalQueue {
    * has executed.
    */
   abandonOlderBallots(ballot: Ballot): void {
+    if (this.#sent.isEmpty) return;
     const { doneThrough } = this.pending;
     this.#sent.forgetThrough(doneThrough);
     const ranges = this.#sent.takeOlderThan(ballot);

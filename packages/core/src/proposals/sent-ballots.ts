@@ -11,6 +11,10 @@ interface SentRange {
 export class SentBallots {
   #ranges: SentRange[] = [];
 
+  get isEmpty(): boolean {
+    return this.#ranges.length === 0;
+  }
+
   add(ballot: Ballot, from: number, to: number): void {
     const last = this.#ranges.at(-1);
     if (last?.to === from && sameBallot(last.ballot, ballot)) last.to = to;

@@ -48,7 +48,7 @@ const workloads: Record<Api, Workload> = {
   },
   typed: {
     createMachine: () => ledger.create({ checks: false }),
-    command: { name: 'deposit', args: { id: 'account-1', amount: 5 } },
+    command: { name: 'deposit', args: { id: 'account-1', amount: 1 } },
   },
 };
 

@@ -11,7 +11,7 @@ import type { Outbox } from '../outbox.ts';
 import type { Slot } from '../slot.ts';
 
 /** How long the leader honors a `subscribe` message. */
-export const subscriptionMs = 1_000;
+const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
 /**
@@ -28,12 +28,21 @@ export class NoticeSchedule {
   #decisionsSinceIdle = 0;
   /** Decisions up to this slot must be announced now, even to unsubscribed followers. */
   #dueThrough: Slot = 0;
+  /** True if a notice may have become due since `onDecided`, other than by a new decision. */
+  #hasChanged = false;
 
   constructor(tickMs: number) {
     this.#tickMs = tickMs;
   }
 
+  /** False if no follower is due, given that the slots up to `through` are decided. */
+  mayBeDue(through: Slot): boolean {
+    return this.#hasChanged || through !== this.#decidedThrough;
+  }
+
+  /** The caller must then send a notice to each follower for which `isDue` is true. */
   onDecided(through: Slot, nowMs: number): void {
+    this.#hasChanged = false;
     if (through === this.#decidedThrough) return;
     if (nowMs - this.#decidedAtMs >= this.#tickMs) this.#decisionsSinceIdle = 0;
     this.#decisionsSinceIdle += 1;
@@ -45,6 +54,12 @@ export class NoticeSchedule {
   /** Makes the decisions up to `through` due for all followers. */
   flush(through: Slot): void {
     this.#dueThrough = through;
+    this.#hasChanged = true;
+  }
+
+  onSubscribe(follower: FollowerProgress, nowMs: number): void {
+    follower.subscribedUntilMs = nowMs + subscriptionMs;
+    this.#hasChanged = true;
   }
 
   isDue({ announcedThrough, subscribedUntilMs }: FollowerProgress, nowMs: number): boolean {

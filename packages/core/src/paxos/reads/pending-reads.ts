@@ -35,8 +35,7 @@ export class PendingReads {
   }
 
   get isIdle(): boolean {
-    if (this.#unsent.length > 0 || this.#inFlight !== undefined) return false;
-    return this.#answered.every(({ reads }) => reads.length === 0);
+    return this.#unsent.length + this.#answered.length === 0 && this.#inFlight === undefined;
   }
 
   add(read: ReadId): void {
@@ -47,10 +46,9 @@ export class PendingReads {
     const isOther = (other: ReadId): boolean => other !== read;
     this.#unsent = this.#unsent.filter(isOther);
     if (this.#inFlight !== undefined) this.#inFlight.reads = this.#inFlight.reads.filter(isOther);
-    this.#answered = this.#answered.map(({ target, reads }) => ({
-      target,
-      reads: reads.filter(isOther),
-    }));
+    this.#answered = this.#answered
+      .map(({ target, reads }) => ({ target, reads: reads.filter(isOther) }))
+      .filter(({ reads }) => reads.length > 0);
   }
 
   /** If a request to the leader is due, marks it as in flight and returns its request number. */
@@ -83,7 +81,8 @@ export class PendingReads {
       return this.#requeueInFlight();
     }
     const pending = old(() => this.#allReads());
-    this.#answered.push({ target: slot, reads: this.#inFlight.reads });
+    const { reads } = this.#inFlight;
+    if (reads.length > 0) this.#answered.push({ target: slot, reads });
     this.#inFlight = undefined;
     ensures(() => sameReads(pending, this.#allReads()), 'pending-2: a reply preserves all reads');
   }
