@@ -127,9 +127,9 @@ export class Batcher {
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwardedToUs.setBallot(undefined);
-      if (!proposals.hasQueued && this.#forwarder.isIdle) return;
       if (leader === undefined || !group.hasStatusOf(leader.id)) return;
-      this.#forwarder.sendFrames(leader, clock.nowMs());
+      if (!proposals.hasQueued && this.#forwarder.isIdle) this.#forwarder.setBallot(leader.ballot);
+      else this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
     }
     this.#forwardedToUs.setBallot(ballot);
