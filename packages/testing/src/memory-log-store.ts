@@ -68,7 +68,7 @@ class MemoryLogStore implements LogStore {
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    if (!this.#ownsDisk) return;
+    if (!this.#ownsDisk()) return;
     this.#disk.pending.push({ records, done });
     if (!this.#isWriting) this.#writeNext();
   }
@@ -102,7 +102,7 @@ class MemoryLogStore implements LogStore {
   async changeStoreId(): Promise<string> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     const store = this.#newStoreId();
-    if (this.#ownsDisk) this.#disk.changeStoreId(store);
+    if (this.#ownsDisk()) this.#disk.changeStoreId(store);
     return store;
   }
 
@@ -112,7 +112,7 @@ class MemoryLogStore implements LogStore {
   }
 
   truncate(before: Slot): void {
-    if (this.#ownsDisk) this.#disk.truncate(before);
+    if (this.#ownsDisk()) this.#disk.truncate(before);
   }
 
   info(): LogInfo {
@@ -146,14 +146,14 @@ class MemoryLogStore implements LogStore {
 
   async #close(): Promise<void> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
-    if (!this.#ownsDisk) return;
+    if (!this.#ownsDisk()) return;
     this.#disk.isOpen = false;
     this.#disk.pending = [];
     this.#disk.generation += 1;
   }
 
   /** Whether this store may use the disk. False once the store is closed or the disk crashes. */
-  get #ownsDisk(): boolean {
+  #ownsDisk(): boolean {
     return this.#disk.generation === this.#diskGenerationAtOpen;
   }
 
@@ -169,8 +169,11 @@ class MemoryLogStore implements LogStore {
     this.#isWriting = true;
     const count = appends.length;
     this.#scheduleWrite(() => {
-      if (!this.#ownsDisk) return;
-      const written = appends.splice(0, this.#countAppendsThatFit(appends, count));
+      if (!this.#ownsDisk()) return;
+      const fitCount = this.#countAppendsThatFit(appends, count);
+      // `splice` is slow, and usually a write has one append.
+      const written =
+        fitCount === 1 ? [appends.shift() as PendingAppend] : appends.splice(0, fitCount);
       this.#failure ??= disk.failure;
       for (const { records } of written) if (this.#failure === undefined) disk.persist(records);
       for (const { done } of written) done(this.#failure);

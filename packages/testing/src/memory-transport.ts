@@ -167,18 +167,32 @@ export class MemoryTransport implements Transport {
   }
 }
 
+/** What an endpoint keeps about one peer, also while the peer is disconnected. */
+class PeerState {
+  /** The peer's endpoint, while it is connected. */
+  endpoint: MemoryEndpoint | undefined;
+  /** Counts connections, to recognize frames that were sent on an earlier connection. */
+  connectionCount = 0;
+  readonly votes = { queuedBytes: 0 };
+  readonly bulk = { queuedBytes: 0 };
+  isAwaitingDrain = false;
+  /** Cancels the timer that disconnects the peer. Set only while the peer is a guest. */
+  cancelGuestTimer: (() => void) | undefined;
+  /** The peer's state about this endpoint. Set on each connection. */
+  reverse: PeerState | undefined;
+
+  get isGuest(): boolean {
+    return this.cancelGuestTimer !== undefined;
+  }
+}
+
 export class MemoryEndpoint implements Endpoint {
   readonly local: LocalIdentity;
   readonly connectedPeers = new Map<ReplicaId, MemoryEndpoint>();
-  /** Counts connections per peer, to recognize frames that were sent on an earlier connection. */
-  readonly #connectionCounts = new Map<ReplicaId, number>();
   knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
   readonly #events: TransportEvents;
-  readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
-  readonly #awaitingDrain = new Set<ReplicaId>();
-  /** For each guest, a function that cancels its disconnect timer. */
-  readonly #guestTimers = new Map<ReplicaId, () => void>();
+  readonly #peerStates = new Map<ReplicaId, PeerState>();
   #isClosed = false;
 
   constructor(transport: MemoryTransport, local: LocalIdentity, events: TransportEvents) {
@@ -190,9 +204,10 @@ export class MemoryEndpoint implements Endpoint {
   setPeers(peers: readonly PeerAddress[]): void {
     this.knownPeers = peers;
     for (const peer of this.connectedPeers.values()) {
-      const wasGuest = this.#guestTimers.has(peer.local.id);
+      const state = this.#stateOf(peer.local.id);
+      const wasGuest = state.isGuest;
       this.#updateGuest(peer);
-      if (!wasGuest || this.#guestTimers.has(peer.local.id)) continue;
+      if (!wasGuest || state.isGuest) continue;
       // The peer is no longer a guest, so both sides can retry the frames that were too large.
       this.#scheduleDrain(peer.local.id);
       peer.#scheduleDrain(this.local.id);
@@ -202,47 +217,52 @@ export class MemoryEndpoint implements Endpoint {
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     const { limits } = this.#transport;
-    const peer = this.connectedPeers.get(to);
+    const state = this.#stateOf(to);
+    const peer = state.endpoint;
     let bytes = 0;
     for (const part of parts) bytes += part.length;
-    const queue = this.#queuedBytesByLane(to);
-    const isGuestLink =
-      peer !== undefined && (this.#guestTimers.has(to) || peer.#guestTimers.has(this.local.id));
-    if (isGuestLink && bytes > guestFrameBytesMax) {
-      this.#awaitingDrain.add(to);
+    const queue = lane === 'votes' ? state.votes : state.bulk;
+    const isGuestLink = state.isGuest || state.reverse?.isGuest === true;
+    if (peer === undefined || (isGuestLink && bytes > guestFrameBytesMax)) {
+      state.isAwaitingDrain = true;
       return false;
     }
-    const queueBytesMax = Math.min(
-      limits.sendQueueBytesMax,
-      isGuestLink ? guestQueueBytesMax : Infinity,
-    );
-    const isFull = queue[lane] + bytes > queueBytesMax;
+    const queueBytesMax = isGuestLink
+      ? Math.min(limits.sendQueueBytesMax, guestQueueBytesMax)
+      : limits.sendQueueBytesMax;
     // As on a real connection, a frame must fit the limits of both ends.
-    const peerBytesMax = peer === undefined ? 0 : peer.#transport.limits.frameBytesMax;
-    if (peer === undefined || isFull || bytes > Math.min(limits.frameBytesMax, peerBytesMax)) {
-      this.#awaitingDrain.add(to);
+    const frameBytesMax = Math.min(limits.frameBytesMax, peer.#transport.limits.frameBytesMax);
+    if (queue.queuedBytes + bytes > queueBytesMax || bytes > frameBytesMax) {
+      state.isAwaitingDrain = true;
       // An empty queue has no frame whose departure would emit `drain`, so schedule the event here.
-      if (peer !== undefined && queue[lane] === 0) this.#scheduleDrain(to);
+      if (queue.queuedBytes === 0) this.#scheduleDrain(to);
       return false;
     }
-    const frame = concatBytes(parts, bytes);
-    queue[lane] += bytes;
-    this.#transmit(peer, lane, frame);
+    queue.queuedBytes += bytes;
+    this.#transmit(state, peer, lane, concatBytes(parts, bytes), () => {
+      queue.queuedBytes = Math.max(0, queue.queuedBytes - bytes);
+      if (state.isAwaitingDrain) this.#emitDrain(to);
+    });
     return true;
   }
 
-  #transmit(peer: MemoryEndpoint, lane: Lane, frame: Uint8Array): void {
+  #transmit(
+    state: PeerState,
+    peer: MemoryEndpoint,
+    lane: Lane,
+    frame: Uint8Array,
+    onDequeued: () => void,
+  ): void {
     const { network, clock } = this.#transport;
-    const [from, to, bytes] = [this.local.id, peer.local.id, frame.length];
-    const connectionCountAtSend = this.#connectionCounts.get(to);
+    const from = this.local.id;
+    const to = peer.local.id;
+    const { connectionCount } = state;
     const isSameLink = (): boolean =>
-      this.connectedPeers.get(to) === peer &&
-      this.#connectionCounts.get(to) === connectionCountAtSend;
+      state.endpoint === peer && state.connectionCount === connectionCount;
     const delays = network.deliveryDelays(from, to, lane, frame);
     const deliver = (): void => {
       if (isSameLink()) peer.#receive(this, delays.length > 1 ? frame.slice() : frame);
     };
-    const onDequeued = (): void => this.#dequeue(to, lane, bytes);
     const { links } = network;
     const isThrottled = links !== undefined && links.onSend(from, to, frame);
     // Check the link again, because a test's `deliveryDelays` callback may call `disconnect`.
@@ -250,7 +270,7 @@ export class MemoryEndpoint implements Endpoint {
       const onTransmitted = (): void => {
         for (const delayMs of delays) network.schedule(delayMs, clock, deliver);
       };
-      return links.transmit(from, to, lane, { bytes, onDequeued, onTransmitted });
+      return links.transmit(from, to, lane, { bytes: frame.length, onDequeued, onTransmitted });
     }
     // The frame occupies the queue until its first copy is delivered, or until it is dropped.
     network.schedule(delays[0] ?? 0, clock, () => {
@@ -262,8 +282,8 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   queuedBytes(to: ReplicaId): number {
-    const { votes, bulk } = this.#queuedBytesByLane(to);
-    return votes + bulk;
+    const { votes, bulk } = this.#stateOf(to);
+    return votes.queuedBytes + bulk.queuedBytes;
   }
 
   close(): void {
@@ -280,10 +300,8 @@ export class MemoryEndpoint implements Endpoint {
 
   link(peer: MemoryEndpoint): void {
     const { id } = peer.local;
-    this.#connectionCounts.set(id, (this.#connectionCounts.get(id) ?? 0) + 1);
-    peer.#connectionCounts.set(this.local.id, (peer.#connectionCounts.get(this.local.id) ?? 0) + 1);
-    this.connectedPeers.set(id, peer);
-    peer.connectedPeers.set(this.local.id, this);
+    this.#addConnection(peer);
+    peer.#addConnection(this);
     this.#updateGuest(peer);
     peer.#updateGuest(this);
     this.#emitPeer(peer, 'up');
@@ -295,6 +313,7 @@ export class MemoryEndpoint implements Endpoint {
     if (this.connectedPeers.get(peer.local.id) !== peer) return;
     this.connectedPeers.delete(peer.local.id);
     peer.connectedPeers.delete(this.local.id);
+    this.#stateOf(peer.local.id).endpoint = peer.#stateOf(this.local.id).endpoint = undefined;
     const { links } = this.#transport.network;
     links?.discard(this.local.id, peer.local.id);
     links?.discard(peer.local.id, this.local.id);
@@ -309,29 +328,36 @@ export class MemoryEndpoint implements Endpoint {
     if (sender !== undefined) this.#receive(sender, new Uint8Array(frame));
   }
 
+  #addConnection(peer: MemoryEndpoint): void {
+    const state = this.#stateOf(peer.local.id);
+    state.endpoint = peer;
+    state.connectionCount += 1;
+    state.reverse = peer.#stateOf(this.local.id);
+    this.connectedPeers.set(peer.local.id, peer);
+  }
+
   /** Starts or cancels a peer's guest timeout after the connection or `knownPeers` has changed. */
   #updateGuest(peer: MemoryEndpoint): void {
     const { id } = peer.local;
+    const state = this.#stateOf(id);
     const isGuest =
       this.connectedPeers.has(id) && !this.knownPeers.some((known) => known.id === id);
     if (!isGuest) {
-      this.#guestTimers.get(id)?.();
-      this.#guestTimers.delete(id);
-    } else if (!this.#guestTimers.has(id)) {
+      state.cancelGuestTimer?.();
+      state.cancelGuestTimer = undefined;
+    } else if (!state.isGuest) {
       const { clock, network } = this.#transport;
       // The timer fires only once, because `unlink` cancels it.
-      const cancel = clock.everyMs(network.guestTimeoutMs, () => {
+      state.cancelGuestTimer = clock.everyMs(network.guestTimeoutMs, () => {
         this.unlink(peer);
         network.updateConnections();
       });
-      this.#guestTimers.set(id, cancel);
     }
   }
 
   #scheduleDrain(to: ReplicaId): void {
     const { clock, network } = this.#transport;
-    if (this.#awaitingDrain.has(to))
-      network.schedule(0, clock, () => this.#dequeue(to, 'votes', /* bytes */ 0));
+    if (this.#stateOf(to).isAwaitingDrain) network.schedule(0, clock, () => this.#emitDrain(to));
   }
 
   #emitPeer({ local }: MemoryEndpoint, state: 'up' | 'down'): void {
@@ -339,14 +365,14 @@ export class MemoryEndpoint implements Endpoint {
     if (this.#isClosed) return;
     const { id, store, instance } = local;
     this.#events.peer({ id, store, instance }, up);
-    if (up && this.#awaitingDrain.delete(id)) this.#events.drain(id);
+    if (up) this.#emitDrain(id);
   }
 
   #receive(from: MemoryEndpoint, frame: Uint8Array): void {
     const { id, store } = from.local;
     if (this.#isClosed) return;
     // Drop a large frame if its sender became a guest while the frame was in flight.
-    if (frame.length > guestFrameBytesMax && this.#guestTimers.has(id)) return;
+    if (frame.length > guestFrameBytesMax && this.#stateOf(id).isGuest) return;
     try {
       this.#events.frame({ id, store }, frame);
     } catch {
@@ -354,19 +380,17 @@ export class MemoryEndpoint implements Endpoint {
     }
   }
 
-  #queuedBytesByLane(to: ReplicaId): Record<Lane, number> {
-    const existing = this.#queuedBytesByPeer.get(to);
-    if (existing !== undefined) return existing;
-    const queue = { votes: 0, bulk: 0 };
-    this.#queuedBytesByPeer.set(to, queue);
-    return queue;
+  #stateOf(peer: ReplicaId): PeerState {
+    let state = this.#peerStates.get(peer);
+    if (state === undefined) this.#peerStates.set(peer, (state = new PeerState()));
+    return state;
   }
 
-  /** Frees `bytes` (possibly 0) of the send queue, and emits `drain` if a send was rejected. */
-  #dequeue(to: ReplicaId, lane: Lane, bytes: number): void {
-    const queue = this.#queuedBytesByLane(to);
-    queue[lane] = Math.max(0, queue[lane] - bytes);
-    if (!this.#isClosed && this.connectedPeers.has(to) && this.#awaitingDrain.delete(to))
-      this.#events.drain(to);
+  /** Emits `drain` if a send was rejected and the peer is connected. */
+  #emitDrain(to: ReplicaId): void {
+    const state = this.#stateOf(to);
+    if (this.#isClosed || state.endpoint === undefined || !state.isAwaitingDrain) return;
+    state.isAwaitingDrain = false;
+    this.#events.drain(to);
   }
 }
