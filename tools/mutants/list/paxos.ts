@@ -264,7 +264,7 @@ export const paxosMutants: readonly Mutant[] = [
   {
     name: 'P5: accepts Paxos frames from a non-member store',
     file: 'packages/core/src/engine/inbound.ts',
-    find: 'if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;',
+    find: 'if (!isAllowed(accessOf(message.kind).from, classes)) return denied;',
     replace: '',
     killer: 'packages/core/test/engine/inbound.test.ts',
   },

@@ -9,7 +9,7 @@ import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
-import { crossConfigSenders, isAllowed, messageAccess } from './admission/message-access.ts';
+import { accessOf, crossConfigSenders, isAllowed } from './admission/message-access.ts';
 
 type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
 
@@ -49,7 +49,7 @@ export const denied: RoutedFrame = { to: 'none', reason: 'framesDroppedNonMember
 const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind' };
 
 /**
- * Decodes a frame and returns its destination. Returns `denied` unless `messageAccess` or the
+ * Decodes a frame and returns its destination. Returns `denied` unless `accessOf` or the
  * layer's codec allows the sender to send the message. Throws RSL_FRAME_INVALID for a malformed
  * frame.
  */
@@ -83,7 +83,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   }
   const message = readMessage(frame);
   if (message === undefined) return routeEngineMessage(frame, classes);
-  if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;
+  if (!isAllowed(accessOf(message.kind).from, classes)) return denied;
   if (isWrongProposer(message, from.id))
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
   // A `successor` is a member of a later configuration.
@@ -97,7 +97,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
 function routeEngineMessage(frame: Frame, classes: ReadonlySet<PeerClass>): RoutedFrame {
   const message = readEngineMessage(frame);
   if (message === undefined) return unknownKind;
-  return isAllowed(messageAccess[message.kind].from, classes) ? { to: 'engine', message } : denied;
+  return isAllowed(accessOf(message.kind).from, classes) ? { to: 'engine', message } : denied;
 }
 
 /** Routes a Paxos message from another configuration to the layers. Drops it if there are none. */

@@ -17,7 +17,7 @@ import { logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Lane } from '../ports/transport.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
-import { isAllowed, mustHideGroup, messageAccess } from './admission/message-access.ts';
+import { accessOf, isAllowed, mustHideGroup } from './admission/message-access.ts';
 import type { PeerTable } from './admission/peer-table.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
@@ -69,7 +69,7 @@ export class Outbound {
   sendPaxosMessage(to: ReplicaId, message: Message): void {
     const { kind } = message;
     const classes = this.#deps.peers.classesOf(to);
-    if (!isAllowed(messageAccess[kind].to, classes)) return;
+    if (!isAllowed(accessOf(kind).to, classes)) return;
     // A former member may read only the slots of earlier configurations.
     const isForFormerMember = kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
     const allowed = isForFormerMember
@@ -91,7 +91,7 @@ export class Outbound {
   }
 
   readonly sendEngineMessage = (to: ReplicaId, message: EngineMessage): void => {
-    if (!isAllowed(messageAccess[message.kind].to, this.#deps.peers.classesOf(to))) return;
+    if (!isAllowed(accessOf(message.kind).to, this.#deps.peers.classesOf(to))) return;
     const [channel, kind] = engineMessageKinds[message.kind];
     this.#writer.begin(
       channel,

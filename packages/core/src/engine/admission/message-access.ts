@@ -25,7 +25,7 @@ const anyone: PeerClasses = [...known, 'guest'];
 const membersToReaders: MessageAccess = { from: members, to: readers };
 const valueExchangers: PeerClasses = [...readers, 'predecessor', 'former'];
 
-export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, MessageAccess>> = {
+const accessByKind: Readonly<Record<MessageKind | EngineMessageKind, MessageAccess>> = {
   // Consensus.
   '1a': membersToReaders,
   '1b': membersToReaders,
@@ -83,6 +83,12 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'bootstrap-refused': { from: ['seed'], to: [...readers, 'seed'] },
   'not-admitted': { from: [...sources, 'seed', 'new-store'], to: anyone },
 };
+
+const accessMap = new Map(Object.entries(accessByKind));
+
+/** Uses a Map, because V8 is slow to look up an object's property by a name that varies. */
+export const accessOf = (kind: MessageKind | EngineMessageKind): MessageAccess =>
+  accessMap.get(kind) as MessageAccess;
 
 /**
  * The peers that may send a consensus message while their configuration differs from this
