@@ -63,10 +63,13 @@ export class WriterLoop {
     const deleteWaitMs = this.#deleter.runDueStep();
     const [task] = this.#tasks;
     this.#isIdle &&= writtenBytes === 0;
+    if (task === undefined) {
+      this.#preallocationDueBytes = 0;
+      return deleteWaitMs;
+    }
     // Preallocation keeps pace with the writes, or runs when idle. All other tasks run at once.
-    if (task !== undefined && task.kind !== 'preallocate') this.#stepTask();
-    else if (writtenBytes > 0) this.#preallocateAfterWrite(writtenBytes);
-    else if (task === undefined) return deleteWaitMs;
+    if (task.kind !== 'preallocate') this.#stepTask();
+    else if (writtenBytes > 0) this.#preallocateAfterWrite(task, writtenBytes);
     else if (this.#isIdle) this.#stepTask();
     else return idleThresholdMs;
     return 0;
@@ -79,10 +82,8 @@ export class WriterLoop {
     this.#port.close();
   }
 
-  #preallocateAfterWrite(writtenBytes: number): void {
-    const [task] = this.#tasks;
-    if (task === undefined) this.#preallocationDueBytes = 0;
-    else this.#preallocationDueBytes += 2 * writtenBytes;
+  #preallocateAfterWrite(task: FileTask, writtenBytes: number): void {
+    this.#preallocationDueBytes += 2 * writtenBytes;
     if (this.#preallocationDueBytes < zeroFillStepBytes) return;
     const yieldAtMs = performance.now() + preallocationMsMax;
     while (this.#preallocationDueBytes >= zeroFillStepBytes && this.#tasks[0] === task) {
