@@ -1,4 +1,4 @@
-/** Coalesces the writes of all connections into one callback per event loop iteration. */
+/** Coalesces the writes of all connections into one deferred callback. */
 import type { Clock } from '@rsl/core';
 
 export interface Flushable {

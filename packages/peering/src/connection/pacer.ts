@@ -87,9 +87,9 @@ export class Pacer {
   }
 
   write(chunks: readonly Pick<Chunk, 'bytes'>[], bytes: number, done: () => void): void {
-    if (bytes > this.#roomBytes) {
+    if (bytes > this.#roomBytes()) {
       this.#held = { parts: chunks.map((chunk) => chunk.bytes), done };
-      return this.#release(this.#roomBytes);
+      return this.#release(this.#roomBytes());
     }
     this.#sentOffset += bytes;
     this.#ports.write(chunks, done);
@@ -129,11 +129,11 @@ export class Pacer {
     this.#resizeWindow(mark, wasProcessBusy, nowMs);
     this.#reachedOffset = mark.offset;
     this.#reachedAtMs = nowMs;
-    this.#release(this.#roomBytes);
+    this.#release(this.#roomBytes());
     return true;
   }
 
-  get #roomBytes(): number {
+  #roomBytes(): number {
     return Math.max(0, this.#reachedOffset + this.#windowBytes - this.#sentOffset);
   }
 

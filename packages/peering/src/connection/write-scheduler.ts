@@ -63,7 +63,7 @@ export class SendQueue {
     this.#scheduler.addBlockedQueue(this);
   }
 
-  get #queueBytesMax(): number {
+  #queueBytesMax(): number {
     const { sendQueueBytesMax } = this.#scheduler.limits;
     return this.#hasGuestLimits
       ? Math.min(sendQueueBytesMax, guestQueueBytesMax)
@@ -86,7 +86,7 @@ export class SendQueue {
     }
     const scheduler = this.#scheduler;
     const { frameBytesMax } = scheduler.limits;
-    const sendQueueBytesMax = this.#queueBytesMax;
+    const sendQueueBytesMax = this.#queueBytesMax();
     const totalBytes = bytes + envelopeBytes;
     const fits = bytes <= frameBytesMax && totalBytes <= sendQueueBytesMax - this.queuedBytes;
     if (scheduler.isClosed || bytes === 0 || !fits) {
@@ -156,7 +156,7 @@ export class SendQueue {
   tryEmitDrain(): boolean {
     if (this.#neededFreeBytes === 0) return true;
     // Wait until the rejected frame fits. Also wait for a half-empty queue, to keep drains rare.
-    const sendQueueBytesMax = this.#queueBytesMax;
+    const sendQueueBytesMax = this.#queueBytesMax();
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
     if (queuedBytes > 0 && queuedBytes + this.#neededFreeBytes > sendQueueBytesMax) return false;

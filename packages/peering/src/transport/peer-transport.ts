@@ -21,6 +21,7 @@ import { LinkManager } from '../link/link-manager.ts';
 import type { PeeringSettings } from '../options.ts';
 import { PeerHandshakeHandler } from '../link/peer-handshake-handler.ts';
 import { type TransportContext, createConnectionContext } from '../connection/context.ts';
+import { Flusher } from '../connection/flusher.ts';
 import type { TransportBackend, PeerListener } from '../connection/transport-backend.ts';
 
 export interface PeerTransportOptions {
@@ -49,6 +50,7 @@ export class PeerTransport implements Transport {
     const processSecret = crypto.randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
+      flusher: new Flusher(clock, (flush) => this.#scheduleFlush(clock, flush)),
       random,
       processSecret,
       processId: processIdOf(processSecret),
@@ -165,6 +167,16 @@ export class PeerTransport implements Transport {
     const message = `${remote} is not a member of a group in this process: ${escapeText(detail)}`;
     const key = `${security?.fingerprint} other-group`;
     this.#context.untrustedPeerLog.writeLimited('warn', key, { remote }, message);
+  }
+
+  /**
+   * Flushes in a microtask, so that a leader's proposals leave before its own log write starts, and
+   * after the results for its clients. Several groups instead share one flush per event loop
+   * iteration, which saves system calls.
+   */
+  #scheduleFlush(clock: Clock, flush: () => void): void {
+    if (this.#endpoints.size === 1) queueMicrotask(flush);
+    else clock.defer(flush);
   }
 
   #tick(): void {
