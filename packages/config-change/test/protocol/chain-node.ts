@@ -163,7 +163,7 @@ export class ChainNode {
     const before = this.executed.length;
     step(input);
     if (this.executed.length > before) step({ kind: 'executed', through: this.executed.length });
-    step({ kind: 'turn-end' });
+    if (chain.view.needsTurnEnd === true) step({ kind: 'turn-end' });
     if (turn.isDirty) this.disk.pendingWrites.push(turn);
   }
 

@@ -55,7 +55,8 @@ export class SlotPlan implements Batch {
   readonly results = new SlotResults();
   /** The positions of the commands that execute. Unused if `#executesAll` is true. */
   #includedPositions = new Uint32Array(16);
-  #includedCount = 0;
+  /** The number of commands that execute. */
+  count = 0;
   /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
   /** For each position, the last slot that stored a result there, so it never needs clearing. */
@@ -95,10 +96,6 @@ export class SlotPlan implements Batch {
 
   // ---- the batch, as the state machine sees it
 
-  get count(): number {
-    return this.#executesAll ? this.#reader.count : this.#includedCount;
-  }
-
   get version(): number {
     return this.settings.applicationVersion;
   }
@@ -125,8 +122,8 @@ export class SlotPlan implements Batch {
 
   /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
-    const isAll = this.#executesAll || this.#includedCount === this.#reader.count;
-    return isAll ? undefined : this.#includedPositions.slice(0, this.#includedCount);
+    const isAll = this.count === this.#reader.count;
+    return isAll ? undefined : this.#includedPositions.slice(0, this.count);
   }
 
   // ---- before execution
@@ -144,6 +141,7 @@ export class SlotPlan implements Batch {
       ({ isControl, session, version }) =>
         !isControl && session === undefined && version <= this.version,
     );
+    this.count = this.#executesAll ? count : 0;
     if (this.#executesAll) return;
     this.#runNumbers.fill(0, 0, count);
     let first = 0;
@@ -156,7 +154,6 @@ export class SlotPlan implements Batch {
   #clear(count: number): void {
     this.results.reset(count);
     if (this.#outcomes.size > 0) this.#outcomes.clear();
-    this.#includedCount = 0;
     if (this.#runs.length > 0) this.#runs = [];
     if (this.closedSessions.length > 0) this.closedSessions = [];
     if (this.#includedPositions.length >= count) return;
@@ -215,9 +212,9 @@ export class SlotPlan implements Batch {
 
   #include(position: number, count: number): void {
     const included = this.#includedPositions;
-    const before = this.#includedCount;
+    const before = this.count;
     for (let i = 0; i < count; i += 1) included[before + i] = position + i;
-    this.#includedCount += count;
+    this.count += count;
   }
 
   #applyControl(position: number): CommandOutcome {

@@ -265,11 +265,12 @@ export class StateMachineRunner {
       const isKnownError = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
       throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
-    if (slot <= this.stored.appliedThrough) this.#checkApplied(slot, value, isUsableBatch && live);
+    const wasApplied = slot <= this.stored.appliedThrough;
+    if (wasApplied) this.#checkApplied(slot, value, isUsableBatch && live);
     if (live && isUsableBatch && this.#plan.isAudited) this.#beginAudit(slot);
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
-    if (slot <= this.stored.appliedThrough) this.checksums.restart(slot, undefined);
+    if (wasApplied) this.checksums.restart(slot, undefined);
     else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
     this.isExecuting = false;

@@ -31,7 +31,7 @@ import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 export interface GroupView {
   /** Returns a batch's timestamp in Unix ms, or undefined until a quorum has reported its time. */
   timestampMs(): number | undefined;
-  /** True if no quorum agreed on the last timestamp, which may then be far behind the real time. */
+  /** True if no quorum agreed on the last timestamp. It may then be far behind the real time. */
   readonly isTimeDisputed: boolean;
   /** Estimates `timestampMs` from the local clocks, without waiting for a quorum. */
   estimateTimeMs(): number;
@@ -54,8 +54,8 @@ export interface BatcherOptions {
 }
 
 /**
- * Proposes `value`, and returns the protocol's new view. `isLast` is true if the leader must propose
- * nothing after `value` in its ballot.
+ * Proposes `value`, and returns the protocol's new view. `isLast` is true if the leader must
+ * propose nothing after `value` in its ballot.
  */
 type Propose = (value: Value, isLast: boolean) => ReplicaView;
 

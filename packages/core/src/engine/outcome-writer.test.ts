@@ -40,11 +40,11 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
   const execute = (): void => {
     pending.push({ kind: 'outcomes', slot: (progress.executedThrough += 1), bytes: Buffer.of() });
   };
-  /** Ends a turn at `ms`, in which the protocol has written `records`. */
+  /** Ends a turn at `ms` that wrote `records`. After 0 ms, a turn without records is a tick. */
   const turn = (ms: number, ...records: LogRecord[]): number[] => {
     nowMs = ms;
     writer.onPersist(records);
-    writer.onTurnEnd(protocol, /* isTick */ true);
+    writer.onTurnEnd(protocol, /* isTick */ ms > 0 && records.length === 0);
     return written.splice(0);
   };
   return { writer, execute, turn, written, finalFlags, progress, disk, lifecycle };

@@ -194,6 +194,32 @@ test('a leader announces decisions at the end of the turn', () => {
   ]);
 });
 
+test('a leader needs the end of a turn only after a decision, a subscription or a tick', () => {
+  const { paxos, step, receive } = createLeader();
+  const endTurn = (): boolean | undefined => {
+    const { needsTurnEnd } = paxos.view;
+    step({ kind: 'turn-end' });
+    return needsTurnEnd;
+  };
+  endTurn();
+  const effects = step({ kind: 'propose', value: batch('x') });
+  for (const own of durableMessagesOf(effects, 1)) receive(1, own);
+  expect(endTurn()).toBe(false);
+  receive(2, phase2b(firstBallot, 1));
+  expect([endTurn(), endTurn()]).toEqual([true, false]);
+  receive(3, { kind: 'subscribe' });
+  expect([endTurn(), endTurn()]).toEqual([true, false]);
+  step({ kind: 'tick' });
+  expect([endTurn(), endTurn()]).toEqual([true, false]);
+});
+
+test('a leader sends one 2a object to all followers, so that it is encoded once', () => {
+  const effects = createLeader().step({ kind: 'propose', value: batch('x') });
+  const [first, second] = [2, 3].map((to) => sentMessagesOf(effects, to)[0]);
+  expect(first).toMatchObject({ kind: '2a', slot: 1 });
+  expect(second).toBe(first);
+});
+
 test('requests more values immediately after a useful learn-reply', () => {
   // Catch-up is limited by round trips, not by the tick interval.
   const { step, receive } = createReplica(2);

@@ -24,10 +24,10 @@ export class Quorum {
   /** Returns the highest `progressOf` value that a quorum has reached; -Infinity without voters. */
   highestReached(progressOf: (voter: ReplicaId) => number): number {
     // Insertion sort, descending: this is a hot path and there are few voters.
-    const values = this.voters.map((voter) => progressOf(voter));
-    for (let sorted = 1; sorted < values.length; sorted += 1) {
-      const value = values[sorted] as number;
-      let i = sorted;
+    const values: number[] = [];
+    for (const voter of this.voters) {
+      const value = progressOf(voter);
+      let i = values.length;
       for (; i > 0 && (values[i - 1] as number) < value; i--) values[i] = values[i - 1] as number;
       values[i] = value;
     }
