@@ -163,7 +163,7 @@ class MemoryLogStore implements LogStore {
     const appends = disk.pending;
     if (appends.length === 0) {
       this.#isWriting = false;
-      for (const resolve of this.#idleWaiters.splice(0)) resolve();
+      while (this.#idleWaiters.length > 0) this.#idleWaiters.shift()?.();
       return;
     }
     this.#isWriting = true;

@@ -373,7 +373,7 @@ export class Appender {
 
   #onIdle(): void {
     this.#scheduleMarker();
-    if (this.#reclaimer.isBusy || this.#queue.length > 0) return;
+    if (this.#idleWaiters.length === 0 || this.#reclaimer.isBusy || this.#queue.length > 0) return;
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
