@@ -231,7 +231,7 @@ describe('limits', () => {
     expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
   });
 
-  test('calls that schemas make too large together fail once, and are then sent alone', async () => {
+  test('calls that schemas make too large together fail once, and then go alone', async () => {
     const { commands } = await start();
     const calls = times(100, (i) => commands.padded(i).catch((error: unknown) => error));
     expect((await Promise.all(calls))[99]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));
