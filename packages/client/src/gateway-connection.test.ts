@@ -74,6 +74,8 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
       return 12;
     },
     relay: {
+      countCalls: (items: Uint8Array, start: number, end: number) =>
+        text(items.subarray(start, end)) === '256 calls' ? 256 : undefined,
       open: async (ttlMs: number) => {
         calls.push(`open ${ttlMs}`);
         return '5.2';
@@ -289,6 +291,22 @@ test('pauses the connection at commandsMax and resumes below it', async () => {
   proposed[0]?.results.result(0, bytes('1'));
   await turn();
   expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('holds the multicalls that have already arrived while it is at commandsMax', async () => {
+  const { handshake, proposed, receive, turn } = createFixture(500);
+  handshake();
+  receive(commands(1, '256 calls', '256 calls', '256 calls'));
+  receive(commands(4, '256 calls', 'x'));
+  const sequences = (): number[] => proposed.map(({ range }) => range.firstSequence);
+  expect(sequences()).toEqual([1, 2]);
+  proposed[0]?.results.result(0, bytes('1'));
+  await turn();
+  await turn();
+  expect(sequences()).toEqual([1, 2, 3]);
+  for (const i of [1, 2]) proposed[i]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
+  await turn();
+  expect(sequences()).toEqual([1, 2, 3, 4, 5]);
 });
 
 test('pauses a client that stops reading and loses no error or result', async () => {

@@ -106,6 +106,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   #isFlushScheduled = false;
   /** The pending commands and requests. A multicall counts as the calls that it holds. */
   #pendingCount = 0;
+  /** Resumes the commands that wait for `#pendingCount` to fall below `commandsMax`. */
+  #onBelowCommandsMax: (() => void) | undefined;
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
   readonly #account: BufferAccount;
@@ -363,10 +365,15 @@ export class GatewayConnection implements ClientConnectionEvents {
       isAuthenticatedWriter &&
       session.slot > this.#awaitedSlot &&
       this.#context.replica.relay.lookUp(id) === 'unknown';
-    const { share } = this.#context;
+    const { commandsMax, share } = this.#context;
     let from = 0;
     const proposeRest = (hasTurn = false): void => {
       for (let mayRun = hasTurn; from < count && !this.#isClosed; mayRun = false) {
+        // To pause reading is not enough: one read can hold tens of thousands of calls.
+        if (this.#pendingCount >= commandsMax) {
+          const isBelowMax = new Promise<void>((resolve) => (this.#onBelowCommandsMax = resolve));
+          return this.#hold(message, principal, isBelowMax, proposeRest);
+        }
         if (!mayRun && share.mustWait)
           return this.#hold(message, principal, share.turn(), () => proposeRest(true));
         const startMs = share.clock.nowMs();
@@ -573,12 +580,15 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #updatePending(delta: number): void {
     if (this.#isClosed) return;
-    const { share } = this.#context;
+    const { commandsMax, share } = this.#context;
     const wasBusy = this.#pendingCount > 0;
     const isBusy = this.#pendingCount + delta > 0;
     share.busyCount += Number(isBusy) - Number(wasBusy);
     this.#pendingCount += delta;
     this.#pauseOrResumeReading();
+    if (this.#pendingCount >= commandsMax) return;
+    this.#onBelowCommandsMax?.();
+    this.#onBelowCommandsMax = undefined;
   }
 
   #pauseOrResumeReading(): void {
