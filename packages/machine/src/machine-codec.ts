@@ -163,11 +163,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return readValueList(tokens, this.#classes);
   }
 
-  callErrorsOf(result: Uint8Array, count: number): [number, RslError][] {
+  callErrorsOf(result: Uint8Array): Iterable<[number, RslError]> {
     const header = this.failures.isEmpty ? undefined : unpackFirstToken(result);
-    if (typeof header !== 'string') return [];
-    const [slot = 0, firstIndex = 0] = header.split('.').map(Number);
-    return this.failures.errorsOf(slot, firstIndex, count);
+    return typeof header === 'string' ? this.failures.errorsOf(header) : [];
   }
 
   /**

@@ -16,6 +16,7 @@ import { ValueListWriter } from './multicalls/value-lists.ts';
 import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
 import { applySchemaWithinLimits } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
+import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
 import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { packTokens } from './values/tokens.ts';
 import { tokensOf } from './values/value-codec.ts';
@@ -110,6 +111,9 @@ export class RemoteValidator {
           gate.onRefused(writer.count, error);
           writer.add([refusedLabel, error.code]);
         }
+        // Schemas can add tokens, and execution would refuse the multicall as unreadable.
+        if (writer.tokens.length > argumentTokensMax)
+          throw new RslError('RSL_COMMAND_TOO_LARGE', `the multicall${tooManyTokensProblem}`);
       }
     }
     if (firstError !== undefined && handlers.length === 0) throw firstError;

@@ -23,12 +23,16 @@ const recorder = defineMachine({
     strict: z.object({ n: z.number().int() }),
     trimmed: z.object({ text: z.string().trim(), tag: z.string().default('none') }),
     padded: z.number().transform((n) => String(n).padEnd(20_000)),
+    zeros: z.number().transform((length) => Array.from({ length }, () => 0)),
+    loose: z.looseObject({ note: z.string().nullable().default(null) }),
   },
   commands: {
     echo: ({ log }, value: unknown) => (log.push(value), value),
     strict: ({ log }, { n }) => log.push(n),
     trimmed: (_state, args) => args,
     padded: (_state, text) => text.length,
+    zeros: (_state, zeros) => zeros.length,
+    loose: (_state, args) => Object.keys(args).length,
     noArgument() {},
     session: (_state, _args: undefined, { session }) => session,
     large: (_state, bytes: number) => 'x'.repeat(bytes),
@@ -240,6 +244,21 @@ describe('limits', () => {
     );
   });
 
+  test('calls to which schemas give too many items together are sent alone too', async () => {
+    const { commands } = await start();
+    const calls = times(3, () => commands.zeros(130_000).catch((error: unknown) => error));
+    expect((await Promise.all(calls))[2]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));
+    expect(await Promise.all(times(3, () => commands.zeros(130_000)))).toEqual(
+      times(3, () => 130_000),
+    );
+  });
+
+  test('calls with long property names succeed', async () => {
+    const { commands } = await start();
+    const values = times(20, (i) => ({ ['k'.repeat(100)]: i }));
+    expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
+  });
+
   test('while a heap is full, only the calls that free memory execute', async () => {
     let oldBytes = 0;
     const heap = (): Heap => ({
@@ -260,6 +279,11 @@ describe('limits', () => {
     ['too many bytes', [1, 2, 'echo', 'x'.repeat(9_000)], 'TOO_LARGE'],
     ['more calls than it claims', [1, 2, 'echo', 0, true, 2, 0, 0], 'UNREADABLE'],
     ['a count that is not an unsigned integer', [1n, 2, 'echo', 0], 'UNREADABLE'],
+    [
+      'a run that would repeat a long property name',
+      [2, 6, 'loose', null, tags.object, 2, 'k'.repeat(4_000), 0, true, 1, 0],
+      'UNREADABLE',
+    ],
     ['a forged refusal', [1, 2, false, 'RSL_HEAP_FULL'], 'UNREADABLE'],
   ])('a multicall with %s is refused', async (_, tokens, code) => {
     const { client, commandsExecuted } = await start();
@@ -270,6 +294,27 @@ describe('limits', () => {
     expect(error).toMatchObject({ code: `RSL_COMMAND_${code}` });
     expect(commandsExecuted()).toBe(0);
   });
+});
+
+test('a multicall that is resent with more calls gets no errors of other clients', async () => {
+  const { leader } = await start();
+  const [own, other] = [await leader.relay.open(10_000), await leader.relay.open(10_000)];
+  const failedCallsOf = (session: string, tokens: readonly unknown[]) =>
+    new Promise((resolve, reject) => {
+      const failed: number[] = [];
+      leader.relay.propose(
+        { session, firstSequence: 1, acknowledged: 0 },
+        [packTokens([multicallHeader, ...tokens])],
+        { result: () => resolve(failed), error: (_, error) => reject(error) },
+        { onCallFailed: (_, call) => void failed.push(call) },
+      );
+    });
+  const inOneSlot = [
+    failedCallsOf(own, [1, 2, 'echo', 0]),
+    failedCallsOf(other, [1, 2, 'fail', 'exception']),
+  ];
+  expect(await Promise.all(inOneSlot)).toEqual([[], [0]]);
+  expect(await failedCallsOf(own, [2, 2, 'echo', 0, true, 1, 0])).toEqual([]);
 });
 
 test('closing the client sends the calls of an open multicall first', async () => {

@@ -209,7 +209,7 @@ export class LocalSessionRelay implements SessionRelay {
 
   #proposeMulticall(call: RelayedCall, i: number, multicall: Uint8Array, weight: number): void {
     const resultRange = (_: number, bytes: Uint8Array, start: number, end: number): void => {
-      const errors = this.#codec.callErrorsOf?.(bytes.subarray(start, end), weight) ?? [];
+      const errors = this.#codec.callErrorsOf?.(bytes.subarray(start, end)) ?? [];
       for (const [index, error] of errors) call.onCallFailed?.(i, index, error);
       call.results.resultRange(i, bytes, start, end);
     };

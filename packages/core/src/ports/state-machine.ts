@@ -286,10 +286,10 @@ export interface CommandCodec<C, R> {
    */
   countCalls?(bytes: Uint8Array, start: number, end: number): number | undefined;
   /**
-   * Given the result of a multicall that has just executed, and its number of calls, returns the
-   * errors that say more than the result does. Each comes with the index of its call.
+   * Given the result of a multicall that has just executed, returns the errors that say more than
+   * the result does. Each comes with the index of its call.
    */
-  callErrorsOf?(result: Uint8Array, count: number): Iterable<readonly [number, RslError]>;
+  callErrorsOf?(result: Uint8Array): Iterable<readonly [number, RslError]>;
   /** Encodes a query. By default, queries are passed through as bytes. */
   encodeQuery?(query: unknown): Uint8Array;
   /** Decodes the bytes that `StateMachine.query` returned. */

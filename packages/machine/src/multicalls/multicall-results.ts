@@ -19,7 +19,7 @@ const emptyBytes = new Uint8Array(0);
 export class MulticallResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
-  readonly #slot: Slot;
+  readonly #header: string;
   /** Undefined if no results are needed. */
   readonly #writer: ValueListWriter | undefined;
   /** The index of the current call among all calls in the slot. */
@@ -35,11 +35,11 @@ export class MulticallResults implements BatchResults {
     results: BatchResults,
     { i, offset, slot }: { readonly i: number; readonly offset: number; readonly slot: Slot },
   ) {
-    this.#slot = slot;
+    this.#header = `${slot}.${offset}`;
     this.#results = results;
     this.#codec = codec;
     this.#writer = results.isWanted(i)
-      ? new ValueListWriter(`${slot}.${offset}`, /* bytesMax */ Infinity)
+      ? new ValueListWriter(this.#header, /* bytesMax */ Infinity)
       : undefined;
     this.#offset = offset;
   }
@@ -60,8 +60,8 @@ export class MulticallResults implements BatchResults {
 
   /** Adds the result of a call that failed. Successful calls use `pushValue`. */
   push(result: Uint8Array, error?: RslError): void {
-    if (error !== undefined && this.isWanted())
-      this.#codec.failures.add(this.#slot, this.#offset, error);
+    if (error !== undefined && this.#writer !== undefined)
+      this.#codec.failures.add(this.#header, this.#writer.count, error);
     this.#add(callOutcomes.failed, this.isWanted() ? new Uint8Array(result) : undefined);
   }
 

@@ -45,8 +45,7 @@ export class PendingMulticall {
     try {
       const resolves = this.#resolves;
       const results = this.#codec.decodeMulticallResult(bytes);
-      for (const [call, error] of this.#codec.callErrorsOf(bytes, resolves.length))
-        this.onCallFailed(call, error);
+      for (const [call, error] of this.#codec.callErrorsOf(bytes)) this.onCallFailed(call, error);
       let i = 0;
       for (const outcome of results) {
         const hasSucceeded = outcome.label === callOutcomes.succeeded && !outcome.isUndecodable;

@@ -26,6 +26,11 @@ const tokenBytesMax = 9;
 const entriesStart = 2;
 /** Stands for `undefined` in a run, so that every value takes at least one byte. */
 const undefinedPlaceholder = 0;
+/**
+ * The limit on the average length of the property names in a run. A value may take one byte, but
+ * gets its name back whenever it is encoded alone, as after a schema or in a result.
+ */
+const averageKeyLengthMax = 32;
 
 /**
  * The shape of a run's values: `undefined`, a scalar, or an object with a scalar under each of
@@ -39,7 +44,10 @@ function shapeOf(entry: readonly unknown[]): Shape | undefined {
   if (entry.length === 3 && entry[1] === null && entry[2] === tags.undefined) return 'undefined';
   const keys = flatObjectKeys(entry, 1);
   // Empty objects would take no tokens, so a run of a few bytes could decode to billions of them.
-  return keys?.length === 0 ? undefined : keys;
+  if (keys === undefined || keys.length === 0) return undefined;
+  let length = 0;
+  for (const key of keys) length += key.length;
+  return length <= averageKeyLengthMax * keys.length ? keys : undefined;
 }
 
 function bytesMaxOfToken(token: unknown): number {
