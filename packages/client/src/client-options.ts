@@ -26,7 +26,7 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /**
    * The maximum number of commands that are queued or in flight. A finished command still counts
-   * until all older commands have finished. Whatever this limit, about 4,096 are in flight.
+   * until all older commands have finished. Whatever this limit, at most 4,096 are in flight.
    */
   pendingCommandsMax: 65_536,
   /** The maximum total size of pending commands. The same limit applies separately to queries. */

@@ -220,13 +220,10 @@ describe('limits', () => {
     expect(leader.metrics().batchCommands.max).toBeLessThanOrEqual(50);
   });
 
-  test('a session has about as many calls in flight as it may have commands', async () => {
+  test('a session has no more calls in flight than it may have commands', async () => {
     const { commands, leader } = await start();
-    await Promise.all(times(12_000, (i) => commands.echo(i)));
-    const { multicallCallsMax, sessionWindowMax } = sessionLimits;
-    expect(leader.metrics().batchCommands.max).toBeLessThan(
-      sessionWindowMax + 2 * multicallCallsMax,
-    );
+    await Promise.all(times(9_000, (i) => commands.echo(i, i < 8_000 ? undefined : {})));
+    expect(leader.metrics().batchCommands.max).toBeLessThanOrEqual(sessionLimits.sessionWindowMax);
   });
 
   test('a burst succeeds if the size limit for commands is low', async () => {

@@ -80,9 +80,18 @@ export class PendingCommands {
     return this.#bytes;
   }
 
-  /** Like `count`, but a multicall counts as the number of calls that it holds. */
-  get weight(): number {
-    return this.#count + this.#extraWeight;
+  /**
+   * Returns how many commands after `doneThrough` weigh at most `weightMax` together. A multicall
+   * weighs as much as the calls that it holds, and any other command weighs 1.
+   */
+  countWithinWeight(weightMax: number): number {
+    if (this.#extraWeight === 0) return weightMax;
+    let s = this.#head;
+    for (let weight = 0; s < this.#tail; s += 1) {
+      weight += this.isPending(s) ? 1 + this.ring.callOf(s).extraWeight : 1;
+      if (weight > weightMax) break;
+    }
+    return s - this.#head;
   }
 
   /** The weight that `pendingCommandsMax` leaves room for. */

@@ -152,10 +152,10 @@ export class SessionSender<C, R> implements ProposalSink {
    */
   get #windowSize(): number {
     const { pendingBytesMax, pendingCommandsMax } = this.#replicaLimits;
-    const { bytes, count, weight } = this.pending;
+    const averageBytes = Math.max(1, this.pending.bytes / Math.max(1, this.pending.count));
     // Count each call of a multicall, so that multicalls give a client no larger share.
     const weightMax = Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax);
-    const fittingCount = Math.min((count * pendingBytesMax) / bytes, (count * weightMax) / weight);
-    return Math.max(1, Math.floor(fittingCount));
+    const fittingCount = Math.floor(pendingBytesMax / averageBytes);
+    return Math.max(1, Math.min(this.pending.countWithinWeight(weightMax), fittingCount));
   }
 }
