@@ -34,6 +34,10 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./scenarios/snapshot-transfer/main.ts')).childFunctions);
     case 'groups':
       return serveRpc((await import('./scenarios/groups/main.ts')).childFunctions);
+    case 'shop-node':
+      return serveRpc((await import('./scenarios/scaling/processes.ts')).nodeFunctions(setup));
+    case 'shop-client':
+      return serveRpc((await import('./scenarios/scaling/processes.ts')).clientFunctions(setup));
     case 'watched-node':
       return serveRpc((await import('./scenarios/watches/processes.ts')).nodeFunctions(setup));
     case 'watchers':

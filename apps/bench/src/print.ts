@@ -36,7 +36,7 @@ function printLeaderMetrics(leader: ReplicaMetrics): void {
 }
 
 /** Formats a number with three significant digits. */
-const formatNumber = (value: number): string =>
+export const formatNumber = (value: number): string =>
   value.toLocaleString('en', { maximumSignificantDigits: 3 });
 
 function formatSpread({ highest, lowest, median }: Spread): string {
@@ -45,7 +45,7 @@ function formatSpread({ highest, lowest, median }: Spread): string {
 }
 
 /** Prints a table in which each cell is a median and a range. Prints only the given `columns`. */
-export function printSpreads<K extends string>(
+function printSpreads<K extends string>(
   rows: readonly (readonly [title: string, spreads: Partial<Record<K, Spread>>])[],
   columns: readonly K[],
 ): void {

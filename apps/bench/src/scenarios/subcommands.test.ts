@@ -16,7 +16,6 @@ const names = [
   'block',
   'efficiency',
   'groups',
-  'machine-save',
   'nvm',
   'pipelining',
   'restart',
@@ -39,12 +38,12 @@ test.each(names)('%s is listed in the help and runs without options', async (nam
 test.each([
   ['block --seconds 601', /an integer from 1 to 600/],
   ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
-  ['machine-save --entries 0', /an integer from 1/],
+  ['scaling --state-mb 10,0', /an integer from 1/],
   ['snapshot-transfer --values maps', /pages, strings/],
   ['groups --backend disk', /memory, shared/],
   ['allocations --in-flight many', /an integer from 1/],
   ['targets fastest', /peak, in-flight-1024/],
-  ['scaling disks', /replicas, payload/],
+  ['scaling disks', /state, replicas/],
 ])('%s is rejected before anything runs', async (line, message) => {
   const { parse, runScenario } = createCommandLine();
   await expect(parse(line)).rejects.toThrow(message);

@@ -19,14 +19,13 @@ const loaders = {
   targets: () => import('./targets/main.ts'),
   efficiency: () => import('./efficiency/main.ts'),
   'system-calls': () => import('./efficiency/system-calls.ts'),
-  scaling: () => import('./scaling.ts'),
+  scaling: () => import('./scaling/main.ts'),
   set: () => import('./set/main.ts'),
   allocations: () => import('./allocations.ts'),
   pipelining: () => import('./pipelining.ts'),
   nvm: () => import('./nvm/main.ts'),
   restart: () => import('./restart.ts'),
   'snapshot-save': () => import('./snapshot-save.ts'),
-  'machine-save': () => import('./machine-save.ts'),
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
   block: () => import('./block/main.ts'),
   groups: () => import('./groups/main.ts'),
@@ -71,9 +70,13 @@ function addThroughputScenarios(add: AddScenario): void {
     .option('--c-raft <script>', "the script that measures Canonical's C raft library")
     .option(...smallOption);
   add('system-calls', 'Checks the number of system calls per command.');
-  const dimensions = ['replicas', 'payload', 'clients', 'in-flight'];
-  add('scaling', 'Measures throughput as one parameter grows.')
+  const dimensions = ['state', 'replicas', 'connections', 'log'];
+  add('scaling', 'Measures how costs grow with the state, the replicas and the connections.')
     .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))
+    .option('--state-mb <numbers>', 'sizes of the state (default: 10,100,1000)', (text) =>
+      text.split(',').map(integerParser(1, 100_000)),
+    )
+    .option('--charts <directory>', 'write an SVG chart of each dimension')
     .option(...smallOption);
   add('set', 'Compares SET on rsl-server and redis-server.').option(...smallOption);
   add('allocations', 'Measures CPU time and memory allocation per command.')
@@ -108,14 +111,6 @@ function addSnapshotScenarios(add: AddScenario): void {
       'duration of each phase in which no snapshot is saved (default: 20, or 2 with --small)',
       decimalParser(1, 86_400),
     );
-  add('machine-save', 'Measures event-loop stalls while saving a large defineMachine state.')
-    .option(...smallOption)
-    .option(
-      '--entries <n>',
-      'entries in the state (default: 1000000, or 100000 with --small)',
-      integerParser(1, 100_000_000),
-    )
-    .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 100);
   add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
     .option(...smallOption)
     .addOption(valuesOption())

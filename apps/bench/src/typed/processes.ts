@@ -1,6 +1,9 @@
 /** The child processes of a `NodeGroup`. Each one runs a node or a client. */
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
+import { withInternalOptions } from '@rsl/core/internal';
+import { nvmLog } from '@rsl/log-nvm';
 import { connect, type NodeMachine, type RslNode, startNode } from '@rsl/node';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
@@ -38,10 +41,16 @@ export interface ClientProcess extends LoadSource {
   measureQueries(ms: number): Promise<Measurement>;
 }
 
+function logOptionOf({ dataDir, workload: { store } }: ProcessSetup) {
+  if (store === 'nvm')
+    return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
+  return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+}
+
 async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
-  const { isolation, store } = workload;
-  const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+  const { isolation } = workload;
+  const log = logOptionOf(setup);
   const isTypedMachine = 'create' in machine;
   // Disable the development checks, whose overhead would distort the results.
   const checks = isTypedMachine && { checks: false };

@@ -10,7 +10,7 @@ import { LocalGroup } from '../../local-group.ts';
 import { sum } from '../../math.ts';
 import { withTempDir } from '../../run.ts';
 import { computeStats, type PerformanceStats } from '../../summary.ts';
-import type { Workload } from '../../workload.ts';
+import { defaultWorkload, type Workload } from '../../workload.ts';
 import { redisBenchmark, waitForLeaderPort, withServers } from '../set/servers.ts';
 import { countSystemCalls } from './system-calls.ts';
 
@@ -37,21 +37,8 @@ type MeasureRun = () => Promise<PerformanceStats & { readonly cores: number }>;
 
 /** Returns the default workload of `rsl-bench`, with `changes` applied. */
 const workloadOf = ({ small }: Settings, changes: Partial<Workload>): Workload => ({
-  replicas: 3,
-  transport: 'tcp',
-  host: '127.0.0.1',
-  processes: 'each', // One process per replica.
-  store: 'file',
-  assumesPmem: false,
-  isolation: 'inline',
-  reads: undefined,
-  payloadBytes: 64,
-  inFlight: 1_024,
-  perSecond: undefined,
-  clients: 1,
-  sessions: 1,
-  warmUpMs: small ? 0 : 10_000,
-  measureMs: small ? 300 : 3_000,
+  ...defaultWorkload,
+  ...(small && { warmUpMs: 0, measureMs: 300 }),
   ...changes,
 });
 

@@ -1,0 +1,98 @@
+/**
+ * The state machine of `rsl-bench scaling state`: customer records in a `SnapshotMap`. Records and
+ * purchases are derived from their sequence numbers, so the expected state can be recomputed.
+ */
+import { defineMachine, SnapshotMap } from '@rsl/machine';
+
+/** The approximate size of a record and its key in a snapshot. */
+export const customerBytes = 500;
+
+interface Customer {
+  readonly name: string;
+  readonly email: string;
+  readonly address: { readonly street: string; readonly city: string; readonly postcode: number };
+  readonly createdAtMs: number;
+  readonly notes: string;
+  balance: number;
+  /** The sequence numbers of the customer's latest purchases. */
+  readonly recent: number[];
+}
+
+const recentMax = 3;
+const letters = Buffer.from(
+  Array.from({ length: 65_536 }, (_, i) => 97 + (((i * i) % 8_191) % 26)),
+);
+
+/** Returns a string with its own memory, like one that was decoded from a command's argument. */
+function textOf(n: number, length: number): string {
+  const start = (n * length) % (letters.length - length);
+  return letters.toString('latin1', start, start + length);
+}
+
+const idOf = (n: number): string => `c-${n}`;
+
+const createCustomer = (n: number): Customer => ({
+  name: textOf(n, 18),
+  email: textOf(n, 26),
+  address: { street: textOf(n, 28), city: textOf(n, 12), postcode: n % 100_000 },
+  createdAtMs: 1.7e12 + n,
+  notes: textOf(n, 250 + (n % 200)),
+  balance: 0,
+  recent: [],
+});
+
+/** The stride is a prime, so `size` consecutive purchases go to `size` different customers. */
+const buyerOf = (purchase: number, size: number): number => (purchase * 7_919) % size;
+
+function applyPurchase(customer: Customer, purchase: number): void {
+  customer.balance += 1 + (purchase % 100);
+  if (customer.recent.push(purchase) > recentMax) customer.recent.shift();
+}
+
+/** `isDeepStrictEqual` would take several times as long. */
+const areEqual = (a: Customer, b: Customer): boolean =>
+  a.name === b.name &&
+  a.email === b.email &&
+  a.address.street === b.address.street &&
+  a.address.city === b.address.city &&
+  a.address.postcode === b.address.postcode &&
+  a.createdAtMs === b.createdAtMs &&
+  a.notes === b.notes &&
+  a.balance === b.balance &&
+  a.recent.length === b.recent.length &&
+  a.recent.every((purchase, i) => purchase === b.recent[i]);
+
+export const shop = defineMachine({
+  state: () => ({ purchaseCount: 0, customers: new SnapshotMap<string, Customer>() }),
+  commands: {
+    addCustomers({ customers }, count: number) {
+      for (let i = 0; i < count; i += 1)
+        customers.set(idOf(customers.size), createCustomer(customers.size));
+    },
+    purchase(state) {
+      const { customers, purchaseCount } = state;
+      const buyer = customers.get(idOf(buyerOf(purchaseCount, customers.size)));
+      applyPurchase(buyer as Customer, purchaseCount);
+      state.purchaseCount += 1;
+    },
+  },
+  queries: {
+    counts: ({ customers, purchaseCount }) => ({ customerCount: customers.size, purchaseCount }),
+    /**
+     * Checks the buyers of a range of purchases. If a snapshot wrongly includes a change that was
+     * made after its slot, the log applies that change again, and the record counts as wrong.
+     */
+    countWrong({ customers, purchaseCount }, { from, before }: { from: number; before: number }) {
+      let wrongCount = 0;
+      for (let first = from; first < before; first += 1) {
+        const n = buyerOf(first, customers.size);
+        const expected = createCustomer(n);
+        for (let purchase = first; purchase < purchaseCount; purchase += customers.size)
+          applyPurchase(expected, purchase);
+        const actual = customers.get(idOf(n));
+        if (actual === undefined || !areEqual(actual, expected)) wrongCount += 1;
+      }
+      return wrongCount;
+    },
+  },
+});

@@ -1,0 +1,20 @@
+/** What the dimensions of `rsl-bench scaling` have in common. */
+import type { ChartColumn } from '../../report/bar-chart.ts';
+
+export interface Settings {
+  readonly small?: boolean;
+  /** The sizes of the state, in units of 10^6 bytes of its snapshot. */
+  readonly stateMb?: readonly number[];
+  /** The directory for the charts. */
+  readonly charts?: string;
+}
+
+export interface DimensionResult {
+  /** The figures for the JSON output. */
+  readonly rows: readonly object[];
+  /** Failed commands, wrong states and elections. */
+  readonly problems: readonly string[];
+  readonly columns: readonly ChartColumn[];
+  /** Describes the load, for the chart. */
+  readonly conditions: string;
+}

@@ -1,0 +1,93 @@
+/** The child processes of `rsl-bench scaling state`: the nodes, and a client that loads them. */
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { connect, startNode } from '@rsl/node';
+import { startFixedRate } from '../../load/fixed-rate.ts';
+import { LoadStats } from '../../load/load-generator.ts';
+import type { Measurement } from '../../workload.ts';
+import { shop } from './customers.ts';
+
+export interface ShopSetup {
+  readonly id: number;
+  readonly members: Readonly<Record<number, string>>;
+  readonly dataDir: string;
+}
+
+const customersPerCall = 1_000;
+const patient = { timeoutMs: 600_000 };
+
+export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
+  const delay = monitorEventLoopDelay({ resolution: 5 });
+  delay.enable();
+  const terms: number[] = [];
+  const started = startNode({ machine: shop, id, members, dataDir }).then((node) =>
+    node.on('leading', ({ ballot }) => void terms.push(ballot.configuration)),
+  );
+  return {
+    createGroup: async () => (await started).createGroup(),
+    isLeader: async () => (await started).status().state === 'leader',
+    isSaving: async () => (await started).snapshots.operations.length > 0,
+    /** The configuration number of each term that this process has had as leader. */
+    terms: async () => terms,
+    /** Returns the longest delay of the event loop since the previous call. */
+    async takePauseMs(): Promise<number> {
+      const ms = Math.round(delay.max / 1e6);
+      delay.reset();
+      return ms;
+    },
+    heapBytes: async () => process.memoryUsage().heapUsed,
+    /** Returns the size of the snapshot. */
+    save: async () => (await (await started).snapshots.saveNow()).meta.bytes,
+    async add(added: ShopSetup['members']): Promise<void> {
+      await (await started).members.add(added, patient);
+    },
+    /** Resolves once this node has executed every acknowledged command. */
+    counts: async () => (await started).queries.counts(undefined, patient),
+    async countWrongCustomers(count: number): Promise<number> {
+      const { queries } = await started;
+      let wrongCount = 0;
+      for (let from = 0; from < count; from += customersPerCall) {
+        const range = { from, before: Math.min(count, from + customersPerCall) };
+        wrongCount += await queries.countWrong(range, { consistency: 'local' });
+        await yieldToEventLoop();
+      }
+      return wrongCount;
+    },
+  };
+}
+
+export function clientFunctions({ members }: ShopSetup) {
+  const { commands } = connect({ machine: shop, addresses: Object.values(members) });
+  const stats = new LoadStats();
+  const pending = new Set<Promise<unknown>>();
+  let stopSending = (): void => {};
+  return {
+    async addCustomers(count: number): Promise<void> {
+      for (let added = 0; added < count; added += customersPerCall)
+        await commands.addCustomers(Math.min(customersPerCall, count - added));
+    },
+    async startLoad(perSecond: number, callsPerBurst: number): Promise<void> {
+      const schedule = startFixedRate(perSecond / callsPerBurst, (bursts, dueMs) => {
+        for (let i = 0; i < bursts * callsPerBurst; i += 1) {
+          const call: Promise<unknown> = commands
+            .purchase()
+            .then(
+              () => stats.recordSuccess(dueMs),
+              (error: unknown) => stats.recordError(String(error)),
+            )
+            .finally(() => pending.delete(call));
+          pending.add(call);
+        }
+      });
+      stopSending = () => schedule.stop();
+    },
+    async stopLoad(): Promise<Measurement> {
+      stopSending();
+      await Promise.all(pending);
+      return stats.measurement;
+    },
+  };
+}
+
+export type ShopNode = ReturnType<typeof nodeFunctions>;
+export type ShopClient = ReturnType<typeof clientFunctions>;

@@ -1,0 +1,171 @@
+/**
+ * `rsl-bench scaling state`: fills a group of three nodes with a large `SnapshotMap`. Then, under
+ * load, the leader saves a snapshot, a fourth node joins, and that node is killed and restarted.
+ */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ChildRpc } from '../../child.ts';
+import { findFreeAddresses } from '../../free-ports.ts';
+import { roundTo, spreadOf } from '../../math.ts';
+import { formatNumber } from '../../print.ts';
+import { withTempDir } from '../../run.ts';
+import { computeStats } from '../../summary.ts';
+import { waitFor } from '../../wait-for.ts';
+import { customerBytes } from './customers.ts';
+import type { DimensionResult, Settings } from './dimension.ts';
+import type { ShopClient, ShopNode, ShopSetup } from './processes.ts';
+
+const commandsPerSecond = 5_000;
+const callsPerBurst = 50;
+const warmUpMs = 1_000;
+const newId = 4;
+/** Live objects may take only 40% of the heap, and they are larger than their snapshot. */
+const heapPerStateByte = 6;
+/** A state up to this size gets Node's default heap limit. */
+const defaultHeapStateMbMax = 100;
+
+type Row = Awaited<ReturnType<typeof measureState>>['row'];
+
+export async function compareStates({ small, stateMb }: Settings): Promise<DimensionResult> {
+  const rows: Row[] = [];
+  const problems: string[] = [];
+  for (const mb of stateMb ?? (small ? [1] : [10, 100, 1_000])) {
+    const result = await withTempDir(undefined, async (directory) => {
+      const group = new ShopGroup(directory, await findFreeAddresses(newId), mb);
+      try {
+        return await measureState(group, Math.round((1e6 * mb) / customerBytes));
+      } finally {
+        await group.kill();
+      }
+    });
+    rows.push(result.row);
+    problems.push(...result.problems.map((problem) => `${mb} MB: ${problem}`));
+  }
+  console.table(rows);
+  const bars = (heading: string, name: keyof Row, unit: string) => ({
+    heading,
+    width: 160,
+    cells: rows.map((row) => ({
+      bar: spreadOf([row[name]]),
+      text: `${formatNumber(row[name])} ${unit}`,
+    })),
+  });
+  const sizes = rows.map(({ snapshotMb }) => ({ text: `${formatNumber(snapshotMb)} MB` }));
+  const columns = [
+    { heading: 'State', width: 80, cells: sizes },
+    bars('Save', 'saveSeconds', 's'),
+    bars('New member', 'catchUpSeconds', 's'),
+    bars('Restart', 'restartSeconds', 's'),
+    bars('Longest pause', 'pauseMsMax', 'ms'),
+  ];
+  const conditions = `A SnapshotMap under ${formatNumber(commandsPerSecond)} commands/s.`;
+  return { rows, problems, columns, conditions };
+}
+
+async function measureState(group: ShopGroup, customerCount: number) {
+  const { client, nodes } = group;
+  await nodes[0]?.rpc.createGroup();
+  await client.rpc.addCustomers(customerCount);
+  // `saveNow` would wait for an automatic save, and that wait would count as part of its time.
+  const isIdle = async () => !(await group.callAll(({ isSaving }) => isSaving())).includes(true);
+  await waitFor('the automatic saves to end', isIdle, { intervalMs: 100, timeoutMs: 600_000 });
+  await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
+  await sleep(warmUpMs);
+  const leader = await waitFor('a leader', async () => {
+    return nodes[(await group.callAll(({ isLeader }) => isLeader())).indexOf(true)];
+  });
+  const fillPauseMs = Math.max(...(await group.callAll(({ takePauseMs }) => takePauseMs())));
+  const [snapshotBytes, saveSeconds] = await timed(() => leader.rpc.save());
+  const [, catchUpSeconds] = await timed(async () => {
+    const { rpc } = group.startNode(newId);
+    await leader.rpc.add({ [newId]: group.members[newId] as string });
+    await rpc.counts();
+  });
+  const pausesMs = await group.callAll(({ takePauseMs }) => takePauseMs());
+  const terms = await group.killNewNode();
+  const [, restartSeconds] = await timed(() => group.startNode(newId).rpc.counts());
+  pausesMs.push(...(await group.callAll(({ takePauseMs }) => takePauseMs())));
+  const load = await client.rpc.stopLoad();
+  terms.push(...(await group.callAll((rpc) => rpc.terms())).flat());
+  // Each configuration begins with a term, so only its further terms come from elections.
+  const elections = terms.length - new Set(terms).size;
+  console.error(terms, pausesMs);
+  const row = {
+    snapshotMb: roundTo(snapshotBytes / 1e6, 1),
+    heapMb: Math.round((await leader.rpc.heapBytes()) / 1e6),
+    saveSeconds,
+    catchUpSeconds,
+    restartSeconds,
+    fillPauseMs,
+    pauseMsMax: Math.max(...pausesMs),
+    p99Ms: Math.round(computeStats(load).p99Us / 1_000),
+    elections,
+  };
+  const problems = await group.findStateMismatches(customerCount, load.completed);
+  if (elections > 0) problems.push(`the group held ${elections} elections`);
+  if (load.errors > 0) problems.push(`${load.errors} commands failed: ${load.firstError}`);
+  return { row, problems };
+}
+
+async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: number]> {
+  const startMs = performance.now();
+  const result = await work();
+  return [result, roundTo((performance.now() - startMs) / 1_000, 2)];
+}
+
+class ShopGroup {
+  /** The addresses of the first members and of the node that joins later. */
+  readonly members: ShopSetup['members'];
+  /** In order of ID. */
+  readonly nodes: ChildRpc<ShopNode>[] = [];
+  readonly client: ChildRpc<ShopClient>;
+  readonly #directory: string;
+  readonly #nodeFlags: readonly string[];
+
+  constructor(directory: string, addresses: readonly string[], stateMb: number) {
+    this.#directory = directory;
+    this.members = Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
+    const heapFlag = `--max-old-space-size=${heapPerStateByte * stateMb}`;
+    this.#nodeFlags = stateMb > defaultHeapStateMbMax ? [heapFlag] : [];
+    for (let id = 1; id < newId; id += 1) this.startNode(id);
+    this.client = new ChildRpc('shop-client', { setup: this.#setupOf(1), nodeFlags: [] });
+  }
+
+  #setupOf(id: number): ShopSetup {
+    const { [newId]: _, ...firstMembers } = this.members;
+    const members = id === newId ? this.members : firstMembers;
+    return { id, members, dataDir: join(this.#directory, `${id}`) };
+  }
+
+  startNode(id: number): ChildRpc<ShopNode> {
+    const options = { setup: this.#setupOf(id), nodeFlags: this.#nodeFlags };
+    return (this.nodes[id - 1] = new ChildRpc('shop-node', options));
+  }
+
+  /** Returns the node's terms as leader, which would otherwise be lost. */
+  async killNewNode(): Promise<number[]> {
+    const node = this.nodes[newId - 1] as ChildRpc<ShopNode>;
+    const terms = await node.rpc.terms();
+    await node.kill();
+    return terms;
+  }
+
+  callAll<T>(call: (rpc: ChildRpc<ShopNode>['rpc']) => Promise<T>): Promise<T[]> {
+    return Promise.all(this.nodes.map(({ rpc }) => call(rpc)));
+  }
+
+  /** Checks every record on every node. Returns a message for each node that is wrong. */
+  async findStateMismatches(customerCount: number, purchaseCount: number): Promise<string[]> {
+    const expected = JSON.stringify({ customerCount, purchaseCount });
+    const counts = await this.callAll(async (rpc) => JSON.stringify(await rpc.counts()));
+    const wrongCounts = await this.callAll((rpc) => rpc.countWrongCustomers(customerCount));
+    return wrongCounts.flatMap((wrongCount, i) => [
+      ...(counts[i] === expected ? [] : [`node ${i + 1} has ${counts[i]}, not ${expected}`]),
+      ...(wrongCount === 0 ? [] : [`node ${i + 1} has ${wrongCount} wrong records`]),
+    ]);
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all([this.client, ...this.nodes].map((child) => child.kill()));
+  }
+}
