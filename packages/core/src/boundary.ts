@@ -113,6 +113,8 @@ export interface Application {
    * peers' states. Pass undefined to accept them again.
    */
   setDivergence(error: RslError | undefined): void;
+  /** The size of the heap's long-lived objects. Absent if the engine has a heap of its own. */
+  readonly heapBytes?: number;
   onHeapNews(member: ReplicaId, news: HeapNews): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];

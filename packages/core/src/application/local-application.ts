@@ -225,6 +225,11 @@ export class LocalApplication implements Application, ProposalSink {
     this.#heapGuard.start();
   }
 
+  /** 0 unless `guardHeap` has been called. */
+  get heapBytes(): number {
+    return this.#heapGuard?.oldBytes ?? 0;
+  }
+
   onHeapNews(member: ReplicaId, news: HeapNews): void {
     this.#heapGuard?.onNews(member, news);
   }

@@ -171,7 +171,7 @@ function createReporters(options: LocalEngineOptions, io: Io, memberMonitor: Mem
   const { application, clock, limits, log, recovered, self, timings, userData } = options;
   const { disk, lifecycle, links, outbound, peers, quiescence, tracker, writes } = io;
   const sources = { self, timings, links, writes, memberMonitor };
-  const delays = new DelayMonitor(sources);
+  const delays = new DelayMonitor({ ...sources, application, lifecycle });
   const health = new HealthMonitor({
     ...sources,
     clock,

@@ -57,6 +57,8 @@ export class HeapGuard {
   /** The error for refused commands, while some heap is full. */
   refusal: RslError | undefined;
   alarms: readonly Alarm[] = [];
+  /** `HeapUsage.oldBytes` as of the last measurement. */
+  oldBytes = 0;
   readonly #options: HeapGuardOptions;
   readonly #gauge: HeapGauge;
   readonly #peers: PeerHeaps;
@@ -142,6 +144,7 @@ export class HeapGuard {
   #update(usage: HeapUsage, { isReportDue = false } = {}): void {
     if (this.#stopTimer === undefined) return;
     const gauge = this.#gauge;
+    this.oldBytes = usage.oldBytes;
     gauge.update(usage);
     this.#peers.onMeasured(this.#options.progress.executedThrough, gauge.usedBytes);
     if (this.#peers.isCollectionNeeded(gauge.usedBytes - gauge.liveBytes)) void gauge.collect();

@@ -4,6 +4,7 @@ import { group } from '../../../test/paxos/fixture.ts';
 import type { Alarm } from '../../api/alarm.ts';
 import { defaultTimings } from '../../limits.ts';
 import { zeroDelayLinks } from '../../paxos/links/link-view.ts';
+import type { Protocol } from '../../paxos/protocol.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Contact } from '../members/member-monitor.ts';
 import { DelayMonitor } from './delay-monitor.ts';
@@ -24,9 +25,13 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
     const { roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
     return { roundTripMs, unansweredSinceMs, reply: { evidence: { writeMs } } as Contact['reply'] };
   };
+  const application = { heapBytes: 0 };
+  const view: { leader: { id: number } | undefined } = { leader: { id: 2 } };
   const monitor = new DelayMonitor({
     self: 1,
     timings: defaultTimings,
+    application,
+    lifecycle: { protocol: { view } as unknown as Protocol },
     links: { delays: zeroDelayLinks.delays },
     writes: { writeMs: ownWriteMs },
     memberMonitor: {
@@ -40,7 +45,7 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
     for (const endMs = nowMs + forMs; nowMs < endMs; ) monitor.onTick((nowMs += 100));
     return alarms;
   };
-  return { monitor, peers, run };
+  return { application, monitor, peers, run, view };
 }
 
 const far = { roundTripMs: 450 };
@@ -65,6 +70,32 @@ test.each<[string, (Peer | undefined)[], number, [electionMs: number, voteMs: nu
   const { monitor, run } = setUp(peers, ownWriteMs);
   run(10_000);
   expect(monitor.status).toMatchObject({ electionMs, voteMs });
+});
+
+const MiB = 1024 * 1024;
+
+test.each<[string, number, (Peer | undefined)[], number]>([
+  ['a small heap', 300, [{}, {}], 300],
+  ['a large heap', 756, [{}, {}], 2_000],
+  ['a huge heap', 100_000, [{}, {}], 20_000],
+  ['a large heap and a silent leader', 756, [silent, {}], 2_000],
+  ['a large heap and a disconnected follower', 756, [{}, undefined], 2_000],
+  ['a large heap and a disconnected leader', 756, [undefined, {}], 300],
+  ['a large heap and no quorum', 756, [{}, undefined, undefined, undefined], 300],
+])('derives the election timeout for %s, without an alarm', (_, heapMiB, peers, electionMs) => {
+  const { application, monitor, run } = setUp(peers);
+  application.heapBytes = heapMiB * MiB;
+  expect(run(10_000)).toEqual([]);
+  expect(monitor.status.electionMs).toBe(electionMs);
+});
+
+test('allows for a large heap while the last leader is connected but no longer known', () => {
+  const { application, monitor, run, view } = setUp([{}, {}]);
+  application.heapBytes = 756 * MiB;
+  run(100);
+  view.leader = undefined;
+  run(100);
+  expect(monitor.status.electionMs).toBe(2_000);
 });
 
 test('raises the alarm after 3 s of long timeouts, and ends it 3 s after they have shrunk', () => {

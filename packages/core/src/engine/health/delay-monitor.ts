@@ -1,13 +1,16 @@
 /**
  * Combines the members' round trips and write times into the delays from which the timeouts are
  * derived, and explains timeouts that have grown. Only a completed round trip counts: a peer that
- * is silent may be dead, and must not make anyone wait longer for it.
+ * is silent may be dead, and must not make anyone wait longer for it. The pauses of garbage
+ * collection are instead predicted from the heap's size, because the first one gives no warning.
  */
 import type { Alarm } from '../../api/alarm.ts';
 import type { TimeoutStatus } from '../../api/health.ts';
+import type { Application } from '../../boundary.ts';
 import type { Timings } from '../../limits.ts';
 import { electionTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
 import type { MemberMonitor } from '../members/member-monitor.ts';
 import type { WriteMonitor } from './write-monitor.ts';
@@ -15,7 +18,16 @@ import type { WriteMonitor } from './write-monitor.ts';
 /** Longer delays count as these, which bounds the timeouts at 20 s and 60 s. */
 const roundTripMsMax = 5_000;
 const voteMsMax = 15_000;
-/** The alarm is raised once the timeouts have stayed at this multiple of the configured one. */
+const pauseMsMax = 20_000;
+const MiB = 1024 * 1024;
+/**
+ * A full garbage collection takes about this long on a busy machine. V8 divides the work into
+ * steps, but runs them whenever the program allocates, so most can fall into a single turn.
+ */
+const pauseMsPerMiB = 4;
+/** The configured timeouts are expected to allow for a heap of this size. */
+const smallHeapBytes = 256 * MiB;
+/** The alarm is raised once the timeouts have stayed at this multiple of their base. */
 const alarmFactor = 2;
 /** The alarm changes only after this long, so that neither a pause nor noise is reported. */
 const alarmDelayMs = 3_000;
@@ -23,6 +35,8 @@ const alarmDelayMs = 3_000;
 interface DelayMonitorDeps {
   readonly self: ReplicaId;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'statusIntervalMs'>;
+  readonly application: Pick<Application, 'heapBytes'>;
+  readonly lifecycle: Pick<Lifecycle, 'protocol'>;
   readonly links: Pick<LinkMonitor, 'delays'>;
   readonly writes: Pick<WriteMonitor, 'writeMs'>;
   readonly memberMonitor: Pick<MemberMonitor, 'contactWith' | 'quorum' | 'setAlarms'>;
@@ -44,6 +58,8 @@ const voterAt = (rank: number, voters: VoterDelays[], msOf: (voter: VoterDelays)
 export class DelayMonitor {
   readonly #deps: DelayMonitorDeps;
   #updatedAtMs = -Infinity;
+  /** The latest known leader. It stays set during an election or a change of members. */
+  #leader: ReplicaId | undefined;
   #hasAlarm = false;
   /** When the alarm last matched the timeouts. */
   #alarmMatchedAtMs = Infinity;
@@ -75,8 +91,28 @@ export class DelayMonitor {
     links.delays = {
       roundTripMs: Math.round(Math.min(roundTripMsMax, farthest?.roundTripMs ?? 0)),
       voteMs: Math.round(Math.min(voteMsMax, slowest === undefined ? 0 : voteMsOf(slowest))),
+      pauseMs: this.#predictPauseMs(voters),
     };
     this.#updateAlarm(farthest, slowest, nowMs);
+  }
+
+  /**
+   * Assumes that the other members' heaps are as large as this one, since they hold the same state.
+   * A paused process keeps its connections open. This method therefore returns 0 once the leader or
+   * a quorum has disconnected, so that a large heap does not delay the failover after a crash.
+   */
+  #predictPauseMs(connected: readonly VoterDelays[]): number {
+    const { application, lifecycle, memberMonitor } = this.#deps;
+    this.#leader = lifecycle.protocol?.view.leader?.id ?? this.#leader;
+    if (connected.length < memberMonitor.quorum.size) return 0;
+    if (!connected.some(({ id }) => id === this.#leader)) return 0;
+    const excessBytes = Math.max(0, (application.heapBytes ?? 0) - smallHeapBytes);
+    return Math.round(Math.min(pauseMsMax, (pauseMsPerMiB * excessBytes) / MiB));
+  }
+
+  /** The timeout without delays. A large heap is normal, so its share raises no alarm. */
+  get #baseTimeoutMs(): number {
+    return Math.max(this.#deps.timings.electionTimeoutMsMin, this.#deps.links.delays.pauseMs);
   }
 
   #measureVoters(nowMs: number): VoterDelays[] {
@@ -96,8 +132,8 @@ export class DelayMonitor {
   }
 
   #updateAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined, nowMs: number) {
-    const { memberMonitor, timings } = this.#deps;
-    const hasGrown = voteTimeoutOf(this.#deps) >= alarmFactor * timings.electionTimeoutMsMin;
+    const { memberMonitor } = this.#deps;
+    const hasGrown = voteTimeoutOf(this.#deps) >= alarmFactor * this.#baseTimeoutMs;
     if (hasGrown === this.#hasAlarm || nowMs < this.#alarmMatchedAtMs)
       this.#alarmMatchedAtMs = nowMs;
     const isChangeDue = nowMs - this.#alarmMatchedAtMs >= alarmDelayMs;
@@ -108,18 +144,19 @@ export class DelayMonitor {
   }
 
   #createAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined): Alarm {
-    const { self, timings } = this.#deps;
+    const { self } = this.#deps;
+    const baseMs = this.#baseTimeoutMs;
     const { electionMs, roundTripMs, voteMs } = this.status;
     const causes: string[] = [];
-    if (electionMs > timings.electionTimeoutMsMin)
+    if (electionMs > baseMs)
       causes.push(`the round trip to member ${farthest?.id} takes ${roundTripMs} ms`);
     if (slowest !== undefined && voteMs > electionMs)
       causes.push(
         `a durable write on member ${slowest.id} takes ${Math.round(slowest.writeMs)} ms`,
       );
-    const election = electionMs > timings.electionTimeoutMsMin ? `${electionMs} ms` : 'unchanged';
+    const election = electionMs > baseMs ? `${electionMs} ms` : 'unchanged';
     const message =
-      `the vote timeout has grown from ${timings.electionTimeoutMsMin} to ${voteMs} ms and the ` +
+      `the vote timeout has grown from ${baseMs} to ${voteMs} ms and the ` +
       `election timeout is ${election}, because ${causes.join(', and ')}; a failover is that ` +
       'much slower. If these delays are normal here, raise the configured election timeout';
     return { kind: 'timeouts-grown', member: self, message };

@@ -102,14 +102,14 @@ test('refuses the pre-votes of rivals until a campaign times out or its candidat
 });
 
 test('a running timer follows the measured delays, and only a campaign waits for disks', () => {
-  const links = { delays: { roundTripMs: 0, voteMs: 0 } };
+  const links = { delays: { roundTripMs: 0, voteMs: 0, pauseMs: 0 } };
   const election = createElection(0, links);
   election.onLeaderContact(2_000);
-  links.delays = { roundTripMs: 250, voteMs: 750 };
+  links.delays = { roundTripMs: 250, voteMs: 750, pauseMs: 0 };
   expect([2_999, 3_000].map((ms) => election.isDue(ms))).toEqual([false, true]);
   expect([2_999, 3_000].map((ms) => election.wouldGrantPreVote(ms))).toEqual([false, true]);
   expect(measureWait(election, 1, 10_000)).toBe(3_000);
-  links.delays = { roundTripMs: 1, voteMs: 2 };
+  links.delays = { roundTripMs: 1, voteMs: 2, pauseMs: 0 };
   expect([10_299, 10_300].map((ms) => election.isDue(ms))).toEqual([false, true]);
 });
 

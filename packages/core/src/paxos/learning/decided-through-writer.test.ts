@@ -41,6 +41,6 @@ test('writes a record after 50 ms if new slots were dispatched', () => {
 
 test('the interval grows with the time of a write, but not with that of a round trip', () => {
   const intervalOf = (roundTripMs: number, voteMs: number): number =>
-    recordIntervalOf({ delays: { roundTripMs, voteMs } });
+    recordIntervalOf({ delays: { roundTripMs, voteMs, pauseMs: 0 } });
   expect([intervalOf(200, 201), intervalOf(1, 21), intervalOf(1, 900)]).toEqual([50, 200, 500]);
 });

@@ -7,12 +7,14 @@ import type { ReplicaId } from '../membership.ts';
 /** `outbound` is from this replica to the peer. */
 export type LinkDirection = 'outbound' | 'inbound';
 
-/** The delays that a replica has measured recently, in milliseconds. 0 if unknown. */
+/** The delays that a replica has measured or expects, in milliseconds. 0 if unknown. */
 export interface Delays {
   /** The round trip to the voters that a quorum needs if the nearest one fails. */
   readonly roundTripMs: number;
   /** The time in which a quorum of the responsive voters can make a vote durable and deliver it. */
   readonly voteMs: number;
+  /** How long garbage collection may silence a member that is still connected. */
+  readonly pauseMs: number;
 }
 
 /**
@@ -36,7 +38,7 @@ export interface LinkView {
 
 /** A `LinkView` that assumes instant delivery, so every late message counts as lost. */
 export const zeroDelayLinks: LinkView = {
-  delays: { roundTripMs: 0, voteMs: 0 },
+  delays: { roundTripMs: 0, voteMs: 0, pauseMs: 0 },
   isInTransit: () => false,
   isSilent: () => false,
   isCongested: () => false,

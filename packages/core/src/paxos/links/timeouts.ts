@@ -16,7 +16,11 @@ const delayFactor = 4;
 
 /** How long a leader and its followers may go without contact. Heartbeats need no disk. */
 export const electionTimeoutOf = ({ links, timings }: TimeoutSources): number =>
-  Math.max(timings.electionTimeoutMsMin, delayFactor * (links?.delays.roundTripMs ?? 0));
+  Math.max(
+    timings.electionTimeoutMsMin,
+    delayFactor * (links?.delays.roundTripMs ?? 0),
+    links?.delays.pauseMs ?? 0,
+  );
 
 /** How long a quorum may take to make a promise or a vote durable and to deliver it. */
 export const voteTimeoutOf = (sources: TimeoutSources): number =>
@@ -27,4 +31,8 @@ export const stallTimeoutOf = ({
   links,
   timings,
 }: TimeoutSources & { readonly timings: Pick<Timings, 'leaderStallMs'> }): number =>
-  Math.max(timings.leaderStallMs, delayFactor * (links?.delays.voteMs ?? 0));
+  Math.max(
+    timings.leaderStallMs,
+    delayFactor * (links?.delays.voteMs ?? 0),
+    links?.delays.pauseMs ?? 0,
+  );
