@@ -7,15 +7,18 @@ import { defineMachine, SnapshotMap } from '@rsl/machine';
 /** The approximate size of a record and its key in a snapshot. */
 export const customerBytes = 500;
 
-interface Customer {
+interface Purchases {
+  balance: number;
+  /** The sequence numbers of the customer's latest purchases. */
+  readonly recent: number[];
+}
+
+interface Customer extends Purchases {
   readonly name: string;
   readonly email: string;
   readonly address: { readonly street: string; readonly city: string; readonly postcode: number };
   readonly createdAtMs: number;
   readonly notes: string;
-  balance: number;
-  /** The sequence numbers of the customer's latest purchases. */
-  readonly recent: number[];
 }
 
 const recentMax = 3;
@@ -31,33 +34,37 @@ function textOf(n: number, length: number): string {
 
 const idOf = (n: number): string => `c-${n}`;
 
+const notesOf = (n: number): string => textOf(n, 270 + (n % 200));
+
 const createCustomer = (n: number): Customer => ({
   name: textOf(n, 18),
   email: textOf(n, 26),
   address: { street: textOf(n, 28), city: textOf(n, 12), postcode: n % 100_000 },
   createdAtMs: 1.7e12 + n,
-  notes: textOf(n, 250 + (n % 200)),
+  notes: notesOf(n),
   balance: 0,
   recent: [],
 });
 
+/** Avoids `createCustomer`, whose objects V8 has learned to allocate in the old generation. */
+const hasProfileOf = (n: number, { address, createdAtMs, email, name, notes }: Customer) =>
+  name === textOf(n, 18) &&
+  email === textOf(n, 26) &&
+  address.street === textOf(n, 28) &&
+  address.city === textOf(n, 12) &&
+  address.postcode === n % 100_000 &&
+  createdAtMs === 1.7e12 + n &&
+  notes === notesOf(n);
+
 /** The stride is a prime, so `size` consecutive purchases go to `size` different customers. */
 const buyerOf = (purchase: number, size: number): number => (purchase * 7_919) % size;
 
-function applyPurchase(customer: Customer, purchase: number): void {
+function applyPurchase(customer: Purchases, purchase: number): void {
   customer.balance += 1 + (purchase % 100);
   if (customer.recent.push(purchase) > recentMax) customer.recent.shift();
 }
 
-/** `isDeepStrictEqual` would take several times as long. */
-const areEqual = (a: Customer, b: Customer): boolean =>
-  a.name === b.name &&
-  a.email === b.email &&
-  a.address.street === b.address.street &&
-  a.address.city === b.address.city &&
-  a.address.postcode === b.address.postcode &&
-  a.createdAtMs === b.createdAtMs &&
-  a.notes === b.notes &&
+const haveEqualPurchases = (a: Purchases, b: Purchases): boolean =>
   a.balance === b.balance &&
   a.recent.length === b.recent.length &&
   a.recent.every((purchase, i) => purchase === b.recent[i]);
@@ -86,11 +93,12 @@ export const shop = defineMachine({
       let wrongCount = 0;
       for (let first = from; first < before; first += 1) {
         const n = buyerOf(first, customers.size);
-        const expected = createCustomer(n);
+        const expected: Purchases = { balance: 0, recent: [] };
         for (let purchase = first; purchase < purchaseCount; purchase += customers.size)
           applyPurchase(expected, purchase);
         const actual = customers.get(idOf(n));
-        if (actual === undefined || !areEqual(actual, expected)) wrongCount += 1;
+        const isRight = actual && hasProfileOf(n, actual) && haveEqualPurchases(actual, expected);
+        if (isRight !== true) wrongCount += 1;
       }
       return wrongCount;
     },

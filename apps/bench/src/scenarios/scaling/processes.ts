@@ -26,7 +26,7 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
   return {
     createGroup: async () => (await started).createGroup(),
     isLeader: async () => (await started).status().state === 'leader',
-    isSaving: async () => (await started).snapshots.operations.length > 0,
+    pauseSaving: async () => (await started).snapshots.pauseSaving(),
     /** The configuration number of each term that this process has had as leader. */
     terms: async () => terms,
     /** Returns the longest delay of the event loop since the previous call. */

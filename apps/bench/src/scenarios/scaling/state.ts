@@ -56,7 +56,7 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
     bars('Save', 'saveSeconds', 's'),
     bars('New member', 'catchUpSeconds', 's'),
     bars('Restart', 'restartSeconds', 's'),
-    bars('Longest pause', 'pauseMsMax', 'ms'),
+    bars('Longest pause', 'pauseMs', 'ms'),
   ];
   const conditions = `A SnapshotMap under ${formatNumber(commandsPerSecond)} commands/s.`;
   return { rows, problems, columns, conditions };
@@ -65,31 +65,34 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
 async function measureState(group: ShopGroup, customerCount: number) {
   const { client, nodes } = group;
   await nodes[0]?.rpc.createGroup();
+  // Otherwise `saveNow` might first wait for an automatic save, which would double its time.
+  await group.callAll((rpc) => rpc.pauseSaving());
   await client.rpc.addCustomers(customerCount);
-  // `saveNow` would wait for an automatic save, and that wait would count as part of its time.
-  const isIdle = async () => !(await group.callAll(({ isSaving }) => isSaving())).includes(true);
-  await waitFor('the automatic saves to end', isIdle, { intervalMs: 100, timeoutMs: 600_000 });
+  console.error(new Date(), 'DBG filled', JSON.stringify(await group.callAll((rpc) => rpc.terms())));
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
   const leader = await waitFor('a leader', async () => {
-    return nodes[(await group.callAll(({ isLeader }) => isLeader())).indexOf(true)];
+    return nodes[(await group.callAll((rpc) => rpc.isLeader())).indexOf(true)];
   });
-  const fillPauseMs = Math.max(...(await group.callAll(({ takePauseMs }) => takePauseMs())));
+  const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   const [snapshotBytes, saveSeconds] = await timed(() => leader.rpc.save());
   const [, catchUpSeconds] = await timed(async () => {
     const { rpc } = group.startNode(newId);
     await leader.rpc.add({ [newId]: group.members[newId] as string });
     await rpc.counts();
   });
-  const pausesMs = await group.callAll(({ takePauseMs }) => takePauseMs());
-  const terms = await group.killNewNode();
+  const newPausesMs = [await group.newNode.rpc.takePauseMs()];
+  const terms = await group.newNode.rpc.terms();
+  console.error('DBG', JSON.stringify(await group.callAll((rpc) => rpc.terms())));
+  await group.newNode.kill();
   const [, restartSeconds] = await timed(() => group.startNode(newId).rpc.counts());
-  pausesMs.push(...(await group.callAll(({ takePauseMs }) => takePauseMs())));
+  const pausesMs = await group.callAll((rpc) => rpc.takePauseMs());
+  newPausesMs.push(...pausesMs.splice(newId - 1));
   const load = await client.rpc.stopLoad();
   terms.push(...(await group.callAll((rpc) => rpc.terms())).flat());
   // Each configuration begins with a term, so only its further terms come from elections.
   const elections = terms.length - new Set(terms).size;
-  console.error(terms, pausesMs);
+  console.error('DBG', terms.join(), pausesMs.join());
   const row = {
     snapshotMb: roundTo(snapshotBytes / 1e6, 1),
     heapMb: Math.round((await leader.rpc.heapBytes()) / 1e6),
@@ -97,10 +100,12 @@ async function measureState(group: ShopGroup, customerCount: number) {
     catchUpSeconds,
     restartSeconds,
     fillPauseMs,
-    pauseMsMax: Math.max(...pausesMs),
+    pauseMs: Math.max(...pausesMs),
+    newMemberPauseMs: Math.max(...newPausesMs),
     p99Ms: Math.round(computeStats(load).p99Us / 1_000),
     elections,
   };
+  console.error('DBG', JSON.stringify(row));
   const problems = await group.findStateMismatches(customerCount, load.completed);
   if (elections > 0) problems.push(`the group held ${elections} elections`);
   if (load.errors > 0) problems.push(`${load.errors} commands failed: ${load.firstError}`);
@@ -109,7 +114,9 @@ async function measureState(group: ShopGroup, customerCount: number) {
 
 async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: number]> {
   const startMs = performance.now();
+  console.error(new Date(), 'DBG begin');
   const result = await work();
+  console.error(new Date(), 'DBG end');
   return [result, roundTo((performance.now() - startMs) / 1_000, 2)];
 }
 
@@ -142,12 +149,8 @@ class ShopGroup {
     return (this.nodes[id - 1] = new ChildRpc('shop-node', options));
   }
 
-  /** Returns the node's terms as leader, which would otherwise be lost. */
-  async killNewNode(): Promise<number[]> {
-    const node = this.nodes[newId - 1] as ChildRpc<ShopNode>;
-    const terms = await node.rpc.terms();
-    await node.kill();
-    return terms;
+  get newNode(): ChildRpc<ShopNode> {
+    return this.nodes[newId - 1] as ChildRpc<ShopNode>;
   }
 
   callAll<T>(call: (rpc: ChildRpc<ShopNode>['rpc']) => Promise<T>): Promise<T[]> {
