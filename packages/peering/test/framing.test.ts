@@ -243,7 +243,7 @@ test('takeFrames returns whole frames of about the requested size', () => {
   const frame = fc.array(fc.constantFrom(...sizes), { minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, targetBytes) => {
-      const queue = new ChunkQueue(new SlabPool(), smallSlabBytes);
+      const queue = new ChunkQueue(new SlabPool());
       for (const parts of sent) {
         const filled = parts.map((size) => new Uint8Array(size).fill(size));
         queue.pushFrame(1, filled, Buffer.concat(filled).length);
@@ -282,7 +282,26 @@ test('reuses a slab only after it has been written', () => {
   expect(slab).toBeDefined();
   const second = scheduler.startWrite(undefined, undefined);
   expect(second?.chunks[0]?.slab).not.toBe(slab);
-  expect(slabs.acquire(slabBytes)).toBe(slab);
+  expect(slabs.acquire(smallSlabBytes)).toBe(slab);
+});
+
+test('repeated small writes to 1,000 connections allocate no new slabs', () => {
+  const shared = { slabs: new SlabPool(), counters: new Counters() };
+  const connections = Array.from({ length: 1_000 }, () => {
+    const limits = { frameBytesMax: 100, sendQueueBytesMax: 1_000 };
+    const scheduler = new WriteScheduler(limits, shared, () => {});
+    return { scheduler, queue: scheduler.createQueue(1, () => {}) };
+  });
+  const usedSlabs = new Set<Buffer | undefined>();
+  for (let round = 0; round < 3; round += 1) {
+    for (const { queue } of connections) queue.send([Buffer.from('result')]);
+    for (const { scheduler } of connections) {
+      const batch = scheduler.startWrite(undefined, undefined) ?? expect.unreachable();
+      usedSlabs.add(batch.chunks[0]?.slab);
+      scheduler.completeWrite(batch);
+    }
+  }
+  expect(usedSlabs.size).toBe(connections.length);
 });
 
 test('a frame waits for one turn of another channel, not for its whole backlog', () => {

@@ -12,11 +12,12 @@ import {
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** Smaller slabs save memory in queues that hold little data. */
+/** A queue starts with a smaller slab, because most writes to a client hold only a few results. */
 export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
-const pooledSlabsMax = 64;
+/** The limit for each size of slab. It allows for a small write to each of 1,000 clients at once. */
+const pooledBytesMax = 64 * slabBytes;
 
 /** Reusable slabs, shared by all connections of a transport. */
 export class SlabPool {
@@ -30,7 +31,7 @@ export class SlabPool {
 
   release(slab: Buffer): void {
     const free = slab.length === slabBytes ? this.#free : this.#freeSmall;
-    if (free.length < pooledSlabsMax) free.push(slab);
+    if (free.length * slab.length < pooledBytesMax) free.push(slab);
   }
 }
 
@@ -48,7 +49,6 @@ export interface Chunk {
 /** A FIFO of chunks. New data is added to the *open chunk*, at the end of the current slab. */
 export class ChunkQueue {
   readonly #slabs: SlabPool;
-  readonly #firstSlabBytes: number;
   #chunks: Chunk[] = [];
   #slab: Buffer | undefined;
   /** Offsets in the current slab: where its data ends, and where the open chunk starts. */
@@ -61,9 +61,8 @@ export class ChunkQueue {
   /** Set to limit the memory used by an unknown peer, or by a client that has not logged in. */
   usesSmallSlabs = false;
 
-  constructor(slabs: SlabPool, firstBytes: number = slabBytes) {
+  constructor(slabs: SlabPool) {
     this.#slabs = slabs;
-    this.#firstSlabBytes = firstBytes;
   }
 
   get bytes(): number {
@@ -172,9 +171,8 @@ export class ChunkQueue {
       this.#closeChunk('retire-slab', position);
     }
     this.#dataEnd = this.#chunkStart = 0;
-    let size = this.#chunks.length === 0 ? this.#firstSlabBytes : slabBytes;
-    if (this.usesSmallSlabs) size = smallSlabBytes;
-    this.#slab = this.#slabs.acquire(bytes <= size ? size : slabBytes);
+    const isSmall = bytes <= smallSlabBytes && (this.#chunks.length === 0 || this.usesSmallSlabs);
+    this.#slab = this.#slabs.acquire(isSmall ? smallSlabBytes : slabBytes);
     return this.#slab;
   }
 

@@ -7,7 +7,7 @@ import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
-import { smallSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
+import { type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
 /** A soft limit on one write, so that blocked senders can resume before all queues are empty. */
 export const writeBytesMax = 1024 * 1024;
@@ -46,7 +46,7 @@ export class SendQueue {
     this.channel = channel;
     this.#scheduler = scheduler;
     this.#onDrain = onDrain;
-    this.#chunks = new ChunkQueue(slabs, smallSlabBytes);
+    this.#chunks = new ChunkQueue(slabs);
   }
 
   get queuedBytes(): number {
@@ -201,7 +201,7 @@ export class WriteScheduler {
     this.scheduleFlush = scheduleFlush;
     this.#slabs = slabs;
     this.nextWrite = new ChunkQueue(slabs);
-    this.#controlQueue = new ChunkQueue(slabs, smallSlabBytes);
+    this.#controlQueue = new ChunkQueue(slabs);
   }
 
   createQueue(channel: number, onDrain: () => void): SendQueue {
