@@ -11,7 +11,9 @@ import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-genera
 import { RandomCommands } from '../load/random-commands.ts';
 import { profilerFunctions } from '../processes/profiler.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import { LedgerCallers, ledger } from './ledger.ts';
+import { LedgerCallers, type LedgerCalls, ledger } from './ledger.ts';
+
+const connectsAtOnceMax = 100;
 
 export interface ProcessSetup {
   /** The ID of the node. A client ignores it. */
@@ -135,15 +137,28 @@ export function typedNodeFunctions(setup: ProcessSetup): NodeProcess {
   };
 }
 
-export function typedClientFunctions({ members, workload }: ProcessSetup): ClientProcess {
-  const clients = Array.from({ length: workload.sessions }, () =>
-    connect({ machine: ledger, addresses: Object.values(members) }),
+/** Connects in small groups, because one process cannot complete 1,000 handshakes in time. */
+async function connectClients({ members, workload }: ProcessSetup): Promise<LedgerCalls[]> {
+  const clients: LedgerCalls[] = [];
+  while (clients.length < workload.sessions) {
+    const length = Math.min(connectsAtOnceMax, workload.sessions - clients.length);
+    const added = Array.from({ length }, () =>
+      connect({ machine: ledger, addresses: Object.values(members) }),
+    );
+    await Promise.all(added.map(({ queries }) => queries.balance('', { timeoutMs: 60_000 })));
+    clients.push(...added);
+  }
+  return clients;
+}
+
+export function typedClientFunctions(setup: ProcessSetup): ClientProcess {
+  const callers = connectClients(setup).then(
+    (clients) => new LedgerCallers(clients, 'client-', setup.workload.inFlight),
   );
-  const callers = new LedgerCallers(clients, 'client-', workload.inFlight);
   return {
     ...profilerFunctions,
-    measureWrites: (ms) => callers.measureDeposits(ms),
-    measureQueries: (ms) => callers.measureQueries(ms),
-    acknowledgedTotals: async () => callers.balances,
+    measureWrites: async (ms) => (await callers).measureDeposits(ms),
+    measureQueries: async (ms) => (await callers).measureQueries(ms),
+    acknowledgedTotals: async () => (await callers).balances,
   };
 }

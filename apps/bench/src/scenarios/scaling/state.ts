@@ -68,7 +68,11 @@ async function measureState(group: ShopGroup, customerCount: number) {
   // Otherwise `saveNow` might first wait for an automatic save, which would double its time.
   await group.callAll((rpc) => rpc.pauseSaving());
   await client.rpc.addCustomers(customerCount);
-  console.error(new Date(), 'DBG filled', JSON.stringify(await group.callAll((rpc) => rpc.terms())));
+  console.error(
+    new Date(),
+    'DBG filled',
+    JSON.stringify(await group.callAll((rpc) => rpc.terms())),
+  );
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
   const leader = await waitFor('a leader', async () => {
