@@ -250,8 +250,8 @@ export const paxosMutants: readonly Mutant[] = [
   {
     name: 'P5: counts the leader’s own vote before it is durable',
     file: 'packages/core/src/paxos/proposer.ts',
-    find: 'this.#proposed.set(slot, value);',
-    replace: 'this.#proposed.set(slot, value); this.#ownWatermark = slot;',
+    find: 'this.#proposed.push(value);',
+    replace: 'this.#proposed.push(value); this.#ownWatermark = slot;',
     killer: 'packages/core/test/paxos/durability.test.ts',
   },
   {
@@ -264,7 +264,7 @@ export const paxosMutants: readonly Mutant[] = [
   {
     name: 'P5: accepts Paxos frames from a non-member store',
     file: 'packages/core/src/engine/inbound.ts',
-    find: 'if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;',
+    find: 'if (!isAllowed(accessOf(message.kind).from, classes)) return denied;',
     replace: '',
     killer: 'packages/core/test/engine/inbound.test.ts',
   },

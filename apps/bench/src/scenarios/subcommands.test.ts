@@ -16,6 +16,7 @@ const names = [
   'block',
   'efficiency',
   'groups',
+  'instructions',
   'nvm',
   'pipelining',
   'restart',

@@ -10,6 +10,7 @@
  */
 import { requires, unreachable } from '@rsl/contracts';
 import type { Application, Engine, EngineCalls, EngineStatus } from '../boundary.ts';
+import { createValueAllocator } from '../codec/checksum.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -17,9 +18,10 @@ import { type DivergenceFinding, RslError, storeRollbackError } from '../errors/
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
-import type { Message } from '../paxos/messages.ts';
-import type { Protocol, ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
+import type { Message, MessageKind } from '../paxos/messages.ts';
+import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
@@ -30,6 +32,7 @@ import type { WriteMonitor } from './health/write-monitor.ts';
 import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
+import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { SlowExecution } from './leadership/slow-execution.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
@@ -53,6 +56,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #slowExecution: SlowExecution;
   readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
+  readonly #valueAllocator = createValueAllocator();
   /** Layer responses that arrived before the protocol was created. */
   readonly #earlyLayerResponses: Input[] = [];
   #restored: RestoredState;
@@ -173,28 +177,36 @@ export class LocalEngine implements Engine, TransportEvents {
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#lifecycle.isStopped) return;
-    const { admission, election, memberMonitor, outbound, peers, quiescence } = this.#components;
+    const { admission, memberMonitor, outbound, peers, tracker } = this.#components;
     const { counters, layers } = this.#options;
     const { envelope } = outbound;
-    const { membership } = this.#components.tracker;
-    const frame = readFrame(bytes);
+    const { membership } = tracker;
+    const frame = readFrame(bytes, this.#valueAllocator);
     const classes = peers.classesOfSender(from);
     const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
     admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
+    if (routed.to === 'protocol')
+      return this.#onPaxosMessage(from.id, routed.message, bytes.length);
     const configuration = otherConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
       this.#lifecycle.runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
-    const isReplicationTraffic = routed.to !== 'engine' || routed.message.kind === 'forward';
+    const isReplicationTraffic = routed.to === 'layer' || routed.message.kind === 'forward';
     if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
-    if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
-    if (routed.to === 'layer') return this.#components.quiescence.wake(routed.input);
-    if (!this.#tryReserveLogSpace(routed.message, bytes.length))
-      return counters.increment('framesDroppedLogFull');
-    quiescence.onPaxosMessage(from.id, routed.message.kind);
-    const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);
+    if (routed.to === 'engine') this.#onEngineMessage(from, routed.message);
+    else this.#components.quiescence.wake(routed.input);
+  }
+
+  #onPaxosMessage(from: ReplicaId, message: Message, bytes: number): void {
+    const { election, links, quiescence } = this.#components;
+    const { kind } = message;
+    links.onFrame(from, bytes);
+    if (!this.#tryReserveLogSpace(kind, bytes))
+      return this.#options.counters.increment('framesDroppedLogFull');
+    quiescence.onPaxosMessage(from, kind);
+    const input = { kind: 'message', from, message } as const;
+    if (kind !== 'timeout-now' || !election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);
     this.#inbox.scheduleTurn();
   }
 
@@ -280,8 +292,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- the loop
 
   #turn(): void {
-    const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { election, outcomeWriter, ticker, timer, transferCalls } = this.#components;
+    const { audits, disk, election, groupCommit, links, outbound } = this.#components;
+    const { outcomeWriter, ticker, timer, transferCalls } = this.#components;
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
     // Session expiry uses a clock called *leader time*, which must advance even without ticks.
@@ -291,34 +303,43 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#drainInputs();
     election.resolvePolicyChanges();
     transferCalls.advance();
-    const { protocol } = this;
-    if (protocol !== undefined) {
-      if (!this.#isLogQueueFull() && !logSpace.pausesProposals) {
-        batcher.proposeOrForward(protocol, (value, isLast) => {
-          quiescence.recordActivity();
-          this.#step({ kind: 'propose', value, isLast });
-          this.#options.metrics.onProposed(protocol.view.proposedThrough);
-          if (logSpace.onProposed(value.bytes.length))
-            this.#step({ kind: 'storage', isDiskFull: true });
-        });
-      }
-      const { isClosing } = outcomeWriter;
-      const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
-      this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
-      this.#drainInputs();
-      batcher.sendAcks();
-    }
-    if (this.#components.audits.advance()) this.#components.readGate.release();
-    outcomeWriter.onTurnEnd(this.protocol);
+    if (this.protocol !== undefined) this.#proposeAndAnnounce(this.protocol);
+    if (audits.advance()) this.#components.readGate.release();
+    outcomeWriter.onTurnEnd(this.protocol, isTick);
     groupCommit.flush();
-    this.#components.disk.onAppended();
-    this.#components.links.flush();
+    disk.onAppended();
+    links.flush();
     this.#advanceQuiescence();
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
     if (isTick || timer.sleepsUntilMs !== undefined)
       ticker.onTurnEnd(isTick, this.protocol?.isIdle === true && this.#isIdle());
+  }
+
+  /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
+  #proposeAndAnnounce(protocol: Protocol): void {
+    const { batcher, logSpace, outcomeWriter } = this.#components;
+    const { view } = protocol;
+    if (!this.#isLogQueueFull() && !logSpace.pausesProposals)
+      batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
+    const { isClosing } = outcomeWriter;
+    const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
+    const maySubscribe = awaitsDecisions && view.role !== 'phase2';
+    if (view.needsTurnEnd === true || maySubscribe || isClosing)
+      this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
+    this.#drainInputs();
+    batcher.sendAcks();
+  }
+
+  #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
+    const { logSpace, quiescence } = this.#components;
+    quiescence.recordActivity();
+    this.#step({ kind: 'propose', value, isLast });
+    if (logSpace.onProposed(value.bytes.length)) this.#step({ kind: 'storage', isDiskFull: true });
+    const { view } = protocol;
+    this.#options.metrics.onProposed(view.proposedThrough);
+    return view;
   }
 
   #advanceQuiescence(): void {
@@ -340,12 +361,12 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
   }
 
-  /** Returns false if the log or its queue has no room for `message`, a frame of size `bytes`. */
-  #tryReserveLogSpace(message: Message, bytes: number): boolean {
+  /** Returns false if the log or its queue has no room for a message of size `bytes`. */
+  #tryReserveLogSpace(kind: MessageKind, bytes: number): boolean {
     const { appends, logSpace } = this.#components;
     if (appends.isOverfull) return false;
-    if (!carriesValues(message)) return true;
-    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(message, bytes);
+    if (!carriesValues(kind)) return true;
+    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(kind, bytes);
   }
 
   /** True if no API call, input, write or forwarded command is pending. */
@@ -476,7 +497,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'following':
       case 'transfer-reply':
       case 'stalled':
-        return this.#performLeadership(effect);
+        return performLeadershipEffect(effect, this.#options, this.#components);
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -489,32 +510,6 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#afterDurable(() => this.#routeLayerMessage(effect));
       case 'layer-request':
         return application.handleLayerRequest(effect.channel, effect.request);
-      default:
-        return unreachable(effect);
-    }
-  }
-
-  #performLeadership(
-    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
-  ): void {
-    const { application, counters, metrics } = this.#options;
-    switch (effect.kind) {
-      case 'leading': {
-        counters.increment('leading');
-        const { initialState } = this.#components.tracker.membership;
-        return application.leadership.begin(effect.ballot, initialState?.slot ?? 0);
-      }
-      case 'recovered':
-        counters.increment('recovered');
-        return application.leadership.markRecovered(effect.ballot);
-      case 'following':
-        application.leadership.end();
-        metrics.onLeadershipLost();
-        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
-      case 'transfer-reply':
-        return this.#components.transferCalls.onReply(effect);
-      case 'stalled':
-        return this.#components.election.onSlotStalled(effect.slot);
       default:
         return unreachable(effect);
     }

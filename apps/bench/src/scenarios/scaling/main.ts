@@ -1,4 +1,4 @@
-/** `rsl-bench scaling`: measures how the costs of an application grow with each of four dimensions. */
+/** `rsl-bench scaling`: measures how an application's costs grow in each of four dimensions. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawBarChart } from '../../report/bar-chart.ts';

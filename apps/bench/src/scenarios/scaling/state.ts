@@ -38,10 +38,10 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
         await group.kill();
       }
     });
+    console.table([result.row]);
     rows.push(result.row);
     problems.push(...result.problems.map((problem) => `${mb} MB: ${problem}`));
   }
-  console.table(rows);
   const bars = (heading: string, name: keyof Row, unit: string) => ({
     heading,
     width: 160,
@@ -68,11 +68,6 @@ async function measureState(group: ShopGroup, customerCount: number) {
   // Otherwise `saveNow` might first wait for an automatic save, which would double its time.
   await group.callAll((rpc) => rpc.pauseSaving());
   await client.rpc.addCustomers(customerCount);
-  console.error(
-    new Date(),
-    'DBG filled',
-    JSON.stringify(await group.callAll((rpc) => rpc.terms())),
-  );
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
   const leader = await waitFor('a leader', async () => {
@@ -87,16 +82,14 @@ async function measureState(group: ShopGroup, customerCount: number) {
   });
   const newPausesMs = [await group.newNode.rpc.takePauseMs()];
   const terms = await group.newNode.rpc.terms();
-  console.error('DBG', JSON.stringify(await group.callAll((rpc) => rpc.terms())));
   await group.newNode.kill();
   const [, restartSeconds] = await timed(() => group.startNode(newId).rpc.counts());
   const pausesMs = await group.callAll((rpc) => rpc.takePauseMs());
   newPausesMs.push(...pausesMs.splice(newId - 1));
   const load = await client.rpc.stopLoad();
   terms.push(...(await group.callAll((rpc) => rpc.terms())).flat());
-  // Each configuration begins with a term, so only its further terms come from elections.
-  const elections = terms.length - new Set(terms).size;
-  console.error('DBG', terms.join(), pausesMs.join());
+  // The leader starts one term in each configuration. Any other term comes from an election.
+  const elections = terms.length - new Set(await leader.rpc.terms()).size;
   const row = {
     snapshotMb: roundTo(snapshotBytes / 1e6, 1),
     heapMb: Math.round((await leader.rpc.heapBytes()) / 1e6),
@@ -109,7 +102,6 @@ async function measureState(group: ShopGroup, customerCount: number) {
     p99Ms: Math.round(computeStats(load).p99Us / 1_000),
     elections,
   };
-  console.error('DBG', JSON.stringify(row));
   const problems = await group.findStateMismatches(customerCount, load.completed);
   if (elections > 0) problems.push(`the group held ${elections} elections`);
   if (load.errors > 0) problems.push(`${load.errors} commands failed: ${load.firstError}`);
@@ -118,9 +110,7 @@ async function measureState(group: ShopGroup, customerCount: number) {
 
 async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: number]> {
   const startMs = performance.now();
-  console.error(new Date(), 'DBG begin');
   const result = await work();
-  console.error(new Date(), 'DBG end');
   return [result, roundTo((performance.now() - startMs) / 1_000, 2)];
 }
 
