@@ -1,4 +1,5 @@
 /** The child processes of a `NodeGroup`. Each one runs a node or a client. */
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
@@ -44,9 +45,9 @@ export interface ClientProcess extends LoadSource {
 }
 
 function logOptionOf({ dataDir, workload: { store } }: ProcessSetup) {
-  if (store === 'nvm')
-    return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
-  return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+  if (store !== 'nvm') return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+  mkdirSync(dataDir, { recursive: true });
+  return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
 }
 
 async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
