@@ -16,7 +16,7 @@ export const slabBytes = 64 * 1024;
 export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
-/** The limit for each size of slab. It allows for a small write to each of 1,000 clients at once. */
+/** The limit for each size of slab. It allows for small writes to 1,000 clients at once. */
 const pooledBytesMax = 64 * slabBytes;
 
 /** Reusable slabs, shared by all connections of a transport. */
