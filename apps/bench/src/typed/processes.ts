@@ -1,6 +1,10 @@
 /** The child processes of a `NodeGroup`. Each one runs a node or a client. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
+import { withInternalOptions } from '@rsl/core/internal';
+import { nvmLog } from '@rsl/log-nvm';
 import { connect, type NodeMachine, type RslNode, startNode } from '@rsl/node';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
@@ -8,7 +12,9 @@ import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-genera
 import { RandomCommands } from '../load/random-commands.ts';
 import { profilerFunctions } from '../processes/profiler.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import { LedgerCallers, ledger } from './ledger.ts';
+import { LedgerCallers, type LedgerCalls, ledger } from './ledger.ts';
+
+const connectsAtOnceMax = 100;
 
 export interface ProcessSetup {
   /** The ID of the node. A client ignores it. */
@@ -38,10 +44,16 @@ export interface ClientProcess extends LoadSource {
   measureQueries(ms: number): Promise<Measurement>;
 }
 
+function logOptionOf({ dataDir, workload: { store } }: ProcessSetup) {
+  if (store !== 'nvm') return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+  mkdirSync(dataDir, { recursive: true });
+  return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
+}
+
 async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
-  const { isolation, store } = workload;
-  const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
+  const { isolation } = workload;
+  const log = logOptionOf(setup);
   const isTypedMachine = 'create' in machine;
   // Disable the development checks, whose overhead would distort the results.
   const checks = isTypedMachine && { checks: false };
@@ -126,15 +138,28 @@ export function typedNodeFunctions(setup: ProcessSetup): NodeProcess {
   };
 }
 
-export function typedClientFunctions({ members, workload }: ProcessSetup): ClientProcess {
-  const clients = Array.from({ length: workload.sessions }, () =>
-    connect({ machine: ledger, addresses: Object.values(members) }),
+/** Connects in small groups, because one process cannot complete 1,000 handshakes in time. */
+async function connectClients({ members, workload }: ProcessSetup): Promise<LedgerCalls[]> {
+  const clients: LedgerCalls[] = [];
+  while (clients.length < workload.sessions) {
+    const length = Math.min(connectsAtOnceMax, workload.sessions - clients.length);
+    const added = Array.from({ length }, () =>
+      connect({ machine: ledger, addresses: Object.values(members) }),
+    );
+    await Promise.all(added.map(({ queries }) => queries.balance('', { timeoutMs: 60_000 })));
+    clients.push(...added);
+  }
+  return clients;
+}
+
+export function typedClientFunctions(setup: ProcessSetup): ClientProcess {
+  const callers = connectClients(setup).then(
+    (clients) => new LedgerCallers(clients, 'client-', setup.workload.inFlight),
   );
-  const callers = new LedgerCallers(clients, 'client-', workload.inFlight);
   return {
     ...profilerFunctions,
-    measureWrites: (ms) => callers.measureDeposits(ms),
-    measureQueries: (ms) => callers.measureQueries(ms),
-    acknowledgedTotals: async () => callers.balances,
+    measureWrites: async (ms) => (await callers).measureDeposits(ms),
+    measureQueries: async (ms) => (await callers).measureQueries(ms),
+    acknowledgedTotals: async () => (await callers).balances,
   };
 }

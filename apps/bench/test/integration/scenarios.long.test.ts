@@ -1,5 +1,8 @@
 /** Tests a scenario subcommand of the built program. */
-import { expect, test } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import type { Verdict } from '../../src/verdict.ts';
 import { parseLastJsonLine, runBench } from './program.ts';
 
@@ -13,12 +16,23 @@ test('a scenario prints its report, and its exit code matches its verdict', asyn
   expect(code).toBe(report.isFast ? 0 : 3);
 }, 60_000);
 
-test('machine-save restores the snapshot that it saved under load', async () => {
-  const { code, stdout } = await runBench('machine-save', '--small', '--entries', '5000');
-  const report = parseLastJsonLine(stdout) as Verdict;
-  expect(report).toMatchObject({ entries: 5_000, isCorrect: true, wrongAccounts: 0 });
-  expect(code).toBe(report.isFast ? 0 : 3);
-}, 60_000);
+test('scaling measures states, replicas and connections, and draws their charts', async () => {
+  const charts = mkdtempSync(join(tmpdir(), 'rsl-charts-'));
+  onTestFinished(() => rmSync(charts, { recursive: true }));
+  const names = ['state', 'replicas', 'connections'];
+  const { code, stdout } = await runBench('scaling', ...names, '--small', '--charts', charts);
+  const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
+  expect(report).toMatchObject({
+    state: [{ snapshotMb: 1 }],
+    replicas: [{ title: '3' }, { title: '5' }, { title: '7' }],
+    connections: [{ title: '1' }, { title: '10' }],
+  });
+  // A busy machine may cause an election, but no other problem.
+  expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);
+  expect(code).toBe(report.isCorrect ? 0 : 1);
+  for (const name of names)
+    expect(readFileSync(join(charts, `scaling-${name}.svg`), 'utf8')).toMatch(/^<svg (?!.*NaN)/s);
+}, 300_000);
 
 test.each(['--queries=distinct', '--queries=equal --without-keys --connect-to=any'])(
   'watches %s accounts for ten deliveries of each write',
