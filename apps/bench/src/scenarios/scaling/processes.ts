@@ -1,9 +1,12 @@
 /** The child processes of `rsl-bench scaling state`: the nodes, and a client that loads them. */
+import { subscribe } from 'node:diagnostics_channel';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { connect, startNode } from '@rsl/node';
+import type { SnapshotProgress } from '@rsl/snapshot';
 import { startFixedRate } from '../../load/fixed-rate.ts';
 import { LoadStats } from '../../load/load-generator.ts';
+import { waitFor } from '../../wait-for.ts';
 import type { Measurement } from '../../workload.ts';
 import { shop } from './customers.ts';
 
@@ -20,13 +23,18 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
   const delay = monitorEventLoopDelay({ resolution: 5 });
   delay.enable();
   const terms: number[] = [];
+  // Timing `saveNow` would include the wait for an automatic save that is in progress.
+  const saveMsBySlot = new Map<number, number>();
+  subscribe('rsl:snapshot', (message) => {
+    const progress = message as SnapshotProgress;
+    if (progress.kind === 'saved') saveMsBySlot.set(progress.meta.slot, progress.ms);
+  });
   const started = startNode({ machine: shop, id, members, dataDir }).then((node) =>
     node.on('leading', ({ ballot }) => void terms.push(ballot.configuration)),
   );
   return {
     createGroup: async () => (await started).createGroup(),
     isLeader: async () => (await started).status().state === 'leader',
-    pauseSaving: async () => (await started).snapshots.pauseSaving(),
     /** The configuration number of each term that this process has had as leader. */
     terms: async () => terms,
     /** Returns the longest delay of the event loop since the previous call. */
@@ -36,8 +44,14 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
       return ms;
     },
     heapBytes: async () => process.memoryUsage().heapUsed,
-    /** Returns the size of the snapshot. */
-    save: async () => (await (await started).snapshots.saveNow()).meta.bytes,
+    /** Returns the size of the snapshot, and how long its save took. */
+    async save(): Promise<{ readonly bytes: number; readonly ms: number }> {
+      const { bytes, slot } = (await (await started).snapshots.saveNow()).meta;
+      return {
+        bytes,
+        ms: await waitFor('the report of a save', async () => saveMsBySlot.get(slot)),
+      };
+    },
     async add(added: ShopSetup['members']): Promise<void> {
       await (await started).members.add(added, patient);
     },

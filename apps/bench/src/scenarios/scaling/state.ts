@@ -65,8 +65,6 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
 async function measureState(group: ShopGroup, customerCount: number) {
   const { client, nodes } = group;
   await nodes[0]?.rpc.createGroup();
-  // Otherwise `saveNow` might first wait for an automatic save, which would double its time.
-  await group.callAll((rpc) => rpc.pauseSaving());
   await client.rpc.addCustomers(customerCount);
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
@@ -74,7 +72,7 @@ async function measureState(group: ShopGroup, customerCount: number) {
     return nodes[(await group.callAll((rpc) => rpc.isLeader())).indexOf(true)];
   });
   const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
-  const [snapshotBytes, saveSeconds] = await timed(() => leader.rpc.save());
+  const save = await leader.rpc.save();
   const [, catchUpSeconds] = await timed(async () => {
     const { rpc } = group.startNode(newId);
     await leader.rpc.add({ [newId]: group.members[newId] as string });
@@ -91,9 +89,9 @@ async function measureState(group: ShopGroup, customerCount: number) {
   // The leader starts one term in each configuration. Any other term comes from an election.
   const elections = terms.length - new Set(await leader.rpc.terms()).size;
   const row = {
-    snapshotMb: roundTo(snapshotBytes / 1e6, 1),
+    snapshotMb: roundTo(save.bytes / 1e6, 1),
     heapMb: Math.round((await leader.rpc.heapBytes()) / 1e6),
-    saveSeconds,
+    saveSeconds: roundTo(save.ms / 1_000, 2),
     catchUpSeconds,
     restartSeconds,
     fillPauseMs,
