@@ -144,7 +144,6 @@ export class Learner {
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined && !this.#executor.isPaused) {
       const slot = this.dispatchedThrough + 1;
-      if (slot > this.#knownThrough) return;
       const value = this.#decided.get(slot) ?? this.#valueIfAnnounced(votes.get(slot), slot);
       if (value === undefined) return;
       requires(
