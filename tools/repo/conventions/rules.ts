@@ -58,6 +58,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/addon',
     '@rsl/certificates',
     '@rsl/client',
+    '@rsl/config-change',
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
