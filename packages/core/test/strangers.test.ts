@@ -85,7 +85,7 @@ test('a stranger is told only that it is not admitted, whatever it sends', async
   for (const message of all) send(message);
   await pass(1_500);
   expect(denied()).toBe(all.length);
-  const frames = heard.map(readFrame);
+  const frames = heard.map((bytes) => readFrame(bytes));
   expect(frames.map(({ group }) => group)).toEqual([noGroup]);
   expect(frames.map(readEngineMessage)).toEqual([
     { kind: 'not-admitted', reason: 'not-initial-member' },

@@ -16,7 +16,7 @@
  *       32      …  message fields; see message-codec.ts
  *        …      …  value bytes; the length and checksum of each value are message fields
  */
-import { copyBytes, crc32, put32, type SlabAllocator, u32At } from '@rsl/bytes';
+import { copyBytes, crc32, put32, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
@@ -63,6 +63,11 @@ export interface Frame extends Envelope {
   readonly fields: ByteReader;
   /** The values, in the order in which the message fields list them. */
   readonly values: ValueReader;
+}
+
+/** Copies the values of received frames into memory of its choice. */
+interface ValueAllocator {
+  copy(bytes: Uint8Array): Uint8Array;
 }
 
 /** Builds one frame at a time: call `begin`, write fields and values, then call `end`. */
@@ -118,7 +123,7 @@ export class FrameWriter {
  * Validates the head of a frame. Throws RSL_FRAME_INVALID if it is truncated, corrupt or
  * unsupported. If `allocator` is given, it provides the memory for the frame's values.
  */
-export function readFrame(bytes: Uint8Array, allocator?: SlabAllocator): Frame {
+export function readFrame(bytes: Uint8Array, allocator?: ValueAllocator): Frame {
   if (bytes.length < frameHeaderBytes) throw frameError('frame is shorter than its header');
   if (bytes[0] !== magic) throw frameError('not a frame: wrong magic byte');
   if (bytes[1] !== frameVersion) throw frameError(`unsupported frame version ${bytes[1]}`);
@@ -143,9 +148,9 @@ export function readFrame(bytes: Uint8Array, allocator?: SlabAllocator): Frame {
 class ValueReader {
   readonly #bytes: Uint8Array;
   #offset: number;
-  readonly #allocator: SlabAllocator | undefined;
+  readonly #allocator: ValueAllocator | undefined;
 
-  constructor(bytes: Uint8Array, offset: number, allocator: SlabAllocator | undefined) {
+  constructor(bytes: Uint8Array, offset: number, allocator: ValueAllocator | undefined) {
     this.#bytes = bytes;
     this.#offset = offset;
     this.#allocator = allocator;

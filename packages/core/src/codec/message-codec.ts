@@ -3,11 +3,14 @@ import { unreachable } from '@rsl/contracts';
 import { frameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type {
+  Heartbeat,
   HeartbeatReply,
   LearnReply,
   Message,
   MessageKind,
+  Phase1a,
   Phase1b,
+  ReadReply,
   SlotReport,
   TransferReply,
   TransferRequest,
@@ -73,11 +76,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   const { fields } = out;
   switch (message.kind) {
     case '1a':
-      fields.ballot(message.ballot);
-      fields.u64(message.fromSlot);
-      fields.ballot(message.releasedLeaseBallot); // Identifies a leader that gave up its lease.
-      fields.u32(message.bytesMax);
-      return writeCookie(message.cookie, fields);
+      return write1a(message, fields);
     case '1b':
       return write1b(message, out);
     case '2a':
@@ -94,12 +93,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.ballot(message.ballot);
       return fields.ballot(message.promised);
     case 'heartbeat':
-      fields.ballot(message.ballot);
-      fields.u64(message.base);
-      fields.u64(message.decidedThrough);
-      fields.u64(message.round);
-      fields.u32(message.leaseMs);
-      return writeCookie(message.cookie, fields);
+      return writeHeartbeat(message, fields);
     case 'lease-grant':
       fields.ballot(message.ballot);
       return fields.u64(message.round);
@@ -128,9 +122,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case 'read-request':
       return fields.u64(message.number);
     case 'read-reply':
-      fields.u64(message.number);
-      fields.u8(message.slot === undefined ? 0 : 1);
-      return fields.u64(message.slot ?? 0);
+      return writeReadReply(message, fields);
     default:
       return unreachable(message);
   }
@@ -205,6 +197,14 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
   }
 }
 
+function write1a(message: Phase1a, fields: ByteWriter): void {
+  fields.ballot(message.ballot);
+  fields.u64(message.fromSlot);
+  fields.ballot(message.releasedLeaseBallot); // Identifies a leader that gave up its lease.
+  fields.u32(message.bytesMax);
+  writeCookie(message.cookie, fields);
+}
+
 function read1a(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const fromSlot = fields.slot();
@@ -218,6 +218,15 @@ function read1a(fields: ByteReader): Message {
     bytesMax,
     cookie: readCookie(fields),
   };
+}
+
+function writeHeartbeat(message: Heartbeat, fields: ByteWriter): void {
+  fields.ballot(message.ballot);
+  fields.u64(message.base);
+  fields.u64(message.decidedThrough);
+  fields.u64(message.round);
+  fields.u32(message.leaseMs);
+  writeCookie(message.cookie, fields);
 }
 
 function readHeartbeat(fields: ByteReader): Message {
@@ -287,6 +296,12 @@ function readTransferReply(fields: ByteReader): Message {
   const outcome = transferOutcomes[fields.u8()];
   if (outcome === undefined) throw frameError('transfer-reply has an unknown outcome');
   return { kind: 'transfer-reply', ballot, to, outcome };
+}
+
+function writeReadReply({ number, slot }: ReadReply, fields: ByteWriter): void {
+  fields.u64(number);
+  fields.u8(slot === undefined ? 0 : 1);
+  fields.u64(slot ?? 0);
 }
 
 function readReadReply(fields: ByteReader): Message {

@@ -3,7 +3,7 @@
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
 import crypto from 'node:crypto';
-import { InvalidOptionError, type Limits } from '@rsl/core';
+import { type Clock, InvalidOptionError, type Limits } from '@rsl/core';
 import type { LocalIdentity, ProcessContext, Transport, TransportEvents } from '@rsl/core/protocol';
 import { checkInteger } from '@rsl/core/internal';
 import { formatAddress, type HostPort } from '../address.ts';
