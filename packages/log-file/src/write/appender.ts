@@ -231,10 +231,7 @@ export class Appender {
     this.#scheduleAdvance();
   }
 
-  /**
-   * Calls `#advance` in a microtask, so that appends made together share a write, and so that a
-   * leader sends its proposals before the write starts.
-   */
+  /** Calls `#advance` in a microtask, so that appends made together share a write. */
   #scheduleAdvance(): void {
     if (this.#isAdvanceScheduled) return;
     this.#isAdvanceScheduled = true;

@@ -485,7 +485,7 @@ export class Connection<Hello = Handshake> {
     this.#context.flusher.add(this);
   }
 
-  /** Called by `context.flusher` to send the data queued since the last flush in one write. */
+  /** Called by `context.flusher` to send this event loop iteration's data in a single write. */
   flush(): void {
     this.#flushScheduled = false;
     if (this.#closed) return;

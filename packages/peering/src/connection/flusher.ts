@@ -1,4 +1,4 @@
-/** Coalesces the writes of all connections into one deferred callback. */
+/** Coalesces the writes of all connections into one callback per event loop iteration. */
 import type { Clock } from '@rsl/core';
 
 export interface Flushable {

@@ -3,7 +3,7 @@
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
 import crypto from 'node:crypto';
-import { type Clock, InvalidOptionError, type Limits } from '@rsl/core';
+import { InvalidOptionError, type Limits } from '@rsl/core';
 import type { LocalIdentity, ProcessContext, Transport, TransportEvents } from '@rsl/core/protocol';
 import { checkInteger } from '@rsl/core/internal';
 import { formatAddress, type HostPort } from '../address.ts';
@@ -21,7 +21,6 @@ import { LinkManager } from '../link/link-manager.ts';
 import type { PeeringSettings } from '../options.ts';
 import { PeerHandshakeHandler } from '../link/peer-handshake-handler.ts';
 import { type TransportContext, createConnectionContext } from '../connection/context.ts';
-import { Flusher } from '../connection/flusher.ts';
 import type { TransportBackend, PeerListener } from '../connection/transport-backend.ts';
 
 export interface PeerTransportOptions {
@@ -50,7 +49,6 @@ export class PeerTransport implements Transport {
     const processSecret = crypto.randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
-      flusher: new Flusher(clock, (flush) => this.#scheduleFlush(clock, flush)),
       random,
       processSecret,
       processId: processIdOf(processSecret),
@@ -167,16 +165,6 @@ export class PeerTransport implements Transport {
     const message = `${remote} is not a member of a group in this process: ${escapeText(detail)}`;
     const key = `${security?.fingerprint} other-group`;
     this.#context.untrustedPeerLog.writeLimited('warn', key, { remote }, message);
-  }
-
-  /**
-   * Flushes in a microtask, so that a leader's proposals leave before its own log write starts, and
-   * after the results for its clients. Several groups instead share one flush per event loop
-   * iteration, which saves system calls.
-   */
-  #scheduleFlush(clock: Clock, flush: () => void): void {
-    if (this.#endpoints.size === 1) queueMicrotask(flush);
-    else clock.defer(flush);
   }
 
   #tick(): void {

@@ -93,20 +93,6 @@ test('sends the frames of all groups to a process with a single write', async ()
   expect(peer1.counter('writes') - before).toBe(1);
 });
 
-test('writes the frames of a single group before a microtask that is queued later', async () => {
-  // The file log starts its write in such a microtask, which must not delay a leader's proposals.
-  const pairs = await openGroupPairs(1);
-  const [[peer1, peer2] = expect.unreachable()] = pairs;
-  peer1.setPeers(peer2);
-  await until(() => areAllUp(pairs), 'the group is up');
-  await nextTurn();
-  const before = peer1.counter('writes');
-  peer1.send(2, 'a');
-  peer1.send(2, 'b');
-  await Promise.resolve();
-  expect(peer1.counter('writes') - before).toBe(1);
-});
-
 test('idle groups share the pings of their link', async () => {
   const timeouts = { pingIntervalMs: 25, deadAfterMs: 400 };
   const pairs = await openGroupPairs(200, timeouts);
