@@ -31,7 +31,7 @@ const startWallMs = 1.7e12;
 const result = new Uint8Array(4);
 
 interface Workload {
-  createMachine(): StateMachine;
+  readonly createMachine: () => StateMachine;
   readonly command: unknown;
 }
 
