@@ -25,9 +25,11 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
   const terms: number[] = [];
   // Timing `saveNow` would include the wait for an automatic save that is in progress.
   const saveMsBySlot = new Map<number, number>();
+  let copiedBytes = 0;
   subscribe('rsl:snapshot', (message) => {
     const progress = message as SnapshotProgress;
     if (progress.kind === 'saved') saveMsBySlot.set(progress.meta.slot, progress.ms);
+    if (progress.kind === 'copied') copiedBytes = progress.meta.bytes;
   });
   const started = startNode({ machine: shop, id, members, dataDir }).then((node) =>
     node.on('leading', ({ ballot }) => void terms.push(ballot.configuration)),
@@ -52,6 +54,8 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
         ms: await waitFor('the report of a save', async () => saveMsBySlot.get(slot)),
       };
     },
+    /** The size of the last snapshot that this process has copied from a peer. */
+    copiedBytes: async () => copiedBytes,
     async add(added: ShopSetup['members']): Promise<void> {
       await (await started).members.add(added, patient);
     },

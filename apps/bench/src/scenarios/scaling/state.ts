@@ -1,6 +1,6 @@
 /**
  * `rsl-bench scaling state`: fills a group of three nodes with a large `SnapshotMap`. Then, under
- * load, the leader saves a snapshot, a fourth node joins, and that node is killed and restarted.
+ * load, two nodes save a snapshot, a fourth node joins, and that node is killed and restarted.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -72,13 +72,16 @@ async function measureState(group: ShopGroup, customerCount: number) {
     return nodes[(await group.callAll((rpc) => rpc.isLeader())).indexOf(true)];
   });
   const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
-  const save = await leader.rpc.save();
+  // A new member prefers a follower's snapshot, which may otherwise hold only part of the state.
+  const follower = nodes.find((node) => node !== leader);
+  const [save] = await Promise.all([leader.rpc.save(), follower?.rpc.save()]);
   const [, catchUpSeconds] = await timed(async () => {
     const { rpc } = group.startNode(newId);
     await leader.rpc.add({ [newId]: group.members[newId] as string });
     await rpc.counts();
   });
   const newPausesMs = [await group.newNode.rpc.takePauseMs()];
+  const copiedBytes = await group.newNode.rpc.copiedBytes();
   const terms = await group.newNode.rpc.terms();
   await group.newNode.kill();
   const [, restartSeconds] = await timed(() => group.startNode(newId).rpc.counts());
@@ -101,6 +104,8 @@ async function measureState(group: ShopGroup, customerCount: number) {
     elections,
   };
   const problems = await group.findStateMismatches(customerCount, load.completed);
+  if (copiedBytes < 0.99 * save.bytes)
+    problems.push(`the new member copied ${copiedBytes} bytes instead of about ${save.bytes}`);
   if (elections > 0) problems.push(`the group held ${elections} elections`);
   if (load.errors > 0) problems.push(`${load.errors} commands failed: ${load.firstError}`);
   return { row, problems };
