@@ -100,7 +100,7 @@ const machine = defineMachine({
 
 /** A multicall as the replica that receives it sees it. Each call is either refused or kept. */
 const remoteMulticalls: Decoder = {
-  seeds: multicalls.seeds,
+  seeds: () => multicalls.seeds(),
   run(input, measure) {
     const { codec: validator } = machine.create({ checks: false });
     const count = validator.countCalls?.(input, 0, input.length) ?? Infinity;
