@@ -117,6 +117,17 @@ test('large heaps do not delay the failover from a leader that has disconnected'
   expect([first, second].map((id) => cluster.replica(id).status().state)).toContain('leader');
 });
 
+test('large heaps do not delay the failover from a leader that returns vetoed', async () => {
+  let canLead = true;
+  const { first, leader, second } = await start({ ...largeHeaps, election: () => ({ canLead }) });
+  await wait(1_000);
+  await cluster.stop(leader.id);
+  canLead = false;
+  await cluster.start(leader.id);
+  await wait(1_200);
+  expect([first, second].map((id) => cluster.replica(id).status().state)).toContain('leader');
+});
+
 test('a member that loses only large packets does not count', async () => {
   const { first, leader } = await start();
   cluster.shouldDeliver = (_, to, __, frame) => to !== first || frame.length <= 1_400;

@@ -9,7 +9,3 @@ export type Slot = number;
 
 /** The position before the first slot. */
 export const noSlot: Slot = 0;
-
-/** True for a non-negative safe integer. Use it to validate untrusted input. */
-export const isSlot = (value: unknown): value is Slot =>
-  Number.isSafeInteger(value) && (value as number) >= 0;

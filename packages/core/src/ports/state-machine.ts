@@ -42,7 +42,10 @@ export interface StoredPosition {
 export interface Batch extends SlotContext {
   /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
-  /** Command `i` is `bytes.subarray(start(i), end(i))`. The bytes may be kept but not changed. */
+  /**
+   * Command `i` is `bytes.subarray(start(i), end(i))`. The bytes may be kept but not changed. They
+   * may be a view at any `byteOffset` of a larger buffer, which stays in memory while they do.
+   */
   readonly bytes: Uint8Array;
   /** Returns the offset of command `i` in `bytes`. */
   start(i: number): number;

@@ -13,6 +13,8 @@ interface Peer {
   readonly roundTripMs?: number;
   readonly writeMs?: number;
   readonly unansweredSinceMs?: number;
+  /** Set on a leader. */
+  readonly lateVoters?: readonly number[];
 }
 
 /** Member 1 measures. The peers are members 2 and up, and an undefined one is disconnected. */
@@ -22,11 +24,12 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
   const contactWith = (id: number): Contact | undefined => {
     const peer = peers[id - 2];
     if (peer === undefined) return undefined;
-    const { roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
-    return { roundTripMs, unansweredSinceMs, reply: { evidence: { writeMs } } as Contact['reply'] };
+    const { lateVoters, roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
+    const reply = { evidence: { writeMs, lateVoters } } as Contact['reply'];
+    return { roundTripMs, unansweredSinceMs, reply };
   };
   const application = { heapBytes: 0 };
-  const view: { leader: { id: number } | undefined } = { leader: { id: 2 } };
+  const view = { role: 'follower' };
   const monitor = new DelayMonitor({
     self: 1,
     timings: defaultTimings,
@@ -73,15 +76,17 @@ test.each<[string, (Peer | undefined)[], number, [electionMs: number, voteMs: nu
 });
 
 const MiB = 1024 * 1024;
+const leader = { lateVoters: [] };
 
 test.each<[string, number, (Peer | undefined)[], number]>([
-  ['a small heap', 300, [{}, {}], 300],
-  ['a large heap', 756, [{}, {}], 2_000],
-  ['a huge heap', 100_000, [{}, {}], 20_000],
-  ['a large heap and a silent leader', 756, [silent, {}], 2_000],
-  ['a large heap and a disconnected follower', 756, [{}, undefined], 2_000],
+  ['a small heap', 300, [leader, {}], 300],
+  ['a large heap', 756, [leader, {}], 2_000],
+  ['a huge heap', 100_000, [leader, {}], 20_000],
+  ['a large heap and a silent leader', 756, [{ ...leader, ...silent }, {}], 2_000],
+  ['a large heap and a disconnected follower', 756, [leader, undefined], 2_000],
   ['a large heap and a disconnected leader', 756, [undefined, {}], 300],
-  ['a large heap and no quorum', 756, [{}, undefined, undefined, undefined], 300],
+  ['a large heap and no member that leads', 756, [{}, {}], 300],
+  ['a large heap and no quorum', 756, [leader, undefined, undefined, undefined], 300],
 ])('derives the election timeout for %s, without an alarm', (_, heapMiB, peers, electionMs) => {
   const { application, monitor, run } = setUp(peers);
   application.heapBytes = heapMiB * MiB;
@@ -89,11 +94,10 @@ test.each<[string, number, (Peer | undefined)[], number]>([
   expect(monitor.status.electionMs).toBe(electionMs);
 });
 
-test('allows for a large heap while the last leader is connected but no longer known', () => {
+test('allows for a large heap while this replica leads', () => {
   const { application, monitor, run, view } = setUp([{}, {}]);
   application.heapBytes = 756 * MiB;
-  run(100);
-  view.leader = undefined;
+  view.role = 'phase2';
   run(100);
   expect(monitor.status.electionMs).toBe(2_000);
 });

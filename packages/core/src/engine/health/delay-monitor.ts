@@ -47,6 +47,8 @@ interface VoterDelays {
   readonly roundTripMs: number;
   readonly writeMs: number;
   readonly isSilent: boolean;
+  /** For a peer, this is as of its last reply. */
+  readonly isLeading: boolean;
 }
 
 const voteMsOf = ({ roundTripMs, writeMs }: VoterDelays): number => roundTripMs + writeMs;
@@ -58,8 +60,6 @@ const voterAt = (rank: number, voters: VoterDelays[], msOf: (voter: VoterDelays)
 export class DelayMonitor {
   readonly #deps: DelayMonitorDeps;
   #updatedAtMs = -Infinity;
-  /** The latest known leader. It stays set during an election or a change of members. */
-  #leader: ReplicaId | undefined;
   #hasAlarm = false;
   /** When the alarm last matched the timeouts. */
   #alarmMatchedAtMs = Infinity;
@@ -98,14 +98,13 @@ export class DelayMonitor {
 
   /**
    * Assumes that the other members' heaps are as large as this one, since they hold the same state.
-   * A paused process keeps its connections open. This method therefore returns 0 once the leader or
-   * a quorum has disconnected, so that a large heap does not delay the failover after a crash.
+   * A paused leader keeps its connections open, and its last reply says that it leads. Without such
+   * a leader or a quorum, this method returns 0, so that a large heap does not delay an election.
    */
   #predictPauseMs(connected: readonly VoterDelays[]): number {
-    const { application, lifecycle, memberMonitor } = this.#deps;
-    this.#leader = lifecycle.protocol?.view.leader?.id ?? this.#leader;
+    const { application, memberMonitor } = this.#deps;
     if (connected.length < memberMonitor.quorum.size) return 0;
-    if (!connected.some(({ id }) => id === this.#leader)) return 0;
+    if (!connected.some(({ isLeading }) => isLeading)) return 0;
     const excessBytes = Math.max(0, (application.heapBytes ?? 0) - smallHeapBytes);
     return Math.round(Math.min(pauseMsMax, (pauseMsPerMiB * excessBytes) / MiB));
   }
@@ -116,17 +115,20 @@ export class DelayMonitor {
   }
 
   #measureVoters(nowMs: number): VoterDelays[] {
-    const { memberMonitor, self, writes } = this.#deps;
+    const { lifecycle, memberMonitor, self, writes } = this.#deps;
     const timeoutMs = electionTimeoutOf(this.#deps);
     const voters: VoterDelays[] = [];
     for (const id of memberMonitor.quorum.voters) {
       const contact = memberMonitor.contactWith(id);
-      if (id === self)
-        voters.push({ id, roundTripMs: 0, writeMs: writes.writeMs, isSilent: false });
+      if (id === self) {
+        const isLeading = lifecycle.protocol?.view.role === 'phase2';
+        voters.push({ id, roundTripMs: 0, writeMs: writes.writeMs, isSilent: false, isLeading });
+      }
       if (contact === undefined) continue;
       const { reply, roundTripMs, unansweredSinceMs = nowMs } = contact;
       const isSilent = nowMs - unansweredSinceMs > timeoutMs;
-      voters.push({ id, roundTripMs, writeMs: reply.evidence?.writeMs ?? 0, isSilent });
+      const isLeading = reply.evidence?.lateVoters !== undefined; // Only a leader reports them.
+      voters.push({ id, roundTripMs, writeMs: reply.evidence?.writeMs ?? 0, isSilent, isLeading });
     }
     return voters;
   }
