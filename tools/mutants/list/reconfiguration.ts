@@ -143,8 +143,8 @@ export const reconfigurationMutants: readonly Mutant[] = [
   {
     name: 'R10: skips phase 1 after a stop',
     file: 'packages/config-change/src/protocol/configuration-chain.ts',
-    find: "reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);",
-    replace: 'reachedStopPromptly) this.#isLeader = true;',
+    find: "=== self) this.#stepInner({ kind: 'campaign' }, nowMs);",
+    replace: '=== self) this.#isLeader = true;',
     killer: 'packages/config-change/test/protocol/transition.test.ts',
     unexplored: 'the next leader only fails to campaign, which delays decisions',
   },

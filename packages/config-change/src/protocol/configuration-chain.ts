@@ -195,7 +195,10 @@ export class ConfigurationChain implements Protocol {
     // The stop's `nextLeader` campaigns at once, so that commands resume quickly. But if it has had
     // no recent heartbeat, the stop may be old, and another leader may already have been elected.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
-    if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
+    if (!reachedStopPromptly) return;
+    if (nextLeader === self) this.#stepInner({ kind: 'campaign' }, nowMs);
+    // Its 1a may take a while, and a new member must not be elected in the meantime.
+    else this.#stepInner({ kind: 'expect-campaign', candidate: nextLeader }, nowMs);
   }
 
   /** Switches to `next`. Slots up to `stateThrough` are dispatched or covered by a snapshot. */

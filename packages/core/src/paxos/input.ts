@@ -85,6 +85,8 @@ export type Input =
    * Start phase 1 now, if this replica may lead. Safety does not depend on when a campaign starts.
    */
   | { readonly kind: 'campaign' }
+  /** `candidate` is about to campaign, so neither compete with it nor help a rival for a while. */
+  | { readonly kind: 'expect-campaign'; readonly candidate: ReplicaId }
   /**
    * Ask the leader, which may be this replica, to transfer leadership. If `to` is undefined, the
    * leader chooses a voter. If this replica leads, `among` limits that choice. The request may be

@@ -183,6 +183,8 @@ export class MultiPaxos implements Protocol {
         return this.#onTurnEnd(input, nowMs);
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
+      case 'expect-campaign':
+        return this.election.onCampaignProgress(input.candidate, nowMs);
       case 'transfer':
         return this.#onTransfer(input, nowMs);
       case 'closing':

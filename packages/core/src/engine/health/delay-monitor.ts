@@ -18,7 +18,8 @@ import type { WriteMonitor } from './write-monitor.ts';
 /** Longer delays count as these, which bounds the timeouts at 20 s and 60 s. */
 const roundTripMsMax = 5_000;
 const voteMsMax = 15_000;
-const pauseMsMax = 20_000;
+/** A longer pause makes a connection time out by default, so waiting longer would not help. */
+const pauseMsMax = 3_000;
 const MiB = 1024 * 1024;
 /**
  * A full garbage collection takes about this long on a busy machine. V8 divides the work into
@@ -49,6 +50,8 @@ interface VoterDelays {
   readonly isSilent: boolean;
   /** For a peer, this is as of its last reply. */
   readonly isLeading: boolean;
+  /** Changes when a peer restarts. 0 for this replica. */
+  readonly runId: number;
 }
 
 const voteMsOf = ({ roundTripMs, writeMs }: VoterDelays): number => roundTripMs + writeMs;
@@ -60,6 +63,10 @@ const voterAt = (rank: number, voters: VoterDelays[], msOf: (voter: VoterDelays)
 export class DelayMonitor {
   readonly #deps: DelayMonitorDeps;
   #updatedAtMs = -Infinity;
+  /** The last voter that was seen to lead, and when. */
+  #leader:
+    | { readonly id: ReplicaId; readonly runId: number; readonly seenAtMs: number }
+    | undefined;
   #hasAlarm = false;
   /** When the alarm last matched the timeouts. */
   #alarmMatchedAtMs = Infinity;
@@ -91,7 +98,7 @@ export class DelayMonitor {
     links.delays = {
       roundTripMs: Math.round(Math.min(roundTripMsMax, farthest?.roundTripMs ?? 0)),
       voteMs: Math.round(Math.min(voteMsMax, slowest === undefined ? 0 : voteMsOf(slowest))),
-      pauseMs: this.#predictPauseMs(voters),
+      pauseMs: this.#predictPauseMs(voters, nowMs),
     };
     this.#updateAlarm(farthest, slowest, nowMs);
   }
@@ -99,14 +106,19 @@ export class DelayMonitor {
   /**
    * Assumes that the other members' heaps are as large as this one, since they hold the same state.
    * A paused leader keeps its connections open, and its last reply says that it leads. Without such
-   * a leader or a quorum, this method returns 0, so that a large heap does not delay an election.
+   * a leader or a quorum, this method returns 0, so that a large heap does not delay an election. A
+   * former leader counts for one more pause, because it campaigns after each change of members.
    */
-  #predictPauseMs(connected: readonly VoterDelays[]): number {
+  #predictPauseMs(connected: readonly VoterDelays[], nowMs: number): number {
     const { application, memberMonitor } = this.#deps;
-    if (connected.length < memberMonitor.quorum.size) return 0;
-    if (!connected.some(({ isLeading }) => isLeading)) return 0;
+    for (const { id, isLeading, runId } of connected)
+      if (isLeading) this.#leader = { id, runId, seenAtMs: nowMs };
+    const leader = this.#leader;
+    if (leader === undefined || connected.length < memberMonitor.quorum.size) return 0;
+    if (!connected.some(({ id, runId }) => id === leader.id && runId === leader.runId)) return 0;
     const excessBytes = Math.max(0, (application.heapBytes ?? 0) - smallHeapBytes);
-    return Math.round(Math.min(pauseMsMax, (pauseMsPerMiB * excessBytes) / MiB));
+    const pauseMs = Math.round(Math.min(pauseMsMax, (pauseMsPerMiB * excessBytes) / MiB));
+    return nowMs - leader.seenAtMs < pauseMs ? pauseMs : 0;
   }
 
   /** The timeout without delays. A large heap is normal, so its share raises no alarm. */
@@ -122,13 +134,15 @@ export class DelayMonitor {
       const contact = memberMonitor.contactWith(id);
       if (id === self) {
         const isLeading = lifecycle.protocol?.view.role === 'phase2';
-        voters.push({ id, roundTripMs: 0, writeMs: writes.writeMs, isSilent: false, isLeading });
+        const { writeMs } = writes;
+        voters.push({ id, roundTripMs: 0, writeMs, isSilent: false, isLeading, runId: 0 });
       }
       if (contact === undefined) continue;
       const { reply, roundTripMs, unansweredSinceMs = nowMs } = contact;
       const isSilent = nowMs - unansweredSinceMs > timeoutMs;
       const isLeading = reply.evidence?.lateVoters !== undefined; // Only a leader reports them.
-      voters.push({ id, roundTripMs, writeMs: reply.evidence?.writeMs ?? 0, isSilent, isLeading });
+      const writeMs = reply.evidence?.writeMs ?? 0;
+      voters.push({ id, roundTripMs, writeMs, isSilent, isLeading, runId: reply.runId });
     }
     return voters;
   }
