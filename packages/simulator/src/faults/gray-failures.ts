@@ -11,6 +11,8 @@ import type { SimProcess } from '../nodes/process.ts';
 import type { SimGroup } from '../sim-group.ts';
 import type { FaultKind } from './fault-profile.ts';
 
+/** The slowest link that the library's timeouts allow for, about 0.5 Mbit/s. */
+const linkBytesPerMsMin = 64;
 const pollMs = 250;
 /** More than one packet, so that a link which loses large packets cannot carry the command. */
 const commandBytes = 2_000;
@@ -84,6 +86,10 @@ export class GrayFailures {
     if (kind === 'longRoundTrips') {
       const roundTripMs = 100 + random.nextInt(random.pick([500, 1_900]));
       this.#voteMs += roundTripMs;
+      // Linux grows a socket's buffer with the round trip. A buffer of 2 KiB would otherwise carry
+      // less than the members' status replies need.
+      const bufferBytesMin = linkBytesPerMsMin * Math.ceil(roundTripMs / 2);
+      network.socketBufferBytes = Math.max(network.socketBufferBytes, bufferBytesMin);
       const delay = { slowUntilMs: Infinity, extraLatencyMs: roundTripMs / 2 };
       for (const a of affected)
         for (const b of allProcesses.filter((other) => other !== a))

@@ -64,6 +64,8 @@ export class TcpEnd {
   bufferedBytes = 0;
   #isSending = false;
   #hasEnded = false;
+  /** True if the writer may be waiting for `onWritable`. */
+  #wasCrowded = false;
   #retransmits = 0;
   #lastArrivalMs = 0;
 
@@ -83,6 +85,10 @@ export class TcpEnd {
     return Math.max(0, this.#network.socketBufferBytes - this.bufferedBytes);
   }
 
+  get #isCrowded(): boolean {
+    return this.freeBytes < this.#network.socketBufferBytes / 2;
+  }
+
   get isReadable(): boolean {
     return this.#unread.length > 0;
   }
@@ -92,6 +98,7 @@ export class TcpEnd {
     if (this.#hasEnded) return;
     this.#hasEnded = bytes === null;
     this.bufferedBytes += bytes?.length ?? 0;
+    this.#wasCrowded ||= this.#isCrowded;
     this.#unsent.push(bytes);
     if (!this.#isSending) this.#send();
   }
@@ -102,10 +109,10 @@ export class TcpEnd {
     if (bytes.length === 0) return this.#unread.shift() ?? null;
     const { other } = this;
     // As on Linux, a writer is not woken for a few bytes, but once half of its buffer is free.
-    const halfBytes = this.#network.socketBufferBytes / 2;
-    const wasCrowded = other.freeBytes < halfBytes;
     other.bufferedBytes -= bytes.length;
-    if (wasCrowded && other.freeBytes >= halfBytes) other.events?.onWritable();
+    if (!other.#wasCrowded || other.#isCrowded) return bytes;
+    other.#wasCrowded = false;
+    other.events?.onWritable();
     return bytes;
   }
 
