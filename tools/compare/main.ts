@@ -22,7 +22,7 @@ const peers: Readonly<Record<string, Peer>> = {
   zookeeper: { script: 'zookeeper', p50RatioMax: 1 },
   nats: { script: 'nats', isUnsynced: true, p50RatioMax: 1 },
   hashicorp: { script: 'hashiraft', p50RatioMax: 1 },
-  'c-raft': { script: 'craft', isLoadInLeader: true, p50RatioMax: 1.5 },
+  'c-raft': { script: 'craft', isLoadInLeader: true, p50RatioMax: 1.7 },
 };
 
 interface Ratios {

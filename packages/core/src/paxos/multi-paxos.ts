@@ -192,9 +192,7 @@ export class MultiPaxos implements Protocol {
       case 'connection':
         return this.#onConnection(input, nowMs);
       case 'loading':
-        // While it loads a snapshot, the replica neither executes nor leads.
-        this.executor.isPaused = input.isLoading;
-        return input.isLoading && this.#role() !== 'follower' ? this.#stepDown(nowMs) : undefined;
+        return this.#onLoading(input.isLoading, nowMs);
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);
         return this.executor.onSnapshotMembership(input.membership, this.#out);
@@ -209,6 +207,12 @@ export class MultiPaxos implements Protocol {
       default:
         return unreachable(input);
     }
+  }
+
+  /** While it loads a snapshot, the replica neither executes nor leads. */
+  #onLoading(isLoading: boolean, nowMs: number): void {
+    this.executor.isPaused = isLoading;
+    if (isLoading && this.#role() !== 'follower') this.#stepDown(nowMs);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
