@@ -2,7 +2,7 @@
 import type { Release } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { Group, memberAt, type Overrides, until } from './group.ts';
+import { clock, Group, memberAt, type Overrides, until } from './group.ts';
 
 let group: Group;
 
@@ -123,6 +123,10 @@ test('a member that restarts without the layer stops, and can then be removed', 
 
 test('a replica without the layer stops when it joins', async () => {
   await bootstrap({ 4: noLayers });
+  // The replica judges only once every voter has answered it. Keep it silent until all of them know
+  // of the change, or the leader could refuse the change before the last one admits the replica.
+  const admittedAtMs = clock.nowMs() + 300;
+  group.shouldDeliver = (from) => from !== 4 || clock.nowMs() >= admittedAtMs;
   await group.start(4, [1, 2, 3]);
   await expect(group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs })).rejects.toThrow();
   await expectIncompatible(4, 'config-change layer');

@@ -81,7 +81,7 @@ const leader = { lateVoters: [] };
 test.each<[string, number, (Peer | undefined)[], number]>([
   ['a small heap', 300, [leader, {}], 300],
   ['a large heap', 756, [leader, {}], 2_000],
-  ['a huge heap', 100_000, [leader, {}], 20_000],
+  ['a huge heap', 100_000, [leader, {}], 3_000],
   ['a large heap and a silent leader', 756, [{ ...leader, ...silent }, {}], 2_000],
   ['a large heap and a disconnected follower', 756, [leader, undefined], 2_000],
   ['a large heap and a disconnected leader', 756, [undefined, {}], 300],
