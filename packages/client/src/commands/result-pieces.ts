@@ -20,7 +20,7 @@ export class ResultPieces {
     this.#pieces.push(piece);
   }
 
-  /** Returns the whole result, and starts anew. */
+  /** Returns the whole result, and forgets its pieces. */
   end(lastPiece: Uint8Array): Uint8Array {
     const result = Buffer.concat([...this.#pieces, lastPiece]);
     this.clear();

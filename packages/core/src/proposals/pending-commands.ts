@@ -94,7 +94,7 @@ export class PendingCommands {
     return s - this.#head;
   }
 
-  /** The weight that `pendingCommandsMax` leaves room for. */
+  /** How many more commands, or calls in multicalls, `pendingCommandsMax` allows. */
   get freeWeight(): number {
     // Finished commands still occupy the ring until all older commands have finished too.
     return this.#options.limits.pendingCommandsMax - (this.#tail - this.#head) - this.#extraWeight;
