@@ -1,4 +1,7 @@
-/** Sample log records, and the repair of checksums, for the targets that read from a disk. */
+/**
+ * Sample log records, and the repair of checksums, for the targets that read from a disk. The
+ * encodings of the records are stored in tools/formats, so never change one.
+ */
 import { crc32 } from 'node:zlib';
 import type { LogRecord } from '../../packages/core/src/protocol.ts';
 import { membershipWithInitialState } from '../../packages/core/test/frame-samples.ts';

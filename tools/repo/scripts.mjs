@@ -149,6 +149,10 @@ const scripts = {
   stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],
   fuzz: (args) => [onSources('tools/fuzz/main.ts', ...args)],
   bench,
+  fixtures: (args) => [
+    buildCode,
+    { ...onSources('tools/formats/main.ts', ...args), env: { RSL_PROGRAMS: 'production' } },
+  ],
   tarballs: () => [buildAll, onBuild('tools/repo/release/write-tarballs.ts')],
   changeset: (args) => [exec('changeset', ...args)],
   release,

@@ -7,6 +7,7 @@
 export { type Frame, FrameWriter, readFrame } from './codec/frame.ts';
 export { decodeMembership, encodeMembership } from './codec/membership-codec.ts';
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
+export { imageLayout } from './application/image.ts';
 export type { Capabilities } from './codec/status-codec.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
 export { ExceptionLogLimit } from './errors/exception-log-limit.ts';
@@ -19,6 +20,7 @@ export {
   messageOf,
   snapshotGoneError,
 } from './errors/errors.ts';
+export { newerFormatError } from './errors/newer-format.ts';
 export {
   zeroBallot,
   compareBallots,

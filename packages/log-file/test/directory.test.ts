@@ -52,7 +52,7 @@ test('lets two processes probe the same directory concurrently', () => {
 });
 
 describe('store identity (S8)', () => {
-  test('rejects a different group, replica or format, and reports both values', async () => {
+  test('rejects a different group or replica, and reports both values', async () => {
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
     const openAs = (overrides: Parameters<typeof createContext>[0]) =>
@@ -64,12 +64,6 @@ describe('store identity (S8)', () => {
     await expect(openAs({ self: 7 })).rejects.toMatchObject({
       code: 'RSL_WRONG_STORE',
       message: expect.stringMatching(/replica 1, not 7/),
-    });
-    const file = path.join(directory, 'identity');
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('"format":1', '"format":2'));
-    await expect(openAs({})).rejects.toMatchObject({
-      code: 'RSL_WRONG_STORE',
-      message: expect.stringMatching(/format 2, not 1; open it with the version of/),
     });
   });
 

@@ -20,6 +20,7 @@ const char* nameOf(Status status) {
     case Status::refused: return "refused";
     case Status::failed: return "failed";
     case Status::noLog: return "noLog";
+    case Status::newer: return "newer";
     case Status::truncated: return "truncated";
     case Status::corrupt: return "corrupt";
   }
@@ -118,6 +119,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     state.Set("tail", static_cast<double>(header.tail));
     state.Set("firstSlot", static_cast<double>(header.firstSlot));
     state.Set("ringBytes", static_cast<double>(log().superblock().ringBytes));
+    state.Set("formatVersion", static_cast<double>(log().superblock().version));
     return state;
   }
 

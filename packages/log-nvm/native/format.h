@@ -42,10 +42,15 @@ struct Superblock {
 
   bool verifies() const {
     constexpr std::uint64_t bytesMax = std::uint64_t{1} << 52;
-    // Reject other format versions. Opening a log writes to it, which would mix the formats.
     return magic == layout::magic && version == layout::formatVersion &&
            checksum == checksumOf(*this, 0) && ringBytes > 0 &&
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && retainedBytes < bytesMax;
+  }
+
+  /** True if a later release wrote the superblock. Every version has these three fields. */
+  bool isNewer() const {
+    return magic == layout::magic && version > layout::formatVersion &&
+           checksum == checksumOf(*this, 0);
   }
 
   std::uint64_t fileBytes() const { return layout::retainedAt + 2 * retainedBytes + ringBytes; }

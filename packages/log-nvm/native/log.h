@@ -23,8 +23,10 @@ enum class Status {
   refused,
   /** A fence failed. Only reopening the log can show whether the commit is durable. */
   failed,
-  /** Neither superblock is valid: not a log, or an unsupported version. */
+  /** Neither superblock is valid. */
   noLog,
+  /** A superblock has a newer format version, which `superblock()` returns. */
+  newer,
   /** The file is shorter than the superblock specifies. */
   truncated,
   /** The superblocks disagree, or no committed header can be identified. */
@@ -160,8 +162,13 @@ class Log {
     Superblock copies[2];
     bool valid[2];
     for (int i = 0; i < 2; i++) {
-      valid[i] =
-          device_.load(superblocksAt[i], &copies[i], sizeof copies[i]) && copies[i].verifies();
+      const bool isLoaded = device_.load(superblocksAt[i], &copies[i], sizeof copies[i]);
+      // One copy is enough, because a crash may have interrupted the upgrade of the other.
+      if (isLoaded && copies[i].isNewer()) {
+        superblock_ = copies[i];
+        return Status::newer;
+      }
+      valid[i] = isLoaded && copies[i].verifies();
     }
     if (!valid[0] && !valid[1]) return Status::noLog;
     superblock_ = copies[valid[0] ? 0 : 1];

@@ -1,6 +1,8 @@
 /** The errors of a log on persistent memory. A *commit* makes pending appends durable. */
 import { CorruptionError, RslError } from '@rsl/core';
-import type { NativeStatus } from './native-log.ts';
+import { newerFormatError } from '@rsl/core/protocol';
+import { layout } from './layout.ts';
+import type { NativeLog, NativeStatus } from './native-log.ts';
 
 /** This error is fatal: the log stops instead of retrying the commit. */
 export function commitFailedError(path: string, status: NativeStatus): RslError {
@@ -30,9 +32,18 @@ export function appendLimitError(path: string, bytesMax: number): RslError {
   return new RslError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
+/** Opens `log`. Throws RSL_INCOMPATIBLE, and changes nothing, if it has a newer format. */
+export function openOrThrow(path: string, log: NativeLog): void {
+  const status = log.open();
+  if (status === 'ok') return;
+  if (status !== 'newer') throw openFailedError(path, status);
+  const { formatVersion } = log.readState();
+  throw newerFormatError(path, 'NVM log format', formatVersion, layout.formatVersion);
+}
+
 export function openFailedError(path: string, status: NativeStatus): RslError {
   const problems: Partial<Record<NativeStatus, string>> = {
-    noLog: 'not an @rsl/log-nvm file, or an unsupported format version',
+    noLog: 'not an @rsl/log-nvm file, or both of its superblocks are corrupt',
     truncated: 'the file is shorter than its superblock specifies',
     corrupt: "the log's superblocks or headers are corrupt",
     failed: 'the device failed to persist a write while the log was being opened',

@@ -27,7 +27,7 @@ export interface Gap extends Pick<EndMarker, 'records'> {
   readonly to: number;
 }
 
-/** Stored as JSON, so the property names are part of the format, except as in `IdentityJson`. */
+/** Stored as JSON, so the property names are part of the format. */
 export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
@@ -64,33 +64,15 @@ export const createIdentity = (
   origin,
 });
 
-/** The stored form, in which two properties have different names. */
-type IdentityJson = Omit<NvmIdentity, 'positionAtIdChange' | 'decidedAtIdChange' | 'origin'> & {
-  lifeFrom: NvmIdentity['positionAtIdChange'];
-  formerThrough: NvmIdentity['decidedAtIdChange'];
-  origin: [string, string, string];
-};
-
-export function encodeIdentity(identity: NvmIdentity): Uint8Array {
-  const { group, replica, store, positionAtIdChange, decidedAtIdChange, origin, ...rest } =
-    identity;
-  const json: IdentityJson = {
-    group,
-    replica,
-    store,
-    lifeFrom: positionAtIdChange,
-    formerThrough: decidedAtIdChange,
-    ...rest,
-    origin: [String(origin.device), String(origin.inode), String(origin.birthNs)],
-  };
-  return Buffer.from(JSON.stringify(json));
+export function encodeIdentity({ origin, ...fields }: NvmIdentity): Uint8Array {
+  const fileId = [origin.device, origin.inode, origin.birthNs].map(String);
+  return Buffer.from(JSON.stringify({ ...fields, origin: fileId }));
 }
 
 /** Returns undefined if `bytes` are malformed. */
 export function decodeIdentity(bytes: Uint8Array): NvmIdentity | undefined {
   const json = fieldsOf(parseJson(bytes));
-  const { group, replica, store } = json;
-  const { lifeFrom: positionAtIdChange, formerThrough: decidedAtIdChange } = json;
+  const { group, replica, store, positionAtIdChange, decidedAtIdChange } = json;
   const origin = parseFileId(json['origin']);
   if (typeof group !== 'string' || !isNatural(replica) || !isStoreId(store)) return undefined;
   if (!isNatural(positionAtIdChange) || !isNatural(decidedAtIdChange)) return undefined;

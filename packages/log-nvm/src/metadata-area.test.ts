@@ -30,7 +30,7 @@ test.each([
   { origin: undefined },
   { origin: ['1', '2', 'x'] },
   { origin: ['1', '2', '3'.repeat(100)] },
-  { lifeFrom: '0' },
+  { positionAtIdChange: '0' },
   { end: { position: 128, records: '' } },
   { gaps: [gap, gap] },
   { gaps: [{ ...gap, records: 'AAAA' }] },

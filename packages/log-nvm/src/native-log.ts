@@ -6,15 +6,23 @@
 import { loadAddon } from '@rsl/addon';
 
 /** Mirrors `Status` in `native/log.h`. */
-export type NativeStatus = 'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'truncated' | 'corrupt';
+export type NativeStatus =
+  | 'ok'
+  | 'full'
+  | 'refused'
+  | 'failed'
+  | 'noLog'
+  | 'newer'
+  | 'truncated'
+  | 'corrupt';
 
 /** Implemented in `native/addon.cc`. Holds the file's lock until it is closed. */
 export interface NativeLog {
   /** Formats an empty log that starts at `position`. */
   create(id: bigint, ringBytes: number, metadataBytes: number, position: number): NativeStatus;
   open(): NativeStatus;
-  /** Returns the log's bounds as of the last commit. */
-  readState(): CommittedState;
+  /** Returns the log's bounds as of the last commit. After `newer`, only the version is valid. */
+  readState(): CommittedState & { readonly formatVersion: number };
   /** Returns the metadata area, or undefined if it is corrupt. */
   readRetainedArea(): Uint8Array | undefined;
   /**

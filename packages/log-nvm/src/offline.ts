@@ -7,7 +7,7 @@ import type { LogRecord } from '@rsl/core/protocol';
 import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
-import { openFailedError, toStorageError } from './errors.ts';
+import { openFailedError, openOrThrow, toStorageError } from './errors.ts';
 import { readMetadataArea, type MetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
@@ -41,7 +41,7 @@ const optionNames: OptionNames<VerifyNvmLogOptions> = { visit: true };
  * repair its internal bookkeeping.
  *
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
- * headers or metadata area are corrupt.
+ * headers or metadata area are corrupt; RSL_INCOMPATIBLE if the log has a newer format.
  */
 export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): NvmLogDamage {
   checkOptionNames(options, optionNames);
@@ -147,10 +147,13 @@ export function openExistingLog(path: string): NativeLog {
   } catch (error) {
     throw toStorageError(path, error);
   }
-  const status = log.open();
-  if (status === 'ok') return log;
-  log.close();
-  throw openFailedError(path, status);
+  try {
+    openOrThrow(path, log);
+    return log;
+  } catch (error) {
+    log.close();
+    throw error;
+  }
 }
 
 function withLog<T>(path: string, use: LogCallback<T>): T {

@@ -7,7 +7,7 @@ import { abandonedStoreError } from '@rsl/storage/inspect';
 import { createLog } from './create.ts';
 import { discardDamagedHead } from './damaged-head.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
-import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
+import { noPersistentMemoryError, openOrThrow, toStorageError } from './errors.ts';
 import type { NvmIdentity } from './identity.ts';
 import { type MetadataArea, readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { layout } from './layout.ts';
@@ -47,6 +47,7 @@ export async function openLog(
       : await createLog(path, options.bytes, context, openFile);
     const native = newLog ?? openFile(path);
     try {
+      openOrThrow(path, native);
       removeTempFiles(path);
       return {
         native,
@@ -68,8 +69,6 @@ async function recoverState(
   { bytes, moved }: ResolvedOptions,
   context: OpenContext,
 ): Promise<{ readonly state: RingState; readonly copyStatus: CopyStatus }> {
-  const status = native.open();
-  if (status !== 'ok') throw openFailedError(path, status);
   checkIdentity(path, readMetadataArea(native, path).identity, context);
   checkRingSize(native.readState().ringBytes, context);
   const { ringBytes } = native.readState();

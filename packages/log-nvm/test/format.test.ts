@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { layout } from '../src/layout.ts';
+import { openNativeLog } from '../src/native-log.ts';
 import {
   append,
   createContext,
@@ -44,30 +45,15 @@ test('writes the golden bytes for a superblock and for records', async () => {
   `);
 });
 
-/** A bitwise CRC-64/XZ, independent of the native implementation. */
-function crc64(bytes: Uint8Array): bigint {
-  const ones = 2n ** 64n - 1n;
-  let crc = ones;
-  for (const byte of bytes) {
-    crc ^= BigInt(byte);
-    for (let bit = 0; bit < 8; bit += 1) crc = (crc >> 1n) ^ ((crc & 1n) * 0xc96c5795d7870f42n);
-  }
-  return crc ^ ones;
-}
-
-test('rejects a log with a later format version without modifying it (S8)', async () => {
+test('writes the golden bytes for a header and a commit word', () => {
   const file = createTempFilePath();
-  const log = await openLog(file);
-  await append(log, [vote(1)]);
-  await log.close();
+  fs.writeFileSync(file, Buffer.alloc(layout.retainedAt + 3 * layout.blockBytes));
+  const log = openNativeLog(file, /* assumePersistent */ true);
+  log.create(/* id */ 7n, layout.blockBytes, layout.blockBytes, /* position */ 128);
+  log.open();
+  log.commit(new Uint8Array(64), 64, /* head */ 128, /* firstSlot */ 5, new Uint8Array(8), 8);
+  log.close();
   const bytes = fs.readFileSync(file);
-  for (const offset of [layout.superblockAAt, layout.superblockBAt]) {
-    const covered = bytes.subarray(offset, offset + 56);
-    expect(bytes.readBigUInt64LE(offset + 56)).toBe(crc64(covered));
-    bytes.writeBigUInt64LE(2n, offset + 8);
-    bytes.writeBigUInt64LE(crc64(covered), offset + 56);
-  }
-  fs.writeFileSync(file, bytes);
-  await expect(openLog(file)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
-  expect(fs.readFileSync(file).equals(bytes)).toBe(true);
+  const halves = [layout.header1At, layout.header1At + halfLineBytes, layout.commitWordBAt];
+  expect(halves.map((at) => bytes.toString('hex', at, at + halfLineBytes))).toMatchInlineSnapshot();
 });

@@ -6,7 +6,7 @@ import { describeValue } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { recordLogLocation } from './log-location.ts';
 import { defaultGroup } from './options.ts';
-import { resolveLog } from './storage.ts';
+import { checkDataFormats, resolveLog } from './storage.ts';
 
 /**
  * Options for `migrateLog`. Pass the same `id`, `dataDir`, `group` and `limits` as to `startNode`.
@@ -38,6 +38,7 @@ export async function migrateLog(options: MigrateLogOptions): Promise<core.Migra
     from: resolveLog({ dataDir, log: from }, 'from'),
     to: resolveLog({ dataDir, log: to }, 'to'),
   };
+  await checkDataFormats(dataDir);
   const result = await core.migrateLog({ ...rest, ...logs, group, self: id, directory: dataDir });
   recordLogLocation(dataDir, logs.to);
   return result;

@@ -12,6 +12,7 @@ import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
+import { newerFormatError } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, isRecord, peerAddressOf } from './addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
@@ -22,6 +23,10 @@ const retryDelayMsMax = 2_000;
 /** Only one membership change runs at a time, so some failures are normal if several nodes move. */
 const attemptsBeforeWarning = 30;
 const formerAddressesMax = 16;
+/** The version of `address.json`, which its key `format` holds. */
+const formatVersion = 1;
+
+const addressFileOf = (dataDir: string): string => resolve(dataDir, 'address.json');
 
 /** The address options with which a node was started. */
 export interface AddressSettings {
@@ -130,7 +135,7 @@ export class OwnAddressUpdater {
     this.#options = options;
     const listed = options.members.find(({ id }) => id === replica.id)?.addresses ?? {};
     this.#own = { listed, listen: options.listen ?? peerAddressOf(listed) };
-    this.#file = options.dataDir && resolve(options.dataDir, 'address.json');
+    this.#file = options.dataDir && addressFileOf(options.dataDir);
   }
 
   /** Checks this node's stored address in the background, and updates it if needed. */
@@ -249,7 +254,7 @@ export class OwnAddressUpdater {
   async #loadHistory(): Promise<void> {
     await this.#accessFile((file) => {
       this.#history = readHistory(file);
-      this.#fileContent = JSON.stringify(this.#history);
+      this.#fileContent = this.#history && encodeHistory(this.#history);
     });
     if (this.#history === undefined) await this.#writePendingHistory();
   }
@@ -263,7 +268,7 @@ export class OwnAddressUpdater {
 
   /** Writes `address.json` if its content has changed. */
   async #writeHistory(history: AddressHistory): Promise<void> {
-    const text = JSON.stringify(history);
+    const text = encodeHistory(history);
     if (text === this.#fileContent) return;
     await this.#accessFile((file) => {
       try {
@@ -294,6 +299,22 @@ export class OwnAddressUpdater {
       await this.#sleep(Math.min(attempt * retryDelayMsMin, retryDelayMsMax));
     }
   }
+}
+
+const encodeHistory = (history: AddressHistory): string =>
+  JSON.stringify({ format: formatVersion, ...history });
+
+/** Throws RSL_INCOMPATIBLE if `address.json` has a newer format. Ignores all other problems. */
+export function checkAddressFormat(dataDir: string): void {
+  const file = addressFileOf(dataDir);
+  let format: unknown;
+  try {
+    ({ format } = JSON.parse(fs.readFileSync(file, 'utf8')) as { format?: unknown });
+  } catch {
+    return;
+  }
+  if (typeof format === 'number' && format > formatVersion)
+    throw newerFormatError(file, 'format', format, formatVersion);
 }
 
 const isMissing = (err: unknown): boolean => (err as NodeJS.ErrnoException).code === 'ENOENT';

@@ -21,7 +21,7 @@ import {
 } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
-import { resolveStorage } from './storage.ts';
+import { checkDataFormats, resolveStorage } from './storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';
 
 /**
@@ -39,6 +39,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  *   replace it.
  * - RSL_REPLAY_MISMATCH, RSL_INCOMPATIBLE or RSL_UPGRADE_FAILED if the machine's code would change
  *   history or stop the group; see docs/guide/upgrades.md.
+ * - RSL_INCOMPATIBLE if a later release has written `dataDir` in a newer format.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
@@ -70,6 +71,7 @@ export async function assembleNode(
   const network = shared?.network ?? resolveNetwork(options, ownMember);
   const reporter = new FailureReporter(options, group, logger);
   const { membershipLayer, retired } = createMembershipLayer(options);
+  if (dataDir !== undefined) await checkDataFormats(dataDir);
   const ownsLog = dataDir !== undefined && shared === undefined;
   if (ownsLog) await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   // Create the machine last. It may open a database, which only `startReplica` would close.

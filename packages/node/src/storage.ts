@@ -4,9 +4,11 @@ import { type Factory, InvalidOptionError } from '@rsl/core';
 import type { LogStore, SnapshotStore } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
+import { checkSnapshotFormats } from '@rsl/snapshot/inspect';
 import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, NodeSnapshotOptions } from './api.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
+import { checkAddressFormat } from './own-address.ts';
 
 export interface Storage {
   readonly log: Factory<LogStore>;
@@ -16,6 +18,15 @@ export interface Storage {
 /** Selects the log and the snapshot store, without opening them. Throws RSL_INVALID_OPTION. */
 export function resolveStorage(options: NodeOptions): Storage {
   return { log: resolveLog(options, 'log'), snapshots: resolveSnapshots(options) };
+}
+
+/**
+ * Rejects with RSL_INCOMPATIBLE if a later release has written to `dataDir`. Call it before opening
+ * the log, which checks only its own format, and then writes to its files.
+ */
+export async function checkDataFormats(dataDir: string): Promise<void> {
+  checkAddressFormat(dataDir);
+  await checkSnapshotFormats(directoryOf({ dataDir }, 'snapshots'));
 }
 
 function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): string {

@@ -3,18 +3,16 @@ import { crc32 } from 'node:zlib';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
-import { inspectSnapshots } from '../src/inspect/index.ts';
-import { readBytesAt, nodeFileSystem } from '../src/store/file-system.ts';
 import { descriptorOf, sampleBytes } from './sample-content.ts';
 import { membershipOf, ServiceFixture } from './service-fixture.ts';
 import { FakeFileSystem } from './fake-file-system.ts';
-import { createPortContext, openStore, createTempDirectory } from './store-fixture.ts';
+import { createPortContext, openStore } from './store-fixture.ts';
 
-/** Rewrites a header in place to claim format version 3, which this version does not support. */
-function setVersionTo3(header: Uint8Array): void {
+/** Rewrites a header in place to claim format version 2, which this version does not support. */
+function raiseVersion(header: Uint8Array): void {
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength);
   const text = bytes.subarray(16, 16 + bytes.readUInt32LE(8));
-  text.write(text.toString('latin1').replace('"version":1', '"version":3'), 'latin1');
+  text.write(text.toString('latin1').replace('"version":1', '"version":2'), 'latin1');
   bytes.writeUInt32LE(crc32(text), 12);
 }
 
@@ -25,47 +23,21 @@ test('rejects snapshots from a newer version, and leaves them in place (S6)', as
     const writer = await store.create(descriptorOf(slot));
     await writer.write(sampleBytes(900));
     await writer.commit();
-    setVersionTo3(fileSystem.bytesOf(`/data/${String(slot).padStart(16, '0')}.snapshot`));
+    raiseVersion(fileSystem.bytesOf(`/data/${String(slot).padStart(16, '0')}.snapshot`));
   }
   await store.close();
+  // Without the newer snapshots, the store would delete the first file and quarantine the second.
+  for (const name of ['draft-1', `${'1'.padStart(16, '0')}.snapshot`])
+    await (await fileSystem.open(`/data/${name}`, 'create')).close();
   const before = await fileSystem.list('/data');
   const opened = openStore(fileSystem, '/data');
-  await expect(opened).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
-  await expect(opened).rejects.toThrow('a newer version');
+  await expect(opened).rejects.toMatchObject({ code: 'RSL_INCOMPATIBLE' });
+  await expect(opened).rejects.toThrow('has snapshot format version 2');
   expect(await fileSystem.list('/data')).toEqual(before);
 });
 
-test('inspection identifies a snapshot from a newer version', async () => {
-  const directory = createTempDirectory();
-  const store = await openStore(nodeFileSystem, directory);
-  const meta = await (await store.create(descriptorOf(7))).commit();
-  const file = await nodeFileSystem.open(store.locationOf(meta), 'write');
-  const header = await readBytesAt(file, 0, 4_096);
-  setVersionTo3(header);
-  await file.write([header], 0);
-  await file.close();
-  await store.close();
-  const { damage } = await inspectSnapshots(directory);
-  expect(damage).toMatchObject([{ problem: 'written by a newer version' }]);
-});
-
-test('does not let the log be truncated for a snapshot with an unsupported layout', async () => {
-  const disk = new MemorySnapshotDisk();
-  const first = await new ServiceFixture(new DigestMachine()).start(disk);
-  await first.run(25);
-  await first.close();
-  const store = await memorySnapshots(disk).open(createPortContext());
-  const writer = await store.create({ slot: 20, membership: membershipOf(1), layout: 1 });
-  await writer.write(sampleBytes(900));
-  await writer.commit();
-  await store.close();
-  const fixture = await new ServiceFixture(new DigestMachine(), first.log).start(disk);
-  expect(fixture.responsesOf('snapshots')).toMatchObject([{ snapshots: [] }]);
-  expect(fixture.slots).toEqual([20]);
-  await fixture.close();
-});
-
-test('does not start from an older snapshot if the newest has a later layout', async () => {
+// A later save would delete the snapshot of slot 3, although the replica does not need to load it.
+test.each([20, 3])('does not start if the snapshot of slot %i has a later layout', async (slot) => {
   const disk = new MemorySnapshotDisk();
   const first = await new ServiceFixture(new DigestMachine()).start(disk);
   await first.run(5);
@@ -74,7 +46,7 @@ test('does not start from an older snapshot if the newest has a later layout', a
   await first.close();
   const store = await memorySnapshots(disk).open(createPortContext());
   const layout = imageLayout + 1;
-  await (await store.create({ slot: 20, membership: membershipOf(1), layout })).commit();
+  await (await store.create({ slot, membership: membershipOf(1), layout })).commit();
   await store.close();
   const started = new ServiceFixture(new DigestMachine(), first.log).start(disk);
   await expect(started).rejects.toMatchObject({ code: 'RSL_INCOMPATIBLE' });

@@ -1,19 +1,13 @@
 /** Frames between a client and a replica, and the queries, results and errors inside them. */
 import { deepStrictEqual, ok } from 'node:assert';
 import {
-  type ClientMessage,
   encodeClientMessage,
   readClientFrame,
-  type RequestBody,
 } from '../../../packages/client/src/client-messages.ts';
-import {
-  encodeQueries,
-  executeQueryBatch,
-  readResponse,
-} from '../../../packages/client/src/query-batch.ts';
+import { executeQueryBatch, readResponse } from '../../../packages/client/src/query-batch.ts';
 import { fromWireError, toWireError } from '../../../packages/client/src/wire-error.ts';
 import { DivergedError, OverloadedError, RslError } from '../../../packages/core/src/index.ts';
-import { subBatch } from '../../../packages/core/test/frame-samples.ts';
+import { clientMessages, queries } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
 import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
@@ -22,47 +16,12 @@ const errors = [
   new OverloadedError('pendingReadsMax', 'too many pending reads'),
   new DivergedError({ slot: 7, verdict: 'unknown', others: [2], subject: 'state' }),
 ];
-const queries = encodeQueries(['one', '', 'three'].map((text) => Buffer.from(text)));
-const bodies: RequestBody[] = [
-  { what: 'open', ttlMs: 30_000 },
-  { what: 'use', session: '6.7', acknowledged: 8 },
-  { what: 'close', session: '6.7' },
-  { what: 'queries', consistency: 'linearizable' },
-  { what: 'queries', consistency: 'local' },
-  { what: 'queries', consistency: { atLeast: 9 } },
-  { what: 'status' },
-  { what: 'ping' },
-];
-const hint = { condition: 'is the leader', groupId: 'ab'.repeat(8), restoredFrom: undefined };
-const limits = {
-  commandBytesMax: 1,
-  multicallBytesMax: 4,
-  pendingBytesMax: 2,
-  pendingCommandsMax: 3,
-};
-
-const messages: ClientMessage[] = [
-  { kind: 'hello', version: 1, group: 'bank' },
-  { kind: 'hello', version: 1, group: 'bank', auth: { username: 'ann', password: 'secret' } },
-  { kind: 'commands', timeoutMs: 5, subBatch },
-  ...bodies.map(
-    (body) => ({ kind: 'request', number: 1, timeoutMs: 5, body, bytes: queries }) as const,
-  ),
-  { kind: 'welcome', replica: 1, leader: 'db1:7001', ...hint, ...limits },
-  { kind: 'refused', reason: 'another group' },
-  { kind: 'leader', address: 'db1:7001', ...hint },
-  { kind: 'results', subBatch },
-  { kind: 'failed', slot: 6, offset: 7, sequence: 8, error: toWireError(errors[0]) },
-  { kind: 'failed', slot: 6, offset: 7, sequence: 8, call: 9, error: toWireError(errors[0]) },
-  { kind: 'piece', bytes: queries },
-  { kind: 'response', number: 1, slot: 2, bytes: queries },
-  ...errors.map((error) => ({ kind: 'denied', number: 1, error: toWireError(error) }) as const),
-  { kind: 'watch', removed: [1], added: [2, 3, 4], bytes: queries },
-  { kind: 'changes', slot: 9, isConfirmed: true, ids: [2, 3, 4], bytes: queries },
-];
+const denials = errors.map(
+  (error) => ({ kind: 'denied', number: 1, error: toWireError(error) }) as const,
+);
 
 const frames = frameDecoder({
-  samples: messages,
+  samples: [...clientMessages, ...denials],
   read(frame) {
     const message = readClientFrame(frame);
     // A client does this with every such message.

@@ -59,6 +59,7 @@ function toSegment(part: Buffer): Buffer {
   repairChecksum(block, 4, crc32(block.subarray(8)));
   const body = part.subarray(segmentFieldBytes);
   const bytes = Buffer.concat([block, body], segmentBytes);
+  if (block.readUInt32LE(8) > headers.formatVersion) return bytes;
   const header = headers.readSegmentHeader(block);
   if (typeof header === 'string') return bytes;
   repairWriteGroups(bytes, blockBytes, blockBytes + body.length, headers.checksumSeedOf(header));
@@ -205,7 +206,7 @@ export const target: FuzzTarget = {
     'packages/log-file/src/inspect',
   ],
   inputBytesMax: 8_192,
-  isRefusal: hasCode('RSL_LOG_CORRUPT', 'RSL_WRONG_STORE'),
+  isRefusal: hasCode('RSL_LOG_CORRUPT', 'RSL_WRONG_STORE', 'RSL_INCOMPATIBLE'),
   seeds: () => samples.map(encodeSample),
   async run(input, measure) {
     const [[flagBits = 0] = [], ...parts] = splitParts(input);

@@ -77,7 +77,13 @@ function nativeLogOf(area: Uint8Array, ring: Uint8Array): NativeLog {
   const memory = byteViewOf(ring);
   const native: Pick<NativeLog, 'readRetainedArea' | 'readState' | 'scan'> = {
     readRetainedArea: () => area,
-    readState: () => ({ head: 0, tail: ring.length, firstSlot: 1, ringBytes: 2 ** 20 }),
+    readState: () => ({
+      head: 0,
+      tail: ring.length,
+      firstSlot: 1,
+      ringBytes: 2 ** 20,
+      formatVersion: 1,
+    }),
     scan(from, to, into) {
       const header = nvm.readHeaderWithin(memory, from);
       const bytes = header === undefined ? Infinity : nvm.recordBytesOf(header.length);

@@ -3,52 +3,19 @@ import {
   type Announcement,
   parseAnnouncement,
 } from '../../../packages/admin/src/monitor/announcement.ts';
-import { type ConfigMessage, changeChannel } from '../../../packages/config-change/src/messages.ts';
+import { changeChannel } from '../../../packages/config-change/src/messages.ts';
 import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
 import { decodeMessage, encodeMessage } from '../../../packages/core/src/codec/any-message.ts';
 import { FrameWriter } from '../../../packages/core/src/codec/frame.ts';
 import type { LayerCodec } from '../../../packages/core/src/protocol.ts';
 import * as samples from '../../../packages/core/test/frame-samples.ts';
-import { type PeerMessage, snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
+import { snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
 import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
+import { changeMessages, snapshotMessages } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
-const { envelope, membership } = samples;
-const fullMembership = { ...samples.membershipWithInitialState, cookie: 'blue' };
-const ballot = { configuration: 7, round: 2, proposer: 1 };
-const digest = 'ab'.repeat(32);
-const position = { number: 7, store: 'cd'.repeat(8), availableThrough: 9 };
-const lagging = [
-  { id: 2, behindSlots: 5 },
-  { id: 3, behindSlots: undefined },
-];
-
-const snapshotMessages: PeerMessage[] = [
-  { kind: 'query', neededSlot: 9, purpose: 'install' },
-  {
-    kind: 'offer',
-    isLeader: true,
-    snapshots: [{ slot: 2_000, layout: 1, bytes: 70, digest, membership: fullMembership }],
-  },
-  { kind: 'get', digest, offset: 3, bytesMax: 4 },
-  { kind: 'chunk', digest, offset: 3, bytes: Uint8Array.of(1, 2, 3) },
-  { kind: 'unavailable', digest },
-  { kind: 'done', digest },
-  { kind: 'digests', isRequest: true, hashingSlot: 5, digests: [{ slot: 4, layout: 1, digest }] },
-];
-
-const changeMessages: ConfigMessage[] = [
-  { kind: 'status', ...position },
-  { kind: 'announce', membership: fullMembership },
-  { kind: 'poll', ...position },
-  { kind: 'leader-info', ballot, availableThrough: 9 },
-  { kind: 'change', requestId: 1, target: membership, isForced: true },
-  { kind: 'progress', requestId: 1, lagging },
-  { kind: 'refused', requestId: 1, rule: 'quorum', reason: 'too few voters' },
-  { kind: 'change-status', target: membership, lagging },
-  { kind: 'handed-over', number: 7 },
-];
+const { envelope } = samples;
 
 const layer = (channel: number, codec: LayerCodec, messages: readonly object[]): Decoder =>
   frameDecoder({

@@ -120,7 +120,7 @@ export const target: FuzzTarget = {
     'packages/core/src/codec/row-reader.ts',
     'packages/core/src/sessions/control.ts',
   ],
-  isRefusal: hasCode('RSL_FRAME_INVALID'),
+  isRefusal: hasCode('RSL_FRAME_INVALID', 'RSL_INCOMPATIBLE'),
   ...oneOf(
     forwarded,
     batches,

@@ -5,7 +5,7 @@
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
  *    8  header:
- *         format              u8 (3)
+ *         layout              u8 (1)
  *         settings            u16 protocol version, u16 application version, u32 payload limit
  *         slot                u64
  *         timeMs              u64
@@ -28,6 +28,7 @@ import {
 } from '../codec/group-settings.ts';
 import { readManifest, writeManifest } from '../codec/manifest.ts';
 import { frameError, RslError } from '../errors/errors.ts';
+import { newerFormatError } from '../errors/newer-format.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
@@ -49,7 +50,8 @@ export interface ImageHeader {
   readonly checksums: Checksums | undefined;
 }
 
-const format = 3;
+/** The version of the format of a snapshot's content, as in `SnapshotDescriptor.layout`. */
+export const imageLayout = 1;
 const prefixBytes = 8;
 /** Larger than any possible session table, including the command results stored in the table. */
 const headerBytesMax = 1024 * 1024 * 1024;
@@ -59,7 +61,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   const out = new ByteWriter();
   out.u32(0); // The length and the checksum are filled in below.
   out.u32(0);
-  out.u8(format);
+  out.u8(imageLayout);
   writeGroupSettings(settings, out);
   out.u64(slot);
   out.u64(timeMs);
@@ -76,7 +78,8 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
 }
 
 /**
- * Splits an image into header and body. `readHeader` throws RSL_FRAME_INVALID if the header is bad.
+ * Splits an image into header and body. `readHeader` throws RSL_FRAME_INVALID if the header is bad,
+ * and RSL_INCOMPATIBLE if a later release wrote it.
  */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
@@ -98,7 +101,9 @@ export class ImageReader {
       throw frameError('image header checksum mismatch');
     }
     const fields = new ByteReader(header);
-    if (fields.u8() !== format) throw frameError(`the image is not in format ${format}`);
+    const layout = fields.u8();
+    if (layout > imageLayout) throw newerFormatError('the snapshot', 'layout', layout, imageLayout);
+    if (layout === 0) throw frameError('the image has the invalid layout 0');
     const versions = readGroupSettings(fields);
     // Check the protocol version now: a later version may lay out the other fields differently. The
     // application version does not affect the header, so accept any.

@@ -16,6 +16,7 @@
  */
 import { put16, put32, put64, type SlabAllocator, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
+import { newerFormatError } from '../errors/newer-format.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { ballotAt, u64At } from './bytes.ts';
@@ -71,10 +72,16 @@ export class BatchReader {
   #starts = new Uint32Array(1_024);
   #ends = new Uint32Array(1_024);
 
-  /** Parses a batch. Throws RSL_FRAME_INVALID if it is invalid, which indicates a bug. */
+  /**
+   * Parses a batch. Throws RSL_INCOMPATIBLE if it has a newer format, and RSL_FRAME_INVALID if it
+   * is invalid, which indicates a bug.
+   */
   open(value: Value): void {
     const { bytes } = value;
-    if (bytes.length < batchHeaderBytes || bytes[0] !== batchKindByte || bytes[1] !== format)
+    const version = bytes[1] ?? 0;
+    if (bytes[0] === batchKindByte && version > format)
+      throw newerFormatError('a slot of the log', 'batch format', version, format);
+    if (bytes.length < batchHeaderBytes || bytes[0] !== batchKindByte || version !== format)
       throw frameError('not a batch');
     const subBatchCount = u16At(bytes, 2);
     const count = u32At(bytes, 4);

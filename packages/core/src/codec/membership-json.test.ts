@@ -27,7 +27,7 @@ test('round-trips a membership, with and without an initial state', () => {
 test('the initial state keeps the key that existing logs and snapshots use', () => {
   const initialState = { slot: 7, digest };
   const input = { ...membership, initialState } as Parameters<typeof membershipToJson>[0];
-  const stored = JSON.stringify({ ...membership, founding: initialState });
+  const stored = JSON.stringify({ ...membership, initialState });
   expect(Buffer.from(membershipToJson(input)).toString()).toBe(stored);
 });
 
@@ -43,7 +43,7 @@ test('rejects anything that is not a valid membership', () => {
     { ...membership, members: {} },
     { ...membership, previous: [null] },
     ...[null, {}, { slot: 0, digest }, { slot: 1, digest: 'ab' }, { slot: 1, digest, from: 7 }].map(
-      (initialState) => ({ ...membership, founding: initialState }),
+      (initialState) => ({ ...membership, initialState }),
     ),
     ...[{ id: 65_536 }, { id: '1' }, { store: 7 }, { role: 'king' }, { addresses: { tcp: 1 } }].map(
       (change) => ({ ...membership, members: [{ ...member, ...change }] }),

@@ -5,17 +5,9 @@ import { isDigest } from './membership-codec.ts';
 const nameLengthMax = 128;
 const replicaIdMax = 65_535;
 
-/** The JSON key for `Membership.initialState`. It is part of the disk and wire formats. */
-const initialStateKey = 'founding';
-
-/** Encodes a membership as UTF-8 JSON. Key order is preserved. */
-export function membershipToJson(membership: Membership): Uint8Array {
-  const entries = Object.entries(membership).map(([key, value]) => [
-    key === 'initialState' ? initialStateKey : key,
-    value,
-  ]);
-  return Buffer.from(JSON.stringify(Object.fromEntries(entries)), 'utf8');
-}
+/** Encodes a membership as UTF-8 JSON. The names of its properties are thus part of the formats. */
+export const membershipToJson = (membership: Membership): Uint8Array =>
+  Buffer.from(JSON.stringify(membership), 'utf8');
 
 /** Decodes UTF-8 JSON. Returns undefined unless the bytes hold a valid membership. */
 export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
@@ -39,8 +31,8 @@ function parseMembership(parsed: unknown): Membership | undefined {
   if (cookie !== undefined && typeof cookie !== 'string') return undefined;
   const cookieField = cookie === undefined ? {} : { cookie };
   const membership = { group, number, firstSlot, members, previous, ...cookieField };
-  if (parsed[initialStateKey] === undefined) return membership;
-  const initialState = parseInitialState(parsed[initialStateKey]);
+  if (parsed['initialState'] === undefined) return membership;
+  const initialState = parseInitialState(parsed['initialState']);
   return initialState && { ...membership, initialState };
 }
 

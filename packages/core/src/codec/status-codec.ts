@@ -203,8 +203,7 @@ function readEvidence(reader: ByteReader): Evidence {
 }
 
 function readMetadata(reader: ByteReader): Uint8Array | undefined {
-  // In a reply from an earlier version, this field is missing.
-  const length = reader.remaining === 0 ? 0 : reader.u16();
+  const length = reader.u16();
   if (length > metadataBytesMax) throw frameError(`a peer's metadata has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.
   return length === 0 ? undefined : new Uint8Array(reader.raw(length));
@@ -247,7 +246,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,
     metadata: readMetadata(reader),
-    evidence: reader.remaining > 0 && reader.u8() === 1 ? readEvidence(reader) : undefined,
+    evidence: reader.u8() === 1 ? readEvidence(reader) : undefined,
   };
   reader.skip(reader.remaining);
   return reply;

@@ -264,10 +264,11 @@ const descriptions = {
   RSL_INCOMPATIBLE: {
     outcome: 'none',
     meaning:
-      'The replica stopped or did not start, because it is too old for its group, has a limit ' +
-      'set too low, has another `state()`, or lacks a command, class, hook, migration or layer ' +
-      'that the group uses. Its data is intact.',
-    action: 'Change the code or the option that the message names, and restart the replica.',
+      'The replica stopped or did not start, because it is too old for its group or its data, ' +
+      'has a limit set too low, has another `state()`, or lacks a command, class, hook, ' +
+      'migration or layer that the group uses. Its data is intact. The offline tools also report ' +
+      'this error for data in a newer format.',
+    action: 'Change the release, code or option that the message names, and start again.',
   },
   RSL_TRANSFER_FAILED: {
     class: 'TransferError',
@@ -331,7 +332,7 @@ const descriptions = {
   RSL_WRONG_STORE: {
     outcome: 'none',
     meaning:
-      'The data directory belongs to another group or replica, has a different format version, ' +
+      'The data directory belongs to another group or replica, ' +
       'or is left over from a group that disaster recovery has replaced with a new one. ' +
       'This error also occurs if the log was migrated elsewhere, or was swapped for another log.',
     action: 'Start each replica with its own directory and its current log, never with a copy.',

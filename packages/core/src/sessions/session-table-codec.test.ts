@@ -48,12 +48,12 @@ const session = ({
 
 const table = (leaderTimeMs: number, sessions: readonly string[], lruIndexes: readonly number[]) =>
   bytesOf(
-    '01',
     u64(leaderTimeMs),
     u32(sessions.length),
     ...sessions,
     u32(lruIndexes.length),
     ...lruIndexes.map(u32),
+    u32(/* owners */ 0),
   );
 
 /** Two sessions that both retain results. The first one was used last. */
@@ -126,9 +126,8 @@ const withResult = { executed: [executed(1, '01')] };
 
 test.each<readonly [string, Uint8Array]>([
   ['empty input', new Uint8Array(0)],
-  ['an unknown format', Uint8Array.from(encoded, (byte, i) => (i === 0 ? 2 : byte))],
   ['a trailing byte', bytesOf(hex(encoded), '00')],
-  ['a session count that exceeds the input', bytesOf('01', u64(0), u32(2 ** 32 - 1))],
+  ['a session count that exceeds the input', bytesOf(u64(0), u32(2 ** 32 - 1))],
   ['a duplicate session', table(0, [session({}), session({})], [])],
   ['a TTL below the minimum', table(0, [session({ ttlMs: 999 })], [])],
   ['a TTL above the maximum', table(0, [session({ ttlMs: 86_400_001 })], [])],

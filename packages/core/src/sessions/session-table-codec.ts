@@ -6,7 +6,7 @@
  *
  * A list is a u32 count followed by its items. A `command` is one that the session has executed.
  *
- *   table     u8 format (1); u64 current time; sessions; LRU; owners (omitted if empty)
+ *   table     u64 current time; sessions; LRU; owners
  *   sessions  list of session, in the order they were opened
  *   LRU       list of u32 session index: the sessions with results, least recently used first
  *   owners    list of (u32 session index; owner)
@@ -22,7 +22,6 @@ import { sessionLimits } from './session-limits.ts';
 import { compareSessionKeys } from './session-key.ts';
 import { SessionTable } from './session-table.ts';
 
-const formatVersion = 1;
 const sessionBytesMin = 36;
 const indexBytes = 4;
 const ownerEntryBytesMin = 6;
@@ -38,7 +37,6 @@ export function encodeSessions(sessions: SessionTable): Uint8Array {
 /** Like `encodeSessions`, but appends to `out`, which avoids copying a large table. */
 export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   const sessionList = [...sessions.all()];
-  out.u8(formatVersion);
   out.u64(sessions.leaderTimeMs);
   out.u32(sessionList.length);
   for (const session of sessionList) writeSession(session, out);
@@ -47,7 +45,7 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   out.u32(withResults.length);
   for (const { id } of withResults) out.u32(indexes.get(id) as number);
   const owned = sessionList.filter(({ owner }) => owner !== undefined);
-  if (owned.length > 0) out.u32(owned.length);
+  out.u32(owned.length);
   for (const { id, owner = '' } of owned) {
     out.u32(indexes.get(id) as number);
     writeOwner(owner, out);
@@ -57,7 +55,6 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
 /** Throws RSL_FRAME_INVALID if `bytes` is not a valid session table. */
 export function decodeSessions(bytes: Uint8Array): SessionTable {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== formatVersion) throw frameError('unsupported session table format');
   const sessions = new SessionTable();
   sessions.advanceTime(reader.u64());
   const sessionList: SessionState[] = [];
@@ -73,14 +70,13 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
     sessions.registerLoadedResults(session);
   }
   if (notInLru.size > 0) throw frameError(`session LRU list omits ${notInLru.size} sessions`);
-  if (reader.remaining > 0) readOwners(reader, sessionList);
+  readOwners(reader, sessionList);
   reader.end();
   return sessions;
 }
 
 function readOwners(reader: ByteReader, sessionList: readonly SessionState[]): void {
   const count = readCount(reader, ownerEntryBytesMin);
-  if (count === 0) throw frameError('the list of session owners is empty');
   for (let left = count, previous = -1; left > 0; left -= 1) {
     const index = reader.u32();
     const session = sessionList[index];

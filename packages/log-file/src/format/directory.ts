@@ -13,7 +13,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, type ReplicaId, RslError, type StoreId } from '@rsl/core';
-import type { OpenContext } from '@rsl/core/protocol';
+import { newerFormatError, type OpenContext } from '@rsl/core/protocol';
 import { isStoreId } from '@rsl/storage';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
@@ -136,19 +136,19 @@ export function readIdentity(
   { group, self }: Pick<OpenContext, 'group' | 'self'>,
 ): StoreIdentity {
   const file = identityFile(directory);
-  const identity = parseIdentity(fs.readFileSync(file, 'utf8'));
+  const identity = parseIdentity(fs.readFileSync(file, 'utf8'), file);
   if (identity === undefined) throw new CorruptionError(file, 0, 'invalid identity file');
-  const check = (field: 'format' | 'group' | 'replica', expected: unknown, advice: string) => {
+  const check = (field: 'group' | 'replica', expected: unknown) => {
     if (identity[field] === expected) return;
     const values = `${JSON.stringify(identity[field])}, not ${JSON.stringify(expected)}`;
+    const advice = 'give each replica its own directory';
     throw new RslError('RSL_WRONG_STORE', `${directory} has ${field} ${values}; ${advice}`);
   };
-  check('format', formatVersion, 'open it with the version of @rsl/log-file that wrote it');
   // `successor` is set if disaster recovery has replaced this log's group with a new one.
   if (identity.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
   checkSharing(directory, identity.replica, self);
-  check('group', group, 'give each replica its own directory');
-  check('replica', self, 'give each replica its own directory');
+  check('group', group);
+  check('replica', self);
   return identity;
 }
 
@@ -172,22 +172,20 @@ export const createIdentity = (
   formerly: readonly StoreId[] = [],
 ): StoreIdentity => ({ format: formatVersion, group, replica: self, store, formerly });
 
-export const encodeIdentity = (identity: StoreIdentity): Uint8Array =>
-  Buffer.from(`${JSON.stringify({ ...toJson(identity), checksum: checksumOf(identity) })}\n`);
-
-/** Returns the fields to serialize. Their order matters, because the JSON text is checksummed. */
-function toJson({ formerly, successor, ...rest }: StoreIdentity): object {
-  const fields = formerly.length === 0 ? rest : { ...rest, formerly };
-  return successor === undefined ? fields : { ...fields, successor };
+export function encodeIdentity({ formerly, successor, ...rest }: StoreIdentity): Uint8Array {
+  const fields = { ...rest, formerly: formerly.length === 0 ? undefined : formerly, successor };
+  const checksum = crc32(JSON.stringify(fields));
+  return Buffer.from(`${JSON.stringify({ ...fields, checksum })}\n`);
 }
 
-const checksumOf = (identity: StoreIdentity): number => crc32(JSON.stringify(toJson(identity)));
+/** The checksum covers the JSON text without its last key, which holds the checksum. */
+const checksumOfText = (text: string): number => crc32(text.replace(/,"checksum":\d+\}\s*$/, '}'));
 
 /**
- * Parses an identity file, or returns undefined if it is invalid. If the format version differs,
- * only `format` is filled in.
+ * Parses an identity file, or returns undefined if it is invalid. Throws RSL_INCOMPATIBLE if it is
+ * intact, but has a newer format.
  */
-export function parseIdentity(text: string): StoreIdentity | undefined {
+export function parseIdentity(text: string, file = 'the log'): StoreIdentity | undefined {
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
@@ -197,15 +195,16 @@ export function parseIdentity(text: string): StoreIdentity | undefined {
   if (typeof parsed !== 'object' || parsed === null) return undefined;
   const { format, group, replica, store, checksum } = parsed as Record<string, unknown>;
   const { formerly = [], successor: storedSuccessor } = parsed as Record<string, unknown>;
-  if (!Number.isSafeInteger(format)) return undefined;
-  if (format !== formatVersion)
-    return { format: format as number, group: '', replica: 0, store: '', formerly: [] };
+  // Every version computes the checksum in this way, so a flipped bit is not taken for a version.
+  if (!Number.isSafeInteger(format) || checksum !== checksumOfText(text)) return undefined;
+  if ((format as number) > formatVersion)
+    throw newerFormatError(file, 'log format', format as number, formatVersion);
+  if (format !== formatVersion) return undefined;
   if (typeof group !== 'string' || typeof store !== 'string') return undefined;
   if (!Number.isSafeInteger(replica) || !isStoreId(store)) return undefined;
   if (!Array.isArray(formerly) || !formerly.every(isStoreId)) return undefined;
   const successor = parseSuccessor(storedSuccessor);
   if (successor === undefined && storedSuccessor !== undefined) return undefined;
   const fields = { format, group, replica: replica as ReplicaId, store, formerly };
-  const identity = successor === undefined ? fields : { ...fields, successor };
-  return checksumOf(identity) === checksum ? identity : undefined;
+  return successor === undefined ? fields : { ...fields, successor };
 }

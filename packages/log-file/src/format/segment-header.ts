@@ -20,9 +20,11 @@
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
  */
+import fs from 'node:fs';
 import { crc32 } from 'node:zlib';
 import type { Slot, StoreId } from '@rsl/core';
-import { getUint53, byteViewOf, type FileId, setUint53 } from '@rsl/storage';
+import { newerFormatError } from '@rsl/core/protocol';
+import { getUint53, byteViewOf, type FileId, setUint53, statFileId } from '@rsl/storage';
 import { readFileId, writeFileId } from './header-file-id.ts';
 import { blockBytes } from './record.ts';
 
@@ -77,8 +79,11 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return bytes;
 }
 
-/** Returns the header, or a description of why it is invalid. */
-export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
+/**
+ * Returns the header, or a description of why it is invalid. Throws RSL_INCOMPATIBLE if it has a
+ * newer format, so that no repair can take the segment for damage.
+ */
+export function readSegmentHeader(block: Uint8Array, file = 'a segment'): SegmentHeader | string {
   if (block.length < blockBytes) return 'the file is too short for a segment header';
   const memory = byteViewOf(block);
   const { bytes, view } = memory;
@@ -87,6 +92,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     return 'the segment header fails its checksum';
   }
   const version = view.getUint32(8, true);
+  if (version > formatVersion) throw newerFormatError(file, 'log format', version, formatVersion);
   if (version !== formatVersion) return `expected format version ${formatVersion}, got ${version}`;
   const header: SegmentHeader = {
     sequence: view.getUint32(12, true),
@@ -110,6 +116,22 @@ const hasValidFields = (header: SegmentHeader): boolean =>
   header.firstWriteGroupNumber > 0 &&
   header.previousEnd >= 0 &&
   (header.discardedThrough ?? 0) >= 0;
+
+export function readFirstBlock(file: string): {
+  block: Uint8Array;
+  size: number;
+  fileId: FileId;
+} {
+  const fd = fs.openSync(file, 'r');
+  try {
+    const block = new Uint8Array(blockBytes);
+    const length = fs.readSync(fd, block, 0, blockBytes, 0);
+    const fileId = statFileId(fd);
+    return { block: block.subarray(0, length), size: fs.fstatSync(fd).size, fileId };
+  } finally {
+    fs.closeSync(fd);
+  }
+}
 
 /** Returns the seed for the checksum in each write group's header. */
 export function checksumSeedOf({ store, salt, sequence }: SegmentHeader): number {

@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import { InvalidOptionError, RslError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { isEmptySegment } from '../write/create-store.ts';
+import { checkLogFormat } from '../format/check-format.ts';
 import {
   type DirectoryListing,
   listDirectory,
@@ -18,7 +19,6 @@ import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/e
 import { readEndMarkers } from '../format/end-marker.ts';
 import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
-import { formatVersion } from '../format/segment-header.ts';
 import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
 import type { Damage, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
@@ -35,7 +35,7 @@ const optionNames: OptionNames<InspectLogOptions> = { visit: true, onProgress: t
  * not have to fit in memory.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
- * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
+ * denied, or `RSL_INCOMPATIBLE` if the log has a newer format.
  */
 export async function inspectLog(
   directory: string,
@@ -45,6 +45,7 @@ export async function inspectLog(
   const { onProgress, visit } = options;
   const damage = new DamageList();
   return translateErrors(directory, async () => {
+    checkLogFormat(directory);
     const usedBy = await findLockHolder(directory);
     // Read the end marker, which records how far the log is durable, before the segments. Otherwise
     // a running replica could advance it past the scanned data, which would look like data loss.
@@ -144,13 +145,8 @@ function inspectIdentity(
     reportDamageOrRethrow(error, file, 0, damage);
     return undefined;
   }
-  const identity = parseIdentity(text);
+  const identity = parseIdentity(text, file);
   if (identity === undefined) damage.add(file, 0, 'invalid identity file');
-  else if (identity.format !== formatVersion) {
-    const problem = `${directory} has format ${identity.format}, not ${formatVersion}`;
-    const advice = 'inspect it with the version of @rsl/log-file that wrote it';
-    throw new RslError('RSL_WRONG_STORE', `${problem}; ${advice}`);
-  }
   return identity;
 }
 

@@ -3,10 +3,10 @@ import fs from 'node:fs';
 import type { StoreId } from '@rsl/core';
 import { compareFileIds, type CopyStatus, type DamageList } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
-import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
+import { findSegmentMismatch } from '../read/recover.ts';
 import { blockBytes } from '../format/record.ts';
 import { Segment } from '../read/segment.ts';
-import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
+import { readFirstBlock, readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import type { WriteGroupVisitor } from '../read/segment-reader.ts';
 import type {
   InspectedSegment,

@@ -26,7 +26,7 @@ import { forEachValue, type LogState } from './log-state.ts';
 import { blockBytes, readWriteGroupHeader, sealWriteGroup } from '../format/record.ts';
 import { headerWithFileId } from '../format/header-file-id.ts';
 import { Segment } from './segment.ts';
-import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
+import { readFirstBlock, readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 /** The byte offsets of fields in a segment header, for error reports. */
@@ -172,22 +172,6 @@ export function updateFileIdsInHeaders(segments: Iterable<Segment>, files: FileS
     } finally {
       files.close(fd);
     }
-  }
-}
-
-export function readFirstBlock(file: string): {
-  block: Uint8Array;
-  size: number;
-  fileId: FileId;
-} {
-  const fd = fs.openSync(file, 'r');
-  try {
-    const block = new Uint8Array(blockBytes);
-    const length = fs.readSync(fd, block, 0, blockBytes, 0);
-    const fileId = statFileId(fd);
-    return { block: block.subarray(0, length), size: fs.fstatSync(fd).size, fileId };
-  } finally {
-    fs.closeSync(fd);
   }
 }
 

@@ -17,9 +17,13 @@ import { runTask } from '../format/file-system.ts';
 import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from '../format/record.ts';
 import { forEachRecord, isSlotRecord, sealWriteGroup } from '../format/record.ts';
 import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
-import { encodeSegmentHeader, readSegmentHeader } from '../format/segment-header.ts';
+import {
+  encodeSegmentHeader,
+  readFirstBlock,
+  readSegmentHeader,
+} from '../format/segment-header.ts';
 import { soleOwnerId } from '../read/log-state.ts';
-import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
+import { findSegmentMismatch } from '../read/recover.ts';
 import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts';
 import { Segment } from '../read/segment.ts';
 import type { RepairContext } from './lost-tail.ts';

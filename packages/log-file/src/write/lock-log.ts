@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
 import { lockDirectory } from '@rsl/storage/directory-lock';
+import { checkLogFormat } from '../format/check-format.ts';
 import {
   encodeIdentity,
   identityFile,
@@ -11,7 +12,6 @@ import {
   toStorageError,
 } from '../format/directory.ts';
 import { createFileSystem } from '../format/file-system.ts';
-import { formatVersion } from '../format/segment-header.ts';
 import { sharedIdentity } from '../format/shared-record.ts';
 import type { Successor } from '@rsl/storage/inspect';
 
@@ -28,18 +28,18 @@ export interface LockedLog {
 
 /**
  * Prevents replicas from opening the log in `directory`. Rejects with `RSL_STORAGE_LOCKED` if the
- * log is in use, `RSL_STORAGE_UNUSABLE` if it is not writable, or `RSL_INVALID_OPTION` if the
- * directory holds no log, or holds a log that several groups share.
+ * log is in use, `RSL_STORAGE_UNUSABLE` if it is not writable, `RSL_INCOMPATIBLE` if it has a newer
+ * format, or `RSL_INVALID_OPTION` if the directory holds no log, or a log that groups share.
  */
 export async function lockLog(directory: string): Promise<LockedLog> {
   if (!fs.existsSync(identityFile(directory))) throw noLogError(directory);
+  checkLogFormat(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw toStorageError(directory, error);
   });
   try {
     const identity = readUnsharedIdentity(directory);
     return {
-      // Write the keys of `successor` in this order. Verifying the file's checksum depends on it.
       abandon: ({ digest, slot, where }) =>
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
       release: () => lock.release(),
@@ -52,7 +52,7 @@ export async function lockLog(directory: string): Promise<LockedLog> {
 
 function readUnsharedIdentity(directory: string): StoreIdentity {
   const identity = parseIdentity(fs.readFileSync(identityFile(directory), 'utf8'));
-  if (identity === undefined || identity.format !== formatVersion) throw noLogError(directory);
+  if (identity === undefined) throw noLogError(directory);
   if (identity.group === sharedIdentity.group && identity.replica === sharedIdentity.self) {
     const problem = `${directory} is a shared log; only the log of one group can be locked`;
     throw new InvalidOptionError('directory', problem);

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { CorruptionError, type RslError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
+import { checkLogFormat } from '../format/check-format.ts';
 import {
   listDirectory,
   prepareDirectory,
@@ -91,6 +92,7 @@ export async function lockAndOpen<T>(
   open: (locked: LockedDirectory) => Promise<T>,
 ): Promise<T> {
   const files = overrides.files ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
+  checkLogFormat(directory);
   prepareDirectory(directory, files);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw toStorageError(directory, error);
@@ -108,10 +110,10 @@ export async function openLogComponents<S extends SegmentCatalog>(
 ): Promise<LogComponents<S>> {
   const { directory, options, context, files } = setup;
   const listing = listDirectory(directory);
-  for (const file of listing.tempFiles) files.remove(file);
   const created = !listing.hasIdentity;
   // Verify the identity file before changing the log, which might belong to another replica.
   const existingIdentity = created ? undefined : readIdentity(directory, context);
+  for (const file of listing.tempFiles) files.remove(file);
   // Throws if an earlier run with `sync: 'none'` may have lost writes.
   await prepareUnsyncedFlag(directory, options);
   if (created) {

@@ -313,10 +313,4 @@ describe('an unsupported path', () => {
       code: 'RSL_INVALID_OPTION',
     });
   });
-
-  test('rejects a log with another format version', async () => {
-    const directory = await createClosedLog();
-    fs.writeFileSync(path.join(directory, 'identity'), '{"format":2}\n');
-    await expect(inspectReadOnly(directory)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
-  });
 });

@@ -5,8 +5,11 @@
  * - Features: `command add`, `query total`, `class Account`, `effect sendEmail 10000`.
  * - Requirements: `hook endSlot`, `migration 2`, and `field state.total: number #1x2y3z` for each
  *   field of the initial state, as the migrations up to the manifest's version leave it.
+ * - A later release of this package may add the requirement `encoding 2`. The group then adopts it
+ *   like any other, once all voters have it. Without it, the encoding has version 1.
  */
 import { InvalidOptionError, type Manifest, RslError, type SlotContext } from '@rsl/core';
+import { newerFormatError } from '@rsl/core/protocol';
 import { runDeterministically } from '../checks/determinism.ts';
 import { createHookContext } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
@@ -32,6 +35,8 @@ export const stateHooks = [
 ] as const;
 
 export const upgradeGuide = 'see docs/guide/upgrades.md';
+/** The version of the encoding of values, calls, results, effects and saved states. */
+const encodingVersion = 1;
 const fieldPrefix = 'field ';
 const customSave = 'hook save';
 const effectStore = 'hook effectStore';
@@ -85,6 +90,9 @@ export class DefinitionManifest {
 
   /** Throws RSL_INCOMPATIBLE unless this code can run a group with `group` at `version`. */
   check(group: Manifest, version: number): void {
+    const encoding = Number(namesOf(group.requirements, 'encoding')[0] ?? 1);
+    if (encoding > encodingVersion)
+      throw newerFormatError("the group's data", 'value encoding', encoding, encodingVersion);
     const own = this.#functionsAt(version);
     const required = group.requirements.filter((entry) => !entry.startsWith(fieldPrefix));
     const missing = required.find((entry) => !own.includes(entry));

@@ -22,7 +22,7 @@ import { readValue, tokensOf } from './value-codec.ts';
 import { ValueReader } from './value-reader.ts';
 import { ValueWriter } from './value-writer.ts';
 
-const formats = { plainState: 1, customSave: 2, effects: 7 } as const;
+const formats = { plainState: 1, customSave: 2, effects: 3 } as const;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes

@@ -9,6 +9,7 @@
  *
  * @module @rsl/snapshot/inspect
  */
+export { checkSnapshotFormats } from './check-format.ts';
 export { inspectSnapshots } from './inspect-snapshots.ts';
 export type {
   InspectedDownload,

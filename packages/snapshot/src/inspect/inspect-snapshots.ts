@@ -30,8 +30,9 @@ const optionNames: OptionNames<InspectSnapshotsOptions> = { verify: true, onProg
  * (`drafts`), and reports any corruption. Holds only one chunk of a file in memory at a time. If a
  * replica is using the directory, snapshots may be added or deleted during the scan.
  *
- * Rejects with `RSL_INVALID_OPTION` if the path is not a snapshot directory, and with
- * `RSL_STORAGE_UNUSABLE` if the process lacks permission to read it.
+ * Rejects with `RSL_INVALID_OPTION` if the path is not a snapshot directory, with
+ * `RSL_STORAGE_UNUSABLE` if the process lacks permission to read it, and with `RSL_INCOMPATIBLE` if
+ * a file has a newer format.
  */
 export async function inspectSnapshots(
   directory: string,
@@ -134,7 +135,7 @@ class Inspector {
 
   async #inspect(file: string, handle: OpenFile, damage: DamageList): Promise<InspectedSnapshot> {
     const fileBytes = await handle.length();
-    const info = await readMetadata(handle);
+    const info = await readMetadata(handle, file);
     const { header } = info;
     const summary = { file, fileBytes, group: header?.group, chunkBytes: header?.chunkBytes };
     if (!isReadable(info)) {
@@ -154,7 +155,7 @@ class Inspector {
     const fileBytes = await handle.length();
     const summary = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
     if (!this.#verify) return { ...summary, bytes: undefined };
-    const fileHeader = await readHeader(handle);
+    const fileHeader = await readHeader(handle, file);
     if (fileHeader === undefined) return { ...summary, bytes: 0 };
     const offsets = new ChunkOffsets(fileHeader.bytes.length, fileHeader.header);
     return { ...summary, bytes: await countValidBytes(handle, offsets) };

@@ -11,7 +11,7 @@ export async function openSnapshotFile(
 ): Promise<{ readonly group: string; readonly reader: FileSnapshotReader }> {
   const handle = await withStorageErrors(file, () => nodeFileSystem.open(file, 'read'));
   try {
-    const info = await withStorageErrors(file, () => readMetadata(handle));
+    const info = await withStorageErrors(file, () => readMetadata(handle, file));
     if (!isReadable(info))
       throw new InvalidOptionError('file', `${file}, byte ${info.offset}: ${info.problem}`);
     const { header, meta, offsets } = info;

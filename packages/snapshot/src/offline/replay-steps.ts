@@ -9,7 +9,7 @@ import {
 } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { checkPath, toError } from '../errors.ts';
-import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { streamContent } from '../stream-content.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
@@ -28,7 +28,7 @@ export interface SnapshotFile {
   readonly meta: SnapshotMeta;
 }
 
-/** Lists the snapshots, newest first. Throws if one does not belong to the log's group. */
+/** Lists the snapshots, newest first. Throws if one is too new, or not of the log's group. */
 export async function listSnapshots(
   snapshots: string | undefined,
   log: DecidedLog,
@@ -40,6 +40,7 @@ export async function listSnapshots(
     meta === undefined || isEmptyState(meta) ? [] : [{ file, group, meta }],
   );
   for (const { file, group, meta } of files) {
+    checkLayoutIsKnown(meta);
     if (group === log.name && belongsToGroup(log, meta)) continue;
     const problem = `${file} belongs to a different group than the log in ${log.location}`;
     throw new RslError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
@@ -80,11 +81,6 @@ export async function loadFirstUsable(
 ): Promise<SnapshotMeta | undefined> {
   const { logger } = options;
   for (const { file, meta } of files) {
-    checkLayoutIsKnown(meta);
-    if (meta.layout !== imageLayout) {
-      logger?.warn({ file, layout: meta.layout }, 'skipping a snapshot with an unsupported layout');
-      continue;
-    }
     const { reader } = await openSnapshotFile(file);
     try {
       await reader.verify(progressReporter(options, 'verifying', meta.bytes));

@@ -5,7 +5,7 @@ import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { emptyMembership } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
-import { imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
 import { checkPath, withStorageErrors } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { isCommittedFileName } from '../store/file-names.ts';
@@ -42,9 +42,9 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
  * `slot`. The new group keeps the client sessions, the protocol and application versions, and
  * the state machine's clock (replicated time). Ballots start over.
  *
- * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT), or if it is
- * missing, holds snapshots of several groups, or the directory `to` is not empty
- * (RSL_INVALID_OPTION). Also rejects on disk errors.
+ * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT) or has a newer
+ * format (RSL_INCOMPATIBLE), or if it is missing, holds snapshots of several groups, or the
+ * directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
@@ -109,12 +109,8 @@ export async function verifyBackup(
   reader: FileSnapshotReader,
   options: Pick<RestoreBackupOptions, 'backup' | 'onProgress'>,
 ): Promise<void> {
-  const { layout, slot } = reader.meta;
+  checkLayoutIsKnown(reader.meta);
   if (isEmptyState(reader.meta))
     throw new InvalidOptionError('backup', `${options.backup} is of slot 0, and holds no data`);
-  if (layout !== imageLayout) {
-    const problem = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
-    throw new InvalidOptionError('backup', `${problem}; restore it with the version that wrote it`);
-  }
   await reader.verify(progressReporter(options, 'verifying', reader.meta.bytes));
 }

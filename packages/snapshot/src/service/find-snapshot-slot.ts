@@ -1,7 +1,7 @@
 /** Finds the newest valid snapshot, which determines the slots that log repair may discard. */
 import type { Factory, GroupId, Slot } from '@rsl/core';
 import type { OpenContext, SnapshotStore } from '@rsl/core/protocol';
-import { imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
@@ -13,8 +13,10 @@ export async function findSnapshotSlot(
 ): Promise<Slot> {
   const store = await factory.open(context);
   try {
-    for (const meta of await store.list()) {
-      if (meta.membership.group !== group || meta.layout !== imageLayout) continue;
+    const metas = await store.list();
+    metas.forEach(checkLayoutIsKnown);
+    for (const meta of metas) {
+      if (meta.membership.group !== group) continue;
       try {
         await verifySnapshot(store, meta);
         return meta.slot;

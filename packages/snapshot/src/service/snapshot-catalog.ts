@@ -2,7 +2,6 @@
 import type { Logger, Slot } from '@rsl/core';
 import { emptyMembership, type SnapshotMeta, type SnapshotStore } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
-import { imageLayout } from '../image-layout.ts';
 import type { ProgressReporter } from './progress.ts';
 
 export class SnapshotCatalog {
@@ -28,11 +27,6 @@ export class SnapshotCatalog {
     this.#logger = logger;
     this.#reporter = reporter;
     this.#onChanged = onChanged;
-  }
-
-  /** The snapshots whose layout (format version) this version of the library can load. */
-  get loadable(): readonly SnapshotMeta[] {
-    return this.snapshots.filter(({ layout }) => layout === imageLayout);
   }
 
   findByDigest(digest: string): SnapshotMeta | undefined {
@@ -68,21 +62,21 @@ export class SnapshotCatalog {
       }
       await this.refresh();
     }
-    this.#onChanged(this.loadable);
+    this.#onChanged(this.snapshots);
   }
 
   /** Deletes the snapshots that are older than `meta`. The caller must have verified `meta`. */
   async discardBefore(meta: Pick<SnapshotMeta, 'slot'>): Promise<void> {
     await this.store.discardBefore(meta.slot);
     await this.refresh();
-    this.#onChanged(this.loadable);
+    this.#onChanged(this.snapshots);
   }
 
   /** Call when a snapshot has disappeared although this replica did not delete it. */
   async onMissing(meta: SnapshotMeta): Promise<void> {
     this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
     await this.refresh();
-    this.#onChanged(this.loadable);
+    this.#onChanged(this.snapshots);
   }
 
   /** Takes every snapshot out of use, so that a restart rebuilds the state. */
@@ -103,6 +97,6 @@ export class SnapshotCatalog {
       this.#logger.warn({ err, slot }, 'failed to quarantine the snapshot; check the disk');
     }
     await this.refresh();
-    this.#onChanged(this.loadable);
+    this.#onChanged(this.snapshots);
   }
 }

@@ -11,14 +11,13 @@ import {
 import {
   type ApplicationLayerContext,
   emptyMembership,
-  frameError,
   type ReplicatedState,
   sameInitialState,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { emptyStateDescriptor, isEmptyState } from '../empty-state.ts';
 import { toError, errorCodeOf } from '../errors.ts';
-import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
 import { paceChunks } from './pace-chunks.ts';
 import { saveImage } from './save-image.ts';
@@ -62,6 +61,8 @@ export class SnapshotLoader {
     const { catalog, logger, state } = this.#context;
     let lastError: Error | undefined;
     const candidates = [...checkSameGroup(await catalog.refresh(), log)];
+    // Also check the snapshots that will not be loaded, or a later save would delete them.
+    candidates.forEach(checkLayoutIsKnown);
     if (state.storedState !== undefined && catalog.emptyState !== undefined) {
       // Also reset a state machine that reports slot 0. A crash may have interrupted its first
       // slot, or an earlier reset.
@@ -133,10 +134,7 @@ export class SnapshotLoader {
   /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
   async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
-    // A snapshot in a newer format (`layout`) stops the replica.
     checkLayoutIsKnown(meta);
-    // A snapshot in an older format fails to load, but the caller may try another snapshot.
-    if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {
       if (mode === 'verify') await reader.verify();
@@ -161,11 +159,6 @@ export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RS
  */
 export const isFatal = (error: unknown): boolean =>
   ['RSL_LOAD_FAILED', 'RSL_WRONG_STATE', 'RSL_INCOMPATIBLE'].includes(errorCodeOf(error) ?? '');
-
-const layoutError = ({ layout, slot }: SnapshotMeta): RslError =>
-  frameError(
-    `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
-  );
 
 /**
  * Returns `metas`, or throws RSL_WRONG_STORE if a snapshot does not belong to the log's group.

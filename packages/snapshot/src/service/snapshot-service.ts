@@ -121,8 +121,8 @@ export class SnapshotService implements ApplicationLayer {
     this.#isWaitOptional = result.kind === 'none' && (await this.#prefersPeerSnapshot(replica));
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
-    alarms.onSnapshots(catalog.loadable);
-    this.#sendToEngine({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
+    alarms.onSnapshots(catalog.snapshots);
+    this.#sendToEngine({ kind: 'snapshots', snapshots: catalog.snapshots, partialCopy });
     space.onSnapshots();
     if (result.kind !== 'awaiting-snapshot' && !this.#isWaitOptional) return;
     this.#isAwaitingSnapshot = true;
@@ -364,7 +364,7 @@ export class SnapshotService implements ApplicationLayer {
         this.#policy.setLeader(request.isLeader);
         return saver.saveIfDue();
       case 'save-needed':
-        if (catalog.loadable.some(({ slot }) => slot >= request.neededSlot)) return;
+        if (catalog.snapshots.some(({ slot }) => slot >= request.neededSlot)) return;
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
       case 'space-needed': {

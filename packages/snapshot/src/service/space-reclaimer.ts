@@ -128,7 +128,7 @@ export class SpaceReclaimer {
     if (task === 'measure') return this.#measure();
     if (mayBeDiverged()) return;
     if (task === 'verify') {
-      const [newest] = catalog.loadable;
+      const [newest] = catalog.snapshots;
       if (newest === undefined) return;
       if (newest.digest !== this.#verifiedDigest && !(await this.#verify(newest))) return;
       return respond({ kind: 'verified', digest: newest.digest });
@@ -164,7 +164,7 @@ export class SpaceReclaimer {
   /** Deletes older and quarantined snapshots and, if `partialCopy` is set, a partial download. */
   async #free(options: { readonly partialCopy: boolean }): Promise<void> {
     const { catalog, mayBeDiverged } = this.#context;
-    const [newest] = catalog.loadable;
+    const [newest] = catalog.snapshots;
     if (newest !== undefined && !mayBeDiverged()) await this.#discardBefore(newest);
     if (!this.#isClosed && !mayBeDiverged()) await catalog.store.reclaim?.(options);
   }

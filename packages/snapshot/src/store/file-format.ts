@@ -5,9 +5,9 @@
  *        0      8  'RSLSNAP1'
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
- *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }.
- *                  `layout` is the version of the content's format.
+ *       16      …  header: { version, group, slot, layout, chunkBytes, compression, membership } as
+ *                  UTF-8 JSON, zero-padded to end at a multiple of 4,096. `version` is that of this
+ *                  format, and `layout` that of the content. Every version frames its header thus.
  *        …      …  the chunks; see below
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
@@ -21,7 +21,7 @@
  *        4      4  CRC-32 of the 4-byte chunk number followed by the data
  *        8      …  data
  *
- * All chunks but the last hold `chunkBytes` of content, and none is empty. In version 2, the data
+ * All chunks but the last hold `chunkBytes` of content, and none is empty. With compression, the data
  * is deflated if that makes it shorter. A sparse hole then follows the data, so that compression
  * does not change any offsets.
  *
@@ -32,14 +32,15 @@ import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
 import {
   membershipFromJson,
-  membershipToJson,
+  newerFormatError,
   type SnapshotDescriptor,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { fieldsOf, parseJson } from '@rsl/storage';
 
-/** How chunks are stored. `deflate` needs format version 2, which older software rejects. */
+/** How chunks are stored. */
 export type Compression = 'none' | 'deflate';
+const formatVersion = 1;
 export const headerPrefixBytes = 16;
 export const footerBytes = 56;
 export const chunkPrefixBytes = 8;
@@ -68,10 +69,7 @@ export interface SnapshotFooter {
 export function encodeHeader(header: SnapshotHeader): Uint8Array {
   const { chunkBytes, compression, descriptor, group } = header;
   const { layout, membership, slot } = descriptor;
-  const stored: unknown = JSON.parse(Buffer.from(membershipToJson(membership)).toString());
-  const base = { group, slot, layout, chunkBytes, membership: stored };
-  const json =
-    compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
+  const json = { version: formatVersion, group, slot, layout, chunkBytes, compression, membership };
   const text = Buffer.from(JSON.stringify(json), 'utf8');
   requires(
     () => text.length <= headerJsonBytesMax,
@@ -97,15 +95,17 @@ export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   return jsonBytes <= headerJsonBytesMax ? paddedHeaderLength(jsonBytes) : undefined;
 }
 
-/** Decodes a header. Returns undefined if it is corrupt, incomplete or of an unknown version. */
-export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
+/**
+ * Decodes a header. Returns undefined if it is corrupt or incomplete. Throws RSL_INCOMPATIBLE if it
+ * has a newer format, so that no caller can take the file for damage.
+ */
+export function decodeHeader(header: Uint8Array, file = 'a snapshot'): SnapshotHeader | undefined {
   const parsed = parseHeaderJson(header);
-  return parsed && validateHeader(parsed);
+  const version = parsed?.['version'];
+  if (isInRange(version, formatVersion + 1, Infinity))
+    throw newerFormatError(file, 'snapshot format', version, formatVersion);
+  return parsed !== undefined && version === formatVersion ? validateHeader(parsed) : undefined;
 }
-
-/** Returns true if the header is intact but was written by newer software. */
-export const isNewerFormatVersion = (header: Uint8Array): boolean =>
-  isInRange(parseHeaderJson(header)?.['version'], 3, Infinity);
 
 function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefined {
   if (decodeHeaderLength(header) !== header.length) return undefined;
@@ -118,9 +118,8 @@ function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefine
 }
 
 function validateHeader(parsed: Record<string, unknown>): SnapshotHeader | undefined {
-  const compression = compressionOf(parsed);
-  if (compression === undefined) return undefined;
-  const { chunkBytes, group, layout, slot } = parsed;
+  const { chunkBytes, compression, group, layout, slot } = parsed;
+  if (compression !== 'none' && compression !== 'deflate') return undefined;
   const membership = parseMembership(parsed['membership']);
   if (membership === undefined || typeof group !== 'string' || group === '') return undefined;
   if (!isInRange(slot, 0, Number.MAX_SAFE_INTEGER)) return undefined;
@@ -135,11 +134,6 @@ function parseMembership(value: unknown): ReturnType<typeof membershipFromJson> 
   } catch {
     return undefined; // The value is missing, or is nested too deeply.
   }
-}
-
-function compressionOf({ compression, version }: Record<string, unknown>): Compression | undefined {
-  if (version === 1) return 'none';
-  return version === 2 && compression === 'deflate' ? compression : undefined;
 }
 
 const isInRange = (value: unknown, min: number, max: number): value is number =>

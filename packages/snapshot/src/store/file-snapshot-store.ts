@@ -103,8 +103,8 @@ export class FileSnapshotStore implements SnapshotStore {
 
   /**
    * Opens and locks the directory. Rejects with RSL_STORAGE_LOCKED if another store has it open,
-   * RSL_WRONG_STORE if the snapshots are from another group or a newer version, or
-   * RSL_STORAGE_UNUSABLE for an I/O error.
+   * RSL_WRONG_STORE if the snapshots are from another group, RSL_INCOMPATIBLE if one has a newer
+   * format, or RSL_STORAGE_UNUSABLE for an I/O error.
    */
   static async open(
     directory: string,
@@ -329,16 +329,22 @@ export class FileSnapshotStore implements SnapshotStore {
     // relies on that snapshot to truncate the log.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
-    const drafts = this.#context.isBackup === true ? [] : names.filter(isDraftFileName);
-    for (const name of drafts) await files.remove(this.#pathOf(name));
-    for (const name of names.filter(isCommittedFileName)) await this.#register(this.#pathOf(name));
+    // Read every header before changing anything, because one may show that the directory belongs
+    // to another group or to a later release.
+    const corrupt: string[] = [];
+    for (const file of names.filter(isCommittedFileName).map((name) => this.#pathOf(name)))
+      if (!(await this.#tryRegister(file))) corrupt.push(file);
+    if (this.#context.isBackup === true) return;
+    for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));
+    for (const file of corrupt) await this.#moveToQuarantine(file);
   }
 
   #pathOf(name: string): string {
     return path.join(this.#directory, name);
   }
 
-  async #register(file: string): Promise<void> {
+  /** Returns false if the file is corrupt. */
+  async #tryRegister(file: string): Promise<boolean> {
     const handle = await this.#files.open(file, 'read');
     let info: SnapshotFileInfo | undefined;
     try {
@@ -347,18 +353,14 @@ export class FileSnapshotStore implements SnapshotStore {
       await handle.close();
     }
     if (info !== undefined) this.#committed.set(info.meta.slot, info.meta);
-    else if (this.#context.isBackup !== true) await this.#moveToQuarantine(file);
+    return info !== undefined;
   }
 
   /** Reads a file's metadata. Returns undefined if it is corrupt or contradicts the file name. */
   async #readInfo(filePath: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
-    const info = await readMetadata(file);
+    const info = await readMetadata(file, filePath);
     if (info.header !== undefined) this.#checkGroup(info.header);
-    if (!isReadable(info)) {
-      // Do not quarantine a file in a newer format: the release that wrote it can still load it.
-      if (info.isNewerVersion === true) throw newerVersionError(filePath);
-      return undefined;
-    }
+    if (!isReadable(info)) return undefined;
     return committedPath(this.#directory, info.meta.slot) === filePath ? info : undefined;
   }
 
@@ -417,11 +419,6 @@ export class FileSnapshotStore implements SnapshotStore {
     if (this.#isClosed) throw new InvalidOptionError('store', 'the snapshot store is closed');
   }
 }
-
-const newerVersionError = (filePath: string): RslError => {
-  const problem = `${filePath} was written by a newer version; open it with that version`;
-  return new RslError('RSL_WRONG_STORE', problem);
-};
 
 const busyError = (method: string): InvalidOptionError =>
   new InvalidOptionError(method, 'another writer is open; commit, abort or suspend it first');

@@ -7,7 +7,6 @@ import {
   footerBytes,
   type SnapshotHeader,
   decodeHeaderLength,
-  isNewerFormatVersion,
   toSnapshotMeta,
   ChunkOffsets,
   headerPrefixBytes,
@@ -23,19 +22,19 @@ export interface UnreadableSnapshot {
   readonly header: SnapshotHeader | undefined;
   readonly offset: number;
   readonly problem: string;
-  /** True if the file is unreadable because newer software wrote it, not because it is corrupt. */
-  readonly isNewerVersion?: boolean;
 }
 
-/** Reads the header and footer, and checks the file size. Does not read or verify the chunks. */
-export async function readMetadata(file: OpenFile): Promise<SnapshotFileInfo | UnreadableSnapshot> {
+/**
+ * Reads the header and footer, and checks the file size. Does not read or verify the chunks. Rejects
+ * with RSL_INCOMPATIBLE if the file has a newer format.
+ */
+export async function readMetadata(
+  file: OpenFile,
+  filePath: string,
+): Promise<SnapshotFileInfo | UnreadableSnapshot> {
   const rawHeader = await readHeaderBytes(file);
-  const header = decodeHeader(rawHeader);
-  if (header === undefined) {
-    const isNewerVersion = isNewerFormatVersion(rawHeader);
-    const problem = isNewerVersion ? 'written by a newer version' : 'invalid snapshot header';
-    return { header, offset: 0, problem, isNewerVersion };
-  }
+  const header = decodeHeader(rawHeader, filePath);
+  if (header === undefined) return { header, offset: 0, problem: 'invalid snapshot header' };
   const fileBytes = await file.length();
   const offset = Math.max(rawHeader.length, fileBytes - footerBytes);
   const footer = decodeFooter(rawHeader, await readBytesAt(file, offset, footerBytes));
@@ -54,9 +53,10 @@ export const isReadable = (info: SnapshotFileInfo | UnreadableSnapshot): info is
 /** Reads and decodes the header. Returns undefined if the header is invalid. */
 export async function readHeader(
   file: OpenFile,
+  filePath: string,
 ): Promise<{ readonly bytes: Uint8Array; readonly header: SnapshotHeader } | undefined> {
   const bytes = await readHeaderBytes(file);
-  const header = decodeHeader(bytes);
+  const header = decodeHeader(bytes, filePath);
   return header && { bytes, header };
 }
 
