@@ -1,0 +1,13 @@
+/** All samples, as this code produces them. See sample.ts. */
+import { commandSamples } from './machines.ts';
+import type { Samples } from './sample.ts';
+import { storageSamples } from './storage.ts';
+import { wireSamples } from './wire.ts';
+
+export { interfaceSamples } from './interfaces.ts';
+
+export const formatSamples = (): Samples => ({
+  ...storageSamples(),
+  ...commandSamples(),
+  ...wireSamples(),
+});

@@ -1,0 +1,60 @@
+/** Samples of the commands and results of `defineMachine` and of rsl-server. */
+import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/waiter-header.ts';
+import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
+import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
+import { bundleOf, Database } from '../../../apps/server/test/database.ts';
+import { encodeCompletion, FollowUp } from '../../../packages/machine/src/effects/effect-codec.ts';
+import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
+import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
+import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
+import { ClassTable } from '../../../packages/machine/src/values/class-table.ts';
+import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
+import { wordsOf, writes } from '../server-fixtures.ts';
+import { plainValues, Point } from '../values.ts';
+import { mapValues, type Samples, samplesOf } from './sample.ts';
+
+function machineSamples(): Samples {
+  const codec = new MachineCodec(new ClassTable({ Point }));
+  const encodeValue = (create: () => unknown): Uint8Array[] => [
+    codec.encodeCommand({ name: 'put', args: create() }),
+    Uint8Array.from(codec.encodeResult(resultKinds.value, create())),
+  ];
+  const multicall = new ValueListWriter(multicalls.multicallHeader, 1_024);
+  for (const args of [{ amount: 1 }, 2, undefined]) {
+    multicall.add(codec.tokenizeCall('add', args));
+    multicall.tryAddToRun('add', args);
+  }
+  multicall.add([multicalls.refusedLabel, 'RSL_INVALID_ARGUMENT']);
+  return {
+    ...samplesOf('value tag', tags),
+    ...samplesOf('result kind', resultKinds),
+    ...samplesOf('call and result', mapValues(plainValues, encodeValue)),
+    ...samplesOf('command', {
+      multicall: packTokens(multicall.end()),
+      completion: encodeCompletion(['5.0', '5.1']),
+      'follow-up': codec.encodeCommand(new FollowUp({ name: 'add', args: 1 })),
+    }),
+  };
+}
+
+function serverSamples(): Samples {
+  const database = new Database();
+  for (const command of writes.filter((line) => !line.startsWith('CONFIG')))
+    database.run(...wordsOf(command, 'log'));
+  const keys = (database.run('KEYS', '*') as string[]).sort();
+  const dump = (key: string) => [key, Buffer.from(database.run('DUMP', key) as string, 'latin1')];
+  const header = { member: 1, token: 300, sequence: 3, flags: 1, canceledIds: [4, 5] };
+  const ids = stateCommandById.flatMap((command) => (command ? [[command.name, command.id]] : []));
+  return {
+    ...samplesOf('server command ID', Object.fromEntries(ids)),
+    ...samplesOf('server entry kind', snapshotEntryKinds),
+    ...samplesOf('server waiter flag', headerFlags),
+    ...samplesOf('server DUMP', Object.fromEntries(keys.map(dump))),
+    ...samplesOf('server bundle', {
+      commands: bundleOf(`SET key ${'x'.repeat(200)}`, ['INCR a', 'GET a']),
+      blocking: addWaiterHeader(bundleOf('BLPOP list 0'), header),
+    }),
+  };
+}
+
+export const commandSamples = (): Samples => ({ ...machineSamples(), ...serverSamples() });

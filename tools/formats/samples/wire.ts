@@ -1,0 +1,77 @@
+/**
+ * Samples of what processes send. The frames of core are in packages/core/test/fixtures, and the
+ * handshakes and envelopes of peers are in the fixtures of @rsl/peering and @rsl/transport-tcp.
+ */
+import * as client from '../../../packages/client/src/client-messages.ts';
+import { executeQueryBatch } from '../../../packages/client/src/query-batch.ts';
+import { changeChannel } from '../../../packages/config-change/src/messages.ts';
+import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
+import { mixHash } from '../../../packages/core/src/codec/checksum-history.ts';
+import { FrameWriter } from '../../../packages/core/src/codec/frame.ts';
+import { RslError } from '../../../packages/core/src/index.ts';
+import type { LayerCodec } from '../../../packages/core/src/protocol.ts';
+import { envelope } from '../../../packages/core/test/frame-samples.ts';
+import { envelopeTypes } from '../../../packages/peering/src/connection/framing.ts';
+import { refusalReasons } from '../../../packages/peering/src/connection/handshake.ts';
+import { snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
+import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
+import * as rdma from '../../../packages/transport-rdma/src/hello.ts';
+import { Sealer } from '../../../packages/transport-rdma/src/seal.ts';
+import { encodeClientHello } from '../../../packages/transport-tcp/src/client-handshake.ts';
+import { encodeRefusalNotice } from '../../../packages/transport-tcp/src/tls/refusals.ts';
+import { changeMessages, clientMessages, queries, snapshotMessages } from './messages.ts';
+import { encodeEach, mapValues, type Samples, samplesOf } from './sample.ts';
+
+const frameOf = (channel: number, codec: LayerCodec) => (message: object) => {
+  const out = new FrameWriter();
+  out.begin(channel, codec.kindOf(message), envelope);
+  codec.write(message, out);
+  return Buffer.concat(out.end());
+};
+
+function rdmaSamples(): Samples {
+  const helloOf = (security: rdma.SecurityMode): rdma.RdmaHello => {
+    const hello = rdma.createHello(258, 70_000, security);
+    hello.bytes.fill(security.length, 12); // The random nonce.
+    return hello;
+  };
+  const hellos = [helloOf('authenticated'), helloOf('sealed')] as const;
+  const sealer = new Sealer(rdma.deriveSealKey('key', 'answered', hellos));
+  const seal = (): Buffer => Buffer.from(sealer.seal(Uint8Array.of(1, 2, 3)));
+  return samplesOf('RDMA', {
+    hellos: [helloOf('none'), ...hellos].map(({ bytes }) => bytes),
+    proofs: (['dialed', 'answered'] as const).map((side) => rdma.computeProof('key', side, hellos)),
+    'sealed messages': [seal(), seal()],
+  });
+}
+
+function answerQuery(query: Uint8Array): Uint8Array {
+  if (query.length === 0) throw new RslError('RSL_QUERY_FAILED', 'empty');
+  return query;
+}
+
+export const wireSamples = (): Samples => ({
+  ...samplesOf('snapshot', encodeEach(snapshotMessages, frameOf(snapshotChannel, snapshotCodec))),
+  ...samplesOf('change', encodeEach(changeMessages, frameOf(changeChannel, changeCodec))),
+  ...samplesOf(
+    'client',
+    encodeEach(clientMessages, (message) => Buffer.concat(client.encodeClientMessage(message))),
+  ),
+  ...samplesOf('client kind', client.clientMessageKinds),
+  ...samplesOf('client connection', {
+    hello: encodeClientHello({ frameBytesMax: 70_000 }),
+    refusal: encodeClientHello({ frameBytesMax: 0, refusal: 'not-serving' }),
+    'query results': executeQueryBatch(queries, answerQuery),
+    conditions: [client.noLeaderCondition, client.closingCondition].join('|'),
+  }),
+  ...samplesOf('envelope type', envelopeTypes),
+  ...samplesOf(
+    'refusal code',
+    mapValues(refusalReasons, ({ code }) => code),
+  ),
+  ...samplesOf('peer', {
+    'TLS refusal': encodeRefusalNotice('certificate-expired'),
+    'running checksum': mixHash(mixHash(0, 1), -2),
+  }),
+  ...rdmaSamples(),
+});

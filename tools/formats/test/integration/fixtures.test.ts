@@ -1,0 +1,76 @@
+/** This code reads the file logs, snapshots and backups of every release. */
+import { join } from 'node:path';
+import { checkUpgrade, restoreBackup, silentLogger, startHost, startNode } from '@rsl/node';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { fileLogOptions, hostGroups, patiently } from '../../node-fixtures.ts';
+import { listReleases, phases } from '../../releases.ts';
+import { runCli } from '../../server-fixtures.ts';
+import { itemsMachine, valuesMachine } from '../../values.ts';
+import * as fixtures from '../open-fixtures.ts';
+
+const { checkValues, contentsOf, copyFixture, freeAddress, valuesOptions } = fixtures;
+
+describe.each(listReleases())('the data of release %s', (release) => {
+  test('a node continues from its file log', () => fixtures.checkNodeFixture(release, 'file'));
+
+  test('a server continues from its file log', () => fixtures.checkServerFixture(release, 'file'));
+
+  test('a replay gives the recorded results and states', async () => {
+    const dataDir = join(copyFixture(release, 'node-file'), 'data');
+    const report = await checkUpgrade({ machine: valuesMachine, dataDir });
+    expect(report).toMatchObject({ difference: undefined, commands: { unexercised: [] } });
+    expect(report.verifiedSlots).toBeGreaterThan(30);
+  });
+
+  test('a host continues from its shared log', async () => {
+    const folder = copyFixture(release, 'host');
+    const members = { 1: await freeAddress() };
+    const { delivered, options } = valuesOptions();
+    const start = async () => {
+      const log = { ...fileLogOptions, moved: true };
+      const dataDir = join(folder, 'data');
+      const host = await startHost({ id: 1, members, dataDir, log, logger: silentLogger });
+      onTestFinished(() => host.close());
+      return {
+        host,
+        list: await host.startNode({ group: hostGroups.items, machine: itemsMachine }),
+      };
+    };
+    const { host, list } = await start();
+    expect(host.listGroups()).toEqual([hostGroups.values, hostGroups.items]);
+    const node = await host.startNode({ ...options, group: hostGroups.values });
+    for (const one of [node, list]) expect(one.status().firstSlot).toBeGreaterThan(1);
+    await checkValues(node, delivered, contentsOf(folder), phases);
+
+    await list.snapshots.saveNow();
+    await list.commands.push('new', patiently);
+    await host.close();
+    const items = await (await start()).list.queries.items(undefined, patiently);
+    expect(items).toEqual([{ phase: 'snapshot' }, { phase: 'log' }, 'new']);
+  });
+
+  test.each([
+    ['backup', 'node-file', 'backup'],
+    ['compressed snapshot', 'node-nvm', 'data/snapshots'],
+  ])("a node's %s starts a new group", async (_, name, path) => {
+    const folder = copyFixture(release, name);
+    const dataDir = join(folder, 'restored');
+    await restoreBackup({ backup: join(folder, path), dataDir });
+    const { delivered, options } = valuesOptions();
+    const own = { id: 1, members: { 1: await freeAddress() }, dataDir, log: fileLogOptions };
+    const node = await startNode({ ...options, ...own, logger: silentLogger });
+    onTestFinished(() => node.close());
+    await node.createGroup();
+    await checkValues(node, delivered, contentsOf(folder), ['snapshot']);
+  });
+
+  test("a server's backup starts a new group", async () => {
+    const folder = copyFixture(release, 'server-file');
+    const data = join(folder, 'restored');
+    await runCli('restore', join(folder, 'backup'), '--data', data);
+    const { client, server } = await fixtures.startServer(data, await freeAddress(), 'file');
+    await server.createGroup();
+    await fixtures.checkKeys(client, folder, 'snapshot');
+    expect(await client.call('KEYS', 'log:*')).toEqual([]);
+  });
+});

@@ -1,0 +1,78 @@
+/** Turns copies of the fixtures into what a later release might have left behind. */
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { expect } from 'vitest';
+import { listPaths } from '../archive.ts';
+import { listReleases } from '../releases.ts';
+import { copyFixture } from './open-fixtures.ts';
+
+export const newestRelease = listReleases().at(-1) as string;
+
+export function editFile(file: string, edit: (bytes: Buffer) => void): void {
+  const bytes = fs.readFileSync(file);
+  edit(bytes);
+  fs.writeFileSync(file, bytes);
+}
+
+/** Returns the paths of the files in `directory` with this extension, oldest first. */
+export const filesIn = (directory: string, extension: string): string[] =>
+  listPaths(directory)
+    .filter((name) => name.endsWith(extension))
+    .map((name) => join(directory, name));
+
+/** Sets `version` or `layout` in the header of a snapshot file to 2, and repairs its checksums. */
+export const raiseInSnapshot = (file: string, key: 'layout' | 'version'): void =>
+  editFile(file, (bytes) => {
+    const json = bytes.subarray(16, 16 + bytes.readUInt32LE(8));
+    json.write(json.toString('latin1').replace(`"${key}":1,`, `"${key}":2,`), 'latin1');
+    bytes.writeUInt32LE(crc32(json), 12);
+    bytes.writeUInt32LE(crc32(bytes.subarray(0, 4_096)), bytes.length - 8);
+    bytes.writeUInt32LE(crc32(bytes.subarray(-56, -4)), bytes.length - 4);
+  });
+
+/** Copies a fixture, and adds the files that a start deletes, repairs or quarantines. */
+export function copyAfterCrash(name: string): { folder: string; dataDir: string } {
+  const folder = copyFixture(newestRelease, name);
+  const dataDir = join(folder, 'data');
+  const snapshots = ['draft-1', `${'2'.padStart(16, '0')}.snapshot`].map((f) => `snapshots/${f}`);
+  const nvmDraft = `log.nvm.${'0'.repeat(36)}.new`;
+  for (const path of [...snapshots, 'log/draft-3', 'log/spare-9', nvmDraft]) {
+    const file = join(dataDir, path);
+    if (fs.existsSync(join(file, '..'))) fs.writeFileSync(file, 'left over');
+  }
+  // The newest segment has lost its last byte, which recovery would restore.
+  const segment = filesIn(dataDir, '.log').at(-1);
+  if (segment !== undefined) fs.truncateSync(segment, fs.statSync(segment).size - 1);
+  return { folder, dataDir };
+}
+
+/** Lists every name in `folder`, with a hash of its bytes. */
+export const fingerprintOf = (folder: string): string[] =>
+  listPaths(folder).map((path) => {
+    const file = join(folder, path);
+    const bytes = fs.statSync(file).isFile() ? fs.readFileSync(file) : '';
+    return `${path} ${createHash('sha1').update(bytes).digest('hex')}`;
+  });
+
+export const refusalText = (format: string): RegExp =>
+  new RegExp(
+    `has ${format} version 2, but this release supports only up to version 1; use the release`,
+  );
+
+/** Expects each operation to refuse version 2 of `format`, and to change nothing in `folder`. */
+export async function expectRefusals(
+  folder: string,
+  format: string,
+  operations: Readonly<Record<string, () => unknown>>,
+): Promise<void> {
+  const before = fingerprintOf(folder);
+  for (const [name, operation] of Object.entries(operations)) {
+    await expect((async () => operation())(), name).rejects.toMatchObject({
+      code: 'RSL_INCOMPATIBLE',
+      message: expect.stringMatching(refusalText(format)),
+    });
+  }
+  expect(fingerprintOf(folder)).toEqual(before);
+}

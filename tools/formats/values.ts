@@ -1,0 +1,144 @@
+/**
+ * Every kind of value that `defineMachine` supports, and the machines that store them in the
+ * fixtures. Old logs are replayed with this code, so add to it, but never change what it has.
+ */
+import { inspect } from 'node:util';
+import { ApplicationError, defineMachine, effect, SnapshotMap } from '@rsl/node';
+
+export class Point {
+  x = 1;
+  y = -2.5;
+}
+
+const bytes = (): Uint8Array<ArrayBuffer> => Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 0xc8);
+
+/** The values that can be arguments, results, payloads of effects and parts of the state. */
+export const plainValues: Readonly<Record<string, () => unknown>> = {
+  null: () => null,
+  undefined: () => undefined,
+  booleans: () => [true, false],
+  integers: () => [
+    0,
+    127,
+    128,
+    65_535,
+    65_536,
+    2 ** 32,
+    2 ** 53 - 1,
+    -1,
+    -33,
+    -129,
+    -(2 ** 31) - 1,
+  ],
+  floats: () => [0.1, -1.5, 1e300, 5e-324, -0, Number.NaN, Infinity, -Infinity],
+  bigints: () => [0n, -1n, 2n ** 63n - 1n, -(2n ** 63n), 2n ** 63n, -(10n ** 30n)],
+  strings: () => ['', 'plain', 'é漢😀', 'x'.repeat(32), 'y'.repeat(256)],
+  'UTF-16 strings': () => ['lone \ud800', '\ufeffmarked'],
+  dates: () => [new Date(1_700_000_000_123), new Date(-1), new Date(Number.NaN)],
+  'sparse array': () => Object.assign(new Array<unknown>(4), { 1: 'one' }),
+  set: () => new Set(['b', 'a', 3, { in: 'set' }]),
+  map: () =>
+    new Map<unknown, unknown>([
+      ['b', 1],
+      [{ key: 1 }, [2]],
+    ]),
+  objects: () => [{}, { b: 1, a: { b: 2 }, 7: 'index' }],
+  'null prototype': () => Object.assign(Object.create(null) as object, { bare: true }),
+  instances: () => [new Point(), new Point()],
+  ArrayBuffer: () => bytes().buffer,
+  Buffer: () => Buffer.from(bytes().buffer),
+  ...Object.fromEntries(
+    [
+      DataView,
+      Int8Array,
+      Uint8Array,
+      Uint8ClampedArray,
+      Int16Array,
+      Uint16Array,
+      Int32Array,
+      Uint32Array,
+      Float32Array,
+      Float64Array,
+      BigInt64Array,
+      BigUint64Array,
+    ].map((View: new (buffer: ArrayBuffer) => object) => [
+      View.name,
+      () => new View(bytes().buffer),
+    ]),
+  ),
+};
+
+/** The values that an argument cannot hold, so that a handler has to create them. */
+export const stateValues: Readonly<Record<string, () => unknown>> = {
+  cycle: () => {
+    const cycle: Record<string, unknown> = {};
+    return Object.assign(cycle, { self: cycle });
+  },
+  SnapshotMap: () =>
+    new SnapshotMap<string | number, unknown>([
+      ['b', 1],
+      [7, new Point()],
+      ['a', [3]],
+      [-0.5, null],
+    ]),
+  frozen: () => Object.freeze({ level: 3 }),
+  sealed: () => Object.seal({ level: 2 }),
+  'non-extensible': () => Object.preventExtensions({ level: 1 }),
+};
+
+/** Describes a value completely, without the library's encoding. */
+export function describeValue(value: unknown): string {
+  const shown = value instanceof SnapshotMap ? ['SnapshotMap', ...value] : value;
+  const levels = [Object.isExtensible, Object.isSealed, Object.isFrozen].map((is) => is(value));
+  return `${inspect(shown, { depth: null, breakLength: Infinity })} ${levels.join()}`;
+}
+
+interface Key {
+  readonly phase: string;
+  readonly name: string;
+}
+
+export const valuesMachine = defineMachine({
+  version: 2,
+  classes: { Point },
+  state: () => ({ values: [] as (Key & { value: unknown })[], sum: 0, migrations: 0 }),
+  migrate: { 2: (state) => void (state.migrations += 1) },
+  effects: { deliver: effect<Key & { value: unknown }>() },
+  commands: {
+    put(state, entry: Key & { value: unknown }, { effects }) {
+      state.values.push(entry);
+      effects.deliver(entry);
+      return entry.value;
+    },
+    create(state, { name, phase }: Key) {
+      const value = stateValues[name]?.();
+      state.values.push({ phase, name, value });
+      return value;
+    },
+    add: (state, { amount }: { amount: number }) => (state.sum += amount),
+    deliverOnce: (_, phase: string, { effects }) => effects.deliver({ phase, name: '', value: 0 }),
+    refuse() {
+      throw new ApplicationError('REFUSED', 'refused on purpose');
+    },
+    crash: () => JSON.parse('{') as unknown,
+  },
+  queries: {
+    describe: ({ migrations, sum, values }) => ({
+      values: values.map(({ name, phase, value }) => [phase, name, describeValue(value)] as const),
+      sum,
+      migrations,
+    }),
+  },
+});
+
+/** A machine with its own `save` and `load`, whose snapshots have another layout. */
+export const itemsMachine = defineMachine({
+  state: () => ({ items: [] as unknown[] }),
+  commands: { push: ({ items }, item: unknown) => items.push(item) },
+  queries: { items: ({ items }) => items },
+  save: ({ items }) => [...items],
+  async load(state, items) {
+    state.items = [];
+    for await (const item of items) state.items.push(item);
+  },
+});
