@@ -55,5 +55,11 @@ test('writes the golden bytes for a header and a commit word', () => {
   log.close();
   const bytes = fs.readFileSync(file);
   const halves = [layout.header1At, layout.header1At + halfLineBytes, layout.commitWordBAt];
-  expect(halves.map((at) => bytes.toString('hex', at, at + halfLineBytes))).toMatchInlineSnapshot();
+  expect(halves.map((at) => bytes.toString('hex', at, at + halfLineBytes))).toMatchInlineSnapshot(`
+    [
+      "01000000000000008000000000000000c0000000000000000500000000000000",
+      "01000000080000008f7504e5566a3a04000000000000000013a57e81fd36182d",
+      "cf2a8322f9ff84de000000000000000000000000000000000000000000000000",
+    ]
+  `);
 });

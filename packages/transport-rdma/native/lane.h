@@ -24,7 +24,7 @@ struct Header {
   Kind kind;
   uint16_t credits;
 
-  void write(uint8_t *to) const {
+  constexpr void write(uint8_t *to) const {
     to[0] = static_cast<uint8_t>(kind);
     to[1] = 0;
     to[2] = static_cast<uint8_t>(credits);

@@ -116,6 +116,12 @@ function fileLogSamples(): Samples {
     'file names': [directory.segmentFile, directory.spareFile, directory.tempFile]
       .map((pathOf) => basename(pathOf('.', 1)))
       .join(),
+    'other divergences': (['values', 'outcomes', undefined] as const).map((subject) =>
+      encodeFileRecord({
+        kind: 'divergence',
+        difference: subject && { suspectAfter: 1, slot: 2, subject },
+      }),
+    ),
     ...mapValues(fileRecords, encodeFileRecord),
   });
 }
@@ -145,7 +151,7 @@ function nvmLogSamples(): Samples {
 function slotValueSamples(): Samples {
   const { initialState, members } = membership;
   const origin = { origin: 2, runId: 3, firstSequence: 4, version: 5 };
-  const subBatches = (['alone', 'last'] as const).map((placement) =>
+  const subBatches = (['exclusive', 'last'] as const).map((placement) =>
     encodeSubBatch({ ...origin, placement, isAudited: true }, [Uint8Array.of(6)]),
   );
   return {

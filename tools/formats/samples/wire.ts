@@ -10,7 +10,7 @@ import { mixHash } from '../../../packages/core/src/codec/checksum-history.ts';
 import { FrameWriter } from '../../../packages/core/src/codec/frame.ts';
 import { RslError } from '../../../packages/core/src/index.ts';
 import type { LayerCodec } from '../../../packages/core/src/protocol.ts';
-import { envelope } from '../../../packages/core/test/frame-samples.ts';
+import * as frames from '../../../packages/core/test/frame-samples.ts';
 import { envelopeTypes } from '../../../packages/peering/src/connection/framing.ts';
 import { refusalReasons } from '../../../packages/peering/src/connection/handshake.ts';
 import { snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
@@ -18,16 +18,55 @@ import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-
 import * as rdma from '../../../packages/transport-rdma/src/hello.ts';
 import { Sealer } from '../../../packages/transport-rdma/src/seal.ts';
 import { encodeClientHello } from '../../../packages/transport-tcp/src/client-handshake.ts';
-import { encodeRefusalNotice } from '../../../packages/transport-tcp/src/tls/refusals.ts';
+import {
+  encodeRefusalNotice,
+  tlsRefusalReasons,
+} from '../../../packages/transport-tcp/src/tls/refusals.ts';
 import { changeMessages, clientMessages, queries, snapshotMessages } from './messages.ts';
 import { encodeEach, mapValues, type Samples, samplesOf } from './sample.ts';
 
 const frameOf = (channel: number, codec: LayerCodec) => (message: object) => {
   const out = new FrameWriter();
-  out.begin(channel, codec.kindOf(message), envelope);
+  out.begin(channel, codec.kindOf(message), frames.envelope);
   codec.write(message, out);
   return Buffer.concat(out.end());
 };
+
+/** The stored frames of core have one value of each enumeration. These samples have the others. */
+function enumerationSamples(): Samples {
+  const ballot = { configuration: 1, round: 2, proposer: 3 };
+  const status = frames.engineMessages.find((message) => message.kind === 'status-reply');
+  if (status?.evidence === undefined) throw new Error('there is no sample of evidence');
+  const { evidence } = status;
+  const slots = { fromSlot: 4, nextSlot: 0, firstSlot: 1, decidedThrough: 3 };
+  const logged = { state: 'logged', slot: 4, through: 5 } as const;
+  return samplesOf('enumeration', {
+    'logged slots': frames.frameOf({ kind: '1b', ballot, ...slots, reports: [logged] }),
+    'transfer outcome': [
+      ...(['leading', 'not-a-member', 'not-a-voter', 'no-other-voter'] as const),
+      ...(['disconnected', 'unwilling', 'behind', 'timeout'] as const),
+    ].map((outcome) => frames.frameOf({ kind: 'transfer-reply', ballot, to: 2, outcome })),
+    'not admitted': (
+      ['not-member', 'not-initial-member', 'removed', 'not-listed', 'other-group'] as const
+    ).map((reason) => frames.frameOfEngineMessage({ kind: 'not-admitted', reason })),
+    route: (['votes', 'outbound', 'inbound', 'delivery'] as const).map((route) =>
+      frames.frameOfEngineMessage({ kind: 'link-probe', route, sentAtMs: 1 }),
+    ),
+    obstacle: (['waiting', 'non-voter', 'log-full', 'disk-stalled'] as const).map((obstacle) =>
+      frames.frameOfEngineMessage({
+        ...status,
+        checksums: undefined,
+        metadata: Buffer.from('text'),
+        evidence: { ...evidence, obstacle },
+      }),
+    ),
+    ...Object.fromEntries(
+      (['peer-port', 'not-serving', 'too-many-connections', ...tlsRefusalReasons] as const).map(
+        (refusal) => [`client ${refusal}`, encodeClientHello({ frameBytesMax: 0, refusal })],
+      ),
+    ),
+  });
+}
 
 function rdmaSamples(): Samples {
   const helloOf = (security: rdma.SecurityMode): rdma.RdmaHello => {
@@ -60,7 +99,6 @@ export const wireSamples = (): Samples => ({
   ...samplesOf('client kind', client.clientMessageKinds),
   ...samplesOf('client connection', {
     hello: encodeClientHello({ frameBytesMax: 70_000 }),
-    refusal: encodeClientHello({ frameBytesMax: 0, refusal: 'not-serving' }),
     'query results': executeQueryBatch(queries, answerQuery),
     conditions: [client.noLeaderCondition, client.closingCondition].join('|'),
   }),
@@ -73,5 +111,6 @@ export const wireSamples = (): Samples => ({
     'TLS refusal': encodeRefusalNotice('certificate-expired'),
     'running checksum': mixHash(mixHash(0, 1), -2),
   }),
+  ...enumerationSamples(),
   ...rdmaSamples(),
 });

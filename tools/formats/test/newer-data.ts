@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { inspectLog } from '@rsl/log-file/inspect';
 import { expect } from 'vitest';
 import { listPaths } from '../archive.ts';
 import { listReleases } from '../releases.ts';
@@ -33,7 +34,7 @@ export const raiseInSnapshot = (file: string, key: 'layout' | 'version'): void =
   });
 
 /** Copies a fixture, and adds the files that a start deletes, repairs or quarantines. */
-export function copyAfterCrash(name: string): { folder: string; dataDir: string } {
+export async function copyAfterCrash(name: string): Promise<{ folder: string; dataDir: string }> {
   const folder = copyFixture(newestRelease, name);
   const dataDir = join(folder, 'data');
   const snapshots = ['draft-1', `${'2'.padStart(16, '0')}.snapshot`].map((f) => `snapshots/${f}`);
@@ -42,9 +43,9 @@ export function copyAfterCrash(name: string): { folder: string; dataDir: string 
     const file = join(dataDir, path);
     if (fs.existsSync(join(file, '..'))) fs.writeFileSync(file, 'left over');
   }
-  // The newest segment has lost its last byte, which recovery would restore.
-  const segment = filesIn(dataDir, '.log').at(-1);
-  if (segment !== undefined) fs.truncateSync(segment, fs.statSync(segment).size - 1);
+  const directory = join(dataDir, 'log');
+  const tail = fs.existsSync(directory) ? (await inspectLog(directory)).tail : undefined;
+  if (tail !== undefined) editFile(tail.file, (bytes) => bytes.write('a torn write', tail.offset));
   return { folder, dataDir };
 }
 

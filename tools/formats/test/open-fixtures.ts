@@ -71,6 +71,8 @@ export async function checkNodeFixture(release: string, kind: LogKind): Promise<
   const folder = copyFixture(release, `node-${kind}`);
   const dataDir = join(folder, 'data');
   const address = await freeAddress();
+  const readHistory = () => fs.readFileSync(join(dataDir, 'address.json'), 'utf8');
+  const [history, names] = [readHistory(), fs.readdirSync(dataDir)];
   const { delivered, options } = valuesOptions();
   const start = async () => {
     const node = await startNode({
@@ -90,8 +92,12 @@ export async function checkNodeFixture(release: string, kind: LogKind): Promise<
   expect(node.status().firstSlot).toBeGreaterThan(1);
   expect(node.snapshots.list).toMatchObject([{ membership: { members: [{ id: 1 }, { id: 2 }] } }]);
   await checkValues(node, delivered, contentsOf(folder), phases);
-  // Only `address.json` shows that the operator has changed the address on purpose.
+  // The node stores its new address, and adds it to the one that it has read from `address.json`.
   await expect.poll(() => node.members.list()).toMatchObject([{ id: 1, address }]);
+  const [former = ''] = /127[\d.:]+/.exec(history) ?? [];
+  const expected = history.replaceAll(former, address).replace('["', `["${former}","`);
+  await expect.poll(readHistory).toBe(expected);
+  expect(fs.readdirSync(dataDir)).toEqual(names);
 
   const client = await connect({ addresses: [address], machine: valuesMachine, auth: user });
   await client.commands.add({ amount: 1 }, patiently);

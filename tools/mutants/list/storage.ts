@@ -173,7 +173,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S8: opens the store of another replica',
     file: 'packages/log-file/src/format/directory.ts',
-    find: "check('replica', self, 'give each replica its own directory');",
+    find: "check('replica', self);",
     replace: '',
     killer: 'packages/log-file/test/directory.test.ts',
   },

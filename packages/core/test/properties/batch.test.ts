@@ -100,7 +100,8 @@ function parseWithReader(bytes: Buffer): readonly SubBatch[] | undefined {
   try {
     reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
-    if (isRslError(error, 'RSL_FRAME_INVALID')) return undefined;
+    const isNewer = bytes[0] === 1 && (bytes[1] ?? 0) > 1;
+    if (isRslError(error, isNewer ? 'RSL_INCOMPATIBLE' : 'RSL_FRAME_INVALID')) return undefined;
     throw error;
   }
   let next = 0;

@@ -182,6 +182,15 @@ struct Target {
 
 }  // namespace
 
+constexpr bool is_written_as(rsl::Kind kind, uint8_t first) {
+  uint8_t bytes[rsl::Header::bytes] = {};
+  rsl::Header{kind, 0x0504}.write(bytes);
+  return sizeof bytes == 4 && bytes[0] == first && bytes[1] == 0 && bytes[2] == 4 && bytes[3] == 5;
+}
+static_assert(is_written_as(rsl::Kind::data, 1) && is_written_as(rsl::Kind::credit, 2) &&
+                  is_written_as(rsl::Kind::end, 3),
+              "the header of a message is part of the wire format");
+
 int main(int count, char **arguments) {
   const char *folder = arguments[1];
   const bool is_fake = folder[0] != '\0';

@@ -40,6 +40,15 @@ async function start(dataDir: string): Promise<void> {
 const migrate = (dataDir: string) =>
   node.migrateLog({ id: 1, dataDir, from: log, to: fileLog(join(dataDir, 'new'), fileLogOptions) });
 
+const refusal = (text: string) => ({
+  code: 'RSL_INCOMPATIBLE',
+  message: expect.stringContaining(text),
+});
+const copyData = () => join(copyFixture(newer.newestRelease, 'node-file'), 'data');
+/** Omits the store's lock. */
+const snapshotsOf = (dataDir: string) =>
+  fingerprintOf(dataDir).filter((line) => /^snapshots\/(?!lock)/.test(line));
+
 function raiseInIdentity(directory: string): void {
   const fields = { format: 2, 'a new field': true };
   const text = JSON.stringify({ ...fields, checksum: crc32(JSON.stringify(fields)) });
@@ -58,7 +67,7 @@ describe.each<readonly [string, (directory: string) => void]>([
   ['newest segment', (directory) => raiseInSegment(directory, -1)],
 ])('a newer %s', (_, raise) => {
   test('is refused by a node and by the offline tools', async () => {
-    const { dataDir, folder } = copyAfterCrash('node-file');
+    const { dataDir, folder } = await copyAfterCrash('node-file');
     const directory = join(dataDir, 'log');
     raise(directory);
     await expectRefusals(folder, 'log format', {
@@ -72,7 +81,7 @@ describe.each<readonly [string, (directory: string) => void]>([
   });
 
   test('is refused by a host', async () => {
-    const { dataDir, folder } = copyAfterCrash('host');
+    const { dataDir, folder } = await copyAfterCrash('host');
     raise(join(dataDir, 'log'));
     fs.mkdirSync(join(dataDir, 'groups/unfinished.restoring'));
     const members = { 1: await freeAddress() };
@@ -83,7 +92,7 @@ describe.each<readonly [string, (directory: string) => void]>([
 });
 
 test('a flipped bit in the version of the identity file is corruption', async () => {
-  const { dataDir } = copyAfterCrash('node-file');
+  const { dataDir } = await copyAfterCrash('node-file');
   editFile(join(dataDir, 'log/identity'), (bytes) => bytes.write('3', '{"format":'.length));
   await expect(start(dataDir)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
@@ -95,7 +104,7 @@ describe.each([
   const newestIn = (directory: string) => filesIn(directory, '.snapshot').at(-1) as string;
 
   test('is refused by a node and by the offline tools', async () => {
-    const { dataDir, folder } = copyAfterCrash('node-file');
+    const { dataDir, folder } = await copyAfterCrash('node-file');
     const snapshots = join(dataDir, 'snapshots');
     raiseInSnapshot(newestIn(snapshots), key);
     const decided = await openDecidedLog(join(dataDir, 'log'));
@@ -115,26 +124,29 @@ describe.each([
   });
 
   test('is refused by a replica that is assembled by hand', async () => {
-    const dataDir = join(copyFixture(newer.newestRelease, 'node-file'), 'data');
+    const dataDir = copyData();
     const snapshots = join(dataDir, 'snapshots');
     raiseInSnapshot(newestIn(snapshots), key);
     const startByHand = async () =>
       startReplica({
-        ...{ group: 'default', self: 1, stateMachine: machine.create(), logger: node.silentLogger },
+        group: 'default',
+        self: 1,
+        stateMachine: machine.create(),
+        logger: node.silentLogger,
         log: fileLog(join(dataDir, 'log'), log),
         transport: tcp({ listen: await freeAddress() }),
-        layers: [
-          snapshotLayer({ store: fileSnapshots(snapshots, { locksDirectory: false } as {}) }),
-        ],
+        layers: [snapshotLayer({ store: fileSnapshots(snapshots) })],
       });
-    await expectRefusals(snapshots, format, { start: startByHand });
+    const before = snapshotsOf(dataDir);
+    await expect(startByHand()).rejects.toMatchObject(refusal(`${format} version 2`));
     // The repair of a damaged log asks which slots a snapshot covers.
     editFile(filesIn(dataDir, '.log')[0] as string, (bytes) => bytes.fill(0xff, 4_096, 4_200));
-    await expectRefusals(snapshots, format, { repair: startByHand });
+    await expect(startByHand()).rejects.toMatchObject(refusal(`${format} version 2`));
+    expect(snapshotsOf(dataDir)).toEqual(before);
   });
 
   test("is refused by a host's node, which leaves the other groups alone", async () => {
-    const { dataDir } = copyAfterCrash('host');
+    const { dataDir } = await copyAfterCrash('host');
     const host = await node.startHost({ ...common, members: { 1: await freeAddress() }, dataDir });
     try {
       const group = hostGroups.items;
@@ -150,13 +162,13 @@ describe.each([
 });
 
 test('a newer address.json is refused', async () => {
-  const { dataDir, folder } = copyAfterCrash('node-file');
+  const { dataDir, folder } = await copyAfterCrash('node-file');
   fs.writeFileSync(join(dataDir, 'address.json'), '{"format":2}\n');
   await expectRefusals(folder, 'format', { start: () => start(dataDir) });
 });
 
 test('rsl-server reports a newer snapshot, and recovers no older state in its place', async () => {
-  const { dataDir, folder } = copyAfterCrash('server-file');
+  const { dataDir, folder } = await copyAfterCrash('server-file');
   raiseInSnapshot(filesIn(dataDir, '.snapshot').at(-1) as string, 'version');
   const before = fingerprintOf(folder);
   const recover = ['recover', '--data', dataDir, '--to', join(folder, 'new')];
@@ -177,13 +189,6 @@ describe('newer content in known files', () => {
     ['application version 3', { applicationVersion: 3 }],
     ['value encoding version 2', { manifest: encoding }],
   ];
-  const refusal = (text: string) => ({
-    code: 'RSL_INCOMPATIBLE',
-    message: expect.stringContaining(text),
-  });
-  const copyData = () => join(copyFixture(newer.newestRelease, 'node-file'), 'data');
-  const snapshotsOf = (dataDir: string) =>
-    fingerprintOf(dataDir).filter((line) => /^snapshots\/(?!lock)/.test(line));
 
   test.each(changes)('a snapshot of %s stops the start, and is kept', async (text, change) => {
     const dataDir = copyData();

@@ -20,7 +20,7 @@ function crc64(bytes: Uint8Array): bigint {
 
 // A crash may interrupt an upgrade between the two copies of the superblock.
 test.each([0, 20_480])('a newer superblock at offset %i is refused', async (at) => {
-  const { dataDir, folder } = copyAfterCrash('node-nvm');
+  const { dataDir, folder } = await copyAfterCrash('node-nvm');
   const file = join(dataDir, 'log.nvm');
   editFile(file, (bytes) => {
     bytes.writeBigUInt64LE(2n, at + 8);
