@@ -1,6 +1,6 @@
 /**
- * Stores a directory as one small file: gzipped JSON that maps the path of each file to its size and
- * its bytes in hex. Trailing zeros are omitted, because log files are preallocated.
+ * Stores a directory as one small file: gzipped JSON that maps the path of each file to its size
+ * and its bytes in hex. Trailing zeros are omitted, because log files are preallocated.
  */
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';

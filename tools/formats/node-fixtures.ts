@@ -105,8 +105,8 @@ async function saveAndTruncate(node: Pick<RslNode, 'snapshots' | 'status'>): Pro
 }
 
 /**
- * Writes `data`, `backup`, `users` and `contents.json` to `folder`. A second member joins before the
- * snapshot, and leaves after it. With an NVM log, the snapshot is compressed.
+ * Writes `data`, `backup`, `users` and `contents.json` to `folder`. A second member joins before
+ * the snapshot, and leaves after it. With an NVM log, the snapshot is compressed.
  */
 export async function writeNodeFixture(folder: string, scratch: string, kind: LogKind) {
   const members = { 1: await unusedAddress(), 2: await unusedAddress() };

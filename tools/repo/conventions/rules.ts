@@ -206,7 +206,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'options.ts',
       'stream-content.ts',
     ],
-    inspect: ['store'],
+    inspect: ['image-layout.ts', 'store'],
     offline: [
       'empty-state.ts',
       'errors.ts',

@@ -2,8 +2,8 @@
 import { RslError } from './errors.ts';
 
 /**
- * Returns the RSL_INCOMPATIBLE error for data whose format `version` is above `supported`. Such data
- * is not corrupt, so the caller must not repair, skip or delete it. `what` names the data, and
+ * Returns the RSL_INCOMPATIBLE error for data whose format `version` is above `supported`. Such
+ * data is not corrupt, so the caller must not repair, skip or delete it. `what` names the data, and
  * `format` is a phrase such as `log format`.
  */
 export const newerFormatError = (

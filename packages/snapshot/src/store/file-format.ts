@@ -7,7 +7,7 @@
  *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, compression, membership } as
  *                  UTF-8 JSON, zero-padded to end at a multiple of 4,096. `version` is that of this
- *                  format, and `layout` that of the content. Every version frames its header thus.
+ *                  format, and `layout` that of the content.
  *        …      …  the chunks; see below
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
@@ -21,9 +21,11 @@
  *        4      4  CRC-32 of the 4-byte chunk number followed by the data
  *        8      …  data
  *
- * All chunks but the last hold `chunkBytes` of content, and none is empty. With compression, the data
- * is deflated if that makes it shorter. A sparse hole then follows the data, so that compression
- * does not change any offsets.
+ * All chunks but the last hold `chunkBytes` of content, and none is empty. With compression, the
+ * data is deflated if that makes it shorter. A sparse hole then follows the data, so that
+ * compression does not change any offsets.
+ *
+ * Every version has the first 16 bytes and a padded header with `version`.
  *
  * The footer is written last, so a footer that matches the header shows that the file was written
  * completely. The chunk checksums detect later corruption.

@@ -25,8 +25,8 @@ export interface UnreadableSnapshot {
 }
 
 /**
- * Reads the header and footer, and checks the file size. Does not read or verify the chunks. Rejects
- * with RSL_INCOMPATIBLE if the file has a newer format.
+ * Reads the header and footer, and checks the file size. Does not read or verify the chunks.
+ * Rejects with RSL_INCOMPATIBLE if the file has a newer format.
  */
 export async function readMetadata(
   file: OpenFile,
