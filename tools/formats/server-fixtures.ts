@@ -95,8 +95,11 @@ async function call(client: RedisClient, words: readonly string[]): Promise<Resp
   return reply;
 }
 
+const textOf = async (client: RedisClient, ...words: readonly string[]): Promise<string> =>
+  (await call(client, words)) as string;
+
 export const statusOf = async (client: RedisClient): Promise<ReplicaStatus> =>
-  JSON.parse(String(await call(client, ['RSL.STATUS']))) as ReplicaStatus;
+  JSON.parse(await textOf(client, 'RSL.STATUS')) as ReplicaStatus;
 
 /** Sends the commands of one phase, and leaves a blocked client and a subscriber connected. */
 async function sendCommands(port: number, client: RedisClient, phase: Phase): Promise<void> {
@@ -105,7 +108,7 @@ async function sendCommands(port: number, client: RedisClient, phase: Phase): Pr
   void blocked.call('BLPOP', `${phase}:empty`, '0');
   await call(subscriber, ['SUBSCRIBE', phase]);
   const blockedClients = `blocked_clients:${phase === 'snapshot' ? 1 : 2}`;
-  await pWaitFor(async () => String(await call(client, ['INFO'])).includes(blockedClients));
+  await pWaitFor(async () => (await textOf(client, 'INFO')).includes(blockedClients));
   await pWaitFor(async () => (await call(client, ['PUBLISH', phase, 'hello'])) === 1);
 }
 
@@ -129,7 +132,7 @@ export async function writeServerFixture(folder: string, scratch: string, kind: 
     await pWaitFor(async () => (await statusOf(client)).firstSlot > 1);
     await runCli('members', 'remove', '2', '--client', first);
     await sendCommands(port, client, 'log');
-    const sha = String(await call(client, ['SCRIPT', 'LOAD', script]));
+    const sha = await textOf(client, 'SCRIPT', 'LOAD', script);
     const stored = checks.map(([command, reply]) => [command.replace('SCRIPT_SHA', sha), reply]);
     fs.writeFileSync(join(folder, 'checks.json'), JSON.stringify(stored));
   } finally {

@@ -99,7 +99,7 @@ export async function checkNodeFixture(release: string, kind: LogKind): Promise<
   await expect.poll(readHistory).toBe(expected);
   expect(fs.readdirSync(dataDir)).toEqual(names);
 
-  const client = await connect({ addresses: [address], machine: valuesMachine, auth: user });
+  const client = connect({ addresses: [address], machine: valuesMachine, auth: user });
   await client.commands.add({ amount: 1 }, patiently);
   await client.close();
   await node.snapshots.saveNow();

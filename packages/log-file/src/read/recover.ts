@@ -16,7 +16,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { CorruptionError } from '@rsl/core';
-import type { CopyStatus, FileId } from '@rsl/storage';
+import type { CopyStatus } from '@rsl/storage';
 import { byteViewOf, compareFileIds, roundUp, statFileId } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import type { EndMarker } from '../format/end-marker.ts';
