@@ -5,9 +5,9 @@
  *        0      8  'RSLSNAP1'
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
- *       16      …  header: { version, group, slot, layout, chunkBytes, compression, membership } as
- *                  UTF-8 JSON, zero-padded to end at a multiple of 4,096. `version` is that of this
- *                  format, and `layout` that of the content.
+ *       16      …  header: { version, group, slot, layout, chunkBytes, compression, membership }
+ *                  as UTF-8 JSON, zero-padded to end at a multiple of 4,096. `version` is that of
+ *                  this format, and `layout` that of the content.
  *        …      …  the chunks; see below
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
