@@ -9,13 +9,14 @@ import { freePort } from '../test-group.ts';
 
 /**
  * Maps each path in `directory` to a digest. Omits the files without data that opening a log
- * creates: locks, and the spare files from which it makes its next segments.
+ * creates: locks, and the spare files from which it makes its next segments. A spare starts as a
+ * draft, which a stop can leave behind and the next start deletes.
  */
 export function digestsOf(directory: string): Record<string, string> {
   const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' });
   const digestOf = (path: string): string =>
     statSync(path).isFile() ? createHash('sha1').update(readFileSync(path)).digest('hex') : '';
-  const dataPaths = paths.filter((path) => !/^(lock\.|spare-)/.test(basename(path)));
+  const dataPaths = paths.filter((path) => !/^(lock\.|spare-|draft-)/.test(basename(path)));
   return Object.fromEntries(dataPaths.map((path) => [path, digestOf(join(directory, path))]));
 }
 
