@@ -110,14 +110,19 @@ function formatCounts(reports: readonly Report[]): string {
 
 async function checkMutants(only: readonly string[] | undefined): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  for (const mutant of mutants.filter(({ file }) => exploredFiles.test(file))) {
-    const { file, name, unexplored } = mutant;
-    if (only !== undefined && !only.some((text) => `${file} ${name}`.includes(text))) continue;
-    if (only === undefined && unexplored !== undefined) {
-      console.log(`${name} → skipped: ${unexplored}`);
-      outcomes.push('skipped');
-    } else outcomes.push(await checkMutant(mutant, { showsTrace: only !== undefined }));
-  }
+  const remaining = mutants.filter(({ file }) => exploredFiles.test(file)).values();
+  const checkRemaining = async (): Promise<void> => {
+    for (const mutant of remaining) {
+      const { file, name, unexplored } = mutant;
+      if (only !== undefined && !only.some((text) => `${file} ${name}`.includes(text))) continue;
+      if (only === undefined && unexplored !== undefined) {
+        console.log(`${name} → skipped: ${unexplored}`);
+        outcomes.push('skipped');
+      } else outcomes.push(await checkMutant(mutant, { showsTrace: only !== undefined }));
+    }
+  };
+  // Only two at a time, because each search may take gigabytes.
+  await Promise.all([checkRemaining(), checkRemaining()]);
   return outcomes;
 }
 

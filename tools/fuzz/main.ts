@@ -1,5 +1,6 @@
-/** `npm run fuzz`: fuzzes the targets in targets/ one after another, and prints the results. */
+/** `npm run fuzz`: fuzzes the targets in targets/ in parallel, one per core, and prints the results. */
 import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { formatCost, perByte } from './checker.ts';
@@ -45,11 +46,15 @@ if (values.help || !isValid) {
   printTotals(isFound ? 1 : 0, isFound ? 0 : 1);
 } else {
   let failed = 0;
-  for (const target of targets) {
-    const report = await runTarget(target, values);
-    printReport(nameOf(target), report);
-    if (report.finding !== undefined) failed += 1;
-  }
+  const remaining = targets.values();
+  const runRemaining = async (): Promise<void> => {
+    for (const target of remaining) {
+      const report = await runTarget(target, values);
+      printReport(nameOf(target), report);
+      if (report.finding !== undefined) failed += 1;
+    }
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, runRemaining));
   printTotals(targets.length - failed, failed);
 }
 
