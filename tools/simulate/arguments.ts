@@ -41,14 +41,14 @@ const usage = `usage: npm run simulate -- [options]
   --minutes M          run for M minutes: fixed seeds for at most half of that, then fresh ones
   --fresh S            first fresh seed (default: random)
   --seed S             run only this seed
-  --long               simulate an hour or so per round (see docs/guide/simulation.md)
+  --long               simulate an hour or so per round (see docs/internals/simulator.md)
   --cover-snapshots    fail a seed unless it exercises every part of the snapshot life cycle
   --scarce-resources   give every seed boundary limits and finite bandwidth, for one round
-  --with JSON          override what the seed would choose (see docs/guide/simulation.md)
+  --with JSON          override what the seed chooses (see docs/internals/simulator.md)
   --trace              print every frame, execution and fault (requires --seed)
   --shrink             search for a smaller case that fails the same way (requires --seed)
   --keep-going         report failing seeds and continue
-  --past-bugs          count the past bugs that the seeds find (see docs/guide/simulation.md)
+  --past-bugs          count the past bugs that seeds find (see docs/internals/simulator.md)
   --jobs N             number of worker processes (default: one per core)
   --build NAME         source (default), production or development`;
 

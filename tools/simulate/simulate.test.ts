@@ -13,9 +13,10 @@ test('docs/guide/simulation.md quotes the example exactly, and the example runs'
   await import('./example.ts');
 });
 
-test('docs/guide/simulation.md names every kind of fault', async () => {
+test('the docs name every kind of fault', async () => {
   const { faultKinds } = await import('@rsl/simulator');
-  const document = source.read('docs/guide/simulation.md');
+  const document =
+    source.read('docs/guide/simulation.md') + source.read('docs/internals/simulator.md');
   expect(Object.keys(faultKinds).filter((kind) => !document.includes(`\`${kind}\``))).toEqual([]);
 });
 
