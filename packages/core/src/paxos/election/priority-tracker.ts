@@ -13,10 +13,10 @@ import type { Proposer } from '../proposer.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-/** The shortest and longest probation periods, in election timeouts. */
+/** The shortest and longest probation periods, in vote timeouts. */
 const probationTimeoutsMin = 3;
 const probationTimeoutsMax = 200;
-/** After this many election timeouts without a promotion, probation returns to the minimum. */
+/** After this many vote timeouts without a promotion, probation returns to the minimum. */
 const resetAfterTimeouts = 1_000;
 const firstHeartbeatRound = 1;
 

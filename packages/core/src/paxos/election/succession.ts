@@ -12,7 +12,7 @@ import type { LeadershipTransfer } from './leadership-transfer.ts';
 import { PriorityTracker } from './priority-tracker.ts';
 import { StallDetector } from './stall-detector.ts';
 
-/** A vetoed leader looks for a successor for this many election timeouts, then steps down. */
+/** A vetoed leader looks for a successor for this many vote timeouts, then steps down. */
 const vetoGraceTimeouts = 2;
 
 export class Succession {
