@@ -16,7 +16,7 @@ export interface ElectionOptions {
   /**
    * This replica's priority as leader, from −1,000 to 1,000; defaults to 0. An election can be won
    * with any priority. The leader then hands over to a voter with a higher priority once that voter
-   * has been healthy and caught up for three election timeouts. The wait is longer if that voter
+   * has been healthy and caught up for three vote timeouts. The wait is longer if that voter
    * recently lost the leadership.
    */
   readonly priority?: number;
