@@ -50,6 +50,7 @@ export const withMigration = (log: LogStore, migration: LogMigration): LogStore 
   changeStoreId: () => log.changeStoreId(),
   truncate: (before) => log.truncate(before),
   leaveSpaceForSnapshots: (volume, bytes) => log.leaveSpaceForSnapshots?.(volume, bytes),
+  hasDiscardedStore: (store) => log.hasDiscardedStore?.(store) === true,
   info: () => applyMigration(log.info(), migration),
   close: () => log.close(),
 });
