@@ -6,6 +6,7 @@ import {
   emptyMembership,
   sameInitialState,
   type SnapshotMeta,
+  type Value,
 } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { checkPath, toError } from '../errors.ts';
@@ -104,12 +105,13 @@ export async function loadFirstUsable(
   return undefined;
 }
 
-/** Executes the slots that follow the loaded state, up to `through`. */
+/** Executes the slots that follow the loaded state, up to `through`, and visits each. */
 export async function executeLog(
   offline: OfflineState,
   log: DecidedLog,
   through: Slot,
   options: StepOptions,
+  visit?: (slot: Slot, value: Value) => void,
 ): Promise<void> {
   const next = offline.state.executedThrough + 1;
   if (next > through) return;
@@ -120,6 +122,7 @@ export async function executeLog(
   const onExecuted = progressReporter(options, 'executing', through - next + 1);
   await log.read(next, through, (slot, value) => {
     offline.execute(slot, value);
+    visit?.(slot, value);
     onExecuted(slot - next + 1);
   });
 }

@@ -10,10 +10,17 @@ import {
 import {
   checkInteger,
   checkOptionNames,
+  decodeStopValue,
   type OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
-import type { DecidedLog, SnapshotMeta } from '@rsl/core/protocol';
+import {
+  type DecidedLog,
+  emptyMembership,
+  type SnapshotMeta,
+  type Value,
+  valueKindOf,
+} from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import {
   writeInitialState,
@@ -140,9 +147,13 @@ async function replayOnOpenMachine(
   const offline = await openOfflineState(stateMachine, log, options);
   const candidates = files.filter(({ meta }) => meta.slot <= through);
   const baseSnapshot = await loadFirstUsable(offline, candidates, options);
-  await executeLog(offline, log, through, options);
+  let membership = findStartingMembership(baseSnapshot, log);
+  await executeLog(offline, log, through, options, (slot, value) => {
+    if (membership !== undefined && valueKindOf(value) === 'stop')
+      membership = membershipAfterStop(membership, slot, value);
+  });
   const { executedThrough: slot, timeMs } = offline.state;
-  const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, options);
+  const saved = to === undefined ? undefined : await saveState(offline, to, membership, options);
   const onWritten = progressReporter(options, 'writing');
   const image = () => offline.state.save();
   const state = { from: log.group, slot, isInitial: false, image, onWritten };
@@ -172,12 +183,19 @@ function validateLastSlot(through: Slot, log: DecidedLog, files: readonly Snapsh
 async function saveState(
   { state }: OfflineState,
   directory: string,
-  baseSnapshot: SnapshotMeta | undefined,
+  replayedMembership: Membership | undefined,
   options: ReplayOptions,
 ): Promise<ReplayResult['saved']> {
   const { log } = options;
   const slot = state.executedThrough;
-  const membership = membershipAfter(slot, baseSnapshot, log);
+  // A snapshot stores the membership that applies to the slot after it.
+  const membership = [log.membership, replayedMembership].find(
+    (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,
+  );
+  if (membership === undefined) {
+    const problem = `${log.location} has no membership for slot ${slot + 1}`;
+    throw new InvalidOptionError('to', `${problem}; use the data of another member`);
+  }
   const descriptor = { slot, membership, layout: imageLayout };
   return writeSnapshot({
     directory,
@@ -188,11 +206,26 @@ async function saveState(
   });
 }
 
-/** Returns the membership that applies to `slot + 1`, which a snapshot of `slot` must store. */
-function membershipAfter(slot: Slot, base: SnapshotMeta | undefined, log: DecidedLog): Membership {
-  const membership = [log.membership, base?.membership].find(
-    (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,
-  );
-  if (membership !== undefined) return membership;
-  throw new InvalidOptionError('to', `${log.location} has no membership for slot ${slot + 1}`);
+/** Returns the membership at the start of a replay, if the snapshot or the log records it. */
+function findStartingMembership(base: SnapshotMeta | undefined, log: DecidedLog) {
+  // An initial state has the empty membership. A snapshot of a later slot must not inherit that,
+  // because a restore would treat it as an initial state too, and use its slot numbers again.
+  const isInitial = base?.membership.number === emptyMembership.number;
+  if (base === undefined || (isInitial && log.membership !== undefined)) return log.firstMembership;
+  return base.membership;
+}
+
+/** Returns the membership that follows `stop`, the value that ends `current` in `slot`. */
+function membershipAfterStop(current: Membership, slot: Slot, stop: Value): Membership {
+  const { cookie, members } = decodeStopValue(stop);
+  const { group, initialState, members: previous, number } = current;
+  return {
+    group,
+    number: number + 1,
+    firstSlot: slot + 1,
+    members,
+    previous,
+    ...(cookie === undefined ? {} : { cookie }),
+    ...(initialState === undefined ? {} : { initialState }),
+  };
 }

@@ -20,6 +20,7 @@ export function toDecidedLog(log: StandaloneLog, group = 'feedfacefeedface'): De
     name: 'tested',
     replica: 1,
     membership,
+    firstMembership: membership,
     group,
     firstSlot,
     decidedThrough,

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { StandaloneLog, StandaloneMachine } from '../../../core/test/standalone-machine.ts';
+import { createStopValue } from '@rsl/core/internal';
 import { MemorySnapshotDisk } from '@rsl/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
@@ -175,6 +176,64 @@ describe('replay', () => {
     });
     const fromSaved = await runReplay({ snapshots: to });
     expect(fromSaved).toMatchObject({ entries: machine.entries, executed: [6, 7, 8] });
+  });
+
+  describe('before the latest membership change', () => {
+    const first = membershipOf('feedfacefeedface');
+    const members = first.members.map((member) => ({ ...member, id: 2 }));
+    const second = { ...first, number: 2, firstSlot: 3, members, previous: first.members };
+
+    /** Slots 2 and 4 each end a configuration. */
+    function executeChanges() {
+      for (const command of ['a=1', 'b=2']) {
+        standalone.execute(command);
+        standalone.executeValue(createStopValue({ members, nextLeader: 2, cookie: undefined }));
+      }
+      const membership = { ...second, number: 3, firstSlot: 5, previous: members };
+      return { ...toDecidedLog(standalone.log), membership };
+    }
+
+    test.for([
+      [1, first],
+      [2, second],
+      [3, second],
+    ] as const)('saves slot %i with the membership of its time', async ([through, membership]) => {
+      const { saved } = await runReplay({
+        log: executeChanges(),
+        through,
+        to: createTempDirectory(),
+      });
+      expect(saved?.meta.membership).toEqual(membership);
+    });
+
+    test('saves a backup of a restored group whose slots a restore does not reuse', async () => {
+      const snapshots = createTempDirectory();
+      execute(['c=3']);
+      const backup = (await saveSnapshot()).directory;
+      const { initialState } = await restoreBackup({
+        backup,
+        to: snapshots,
+        group: 'tested',
+        slot: 1,
+      });
+      const changed = executeChanges();
+      const log = {
+        ...changed,
+        firstSlot: 2,
+        firstMembership: { ...first, firstSlot: 2, initialState },
+        membership: { ...changed.membership, firstSlot: 6, initialState },
+      };
+      const to = createTempDirectory();
+      await runReplay({ log, snapshots, through: 2, to });
+      const restored = await restoreBackup({ backup: to, to: createTempDirectory(), group: 'new' });
+      expect(restored.initialState.slot).toBe(10 ** 12 + 2);
+    });
+
+    test('advises another member if the log does not have the earlier membership', async () => {
+      const log = { ...executeChanges(), firstMembership: undefined };
+      const result = runReplay({ log, through: 1, to: createTempDirectory() });
+      await expect(result).rejects.toThrow(/no membership for slot 2; use .* another member/);
+    });
   });
 
   test('writes the same initial state for a new group as restoring a backup does', async () => {

@@ -159,6 +159,10 @@ export class ScannedLog implements DecidedLog {
     return this.#store.configuration;
   }
 
+  get firstMembership() {
+    return this.#store.bootstrap;
+  }
+
   /** The group's ID, as recorded in its membership. */
   get group(): string | undefined {
     return (this.#store.configuration ?? this.#store.bootstrap)?.group;
