@@ -100,6 +100,12 @@ test.for([
   expect(await parse(line, host, { [variable]: 'true' })).toMatchObject({ [flag]: true });
 });
 
+test('`recover` does not inherit --accept-mismatch-at', async () => {
+  const flags = await parse('recover --to new', host, { RSL_ACCEPT_MISMATCH_AT: '7' });
+  expect(flags).toMatchObject({ to: 'new' });
+  expect(flags).not.toHaveProperty('acceptMismatchAt');
+});
+
 test("a new user does not get the operator's own password", async () => {
   const flags = await parse('users add a --role admin', 'users-file: /u\npassword-file: /mine');
   expect(flags).toEqual({ usersFile: '/u', role: 'admin', replace: false });

@@ -16,6 +16,7 @@ const unsharedFlags = new Set([
   'moved',
   'skip-slot',
   'unskip-slot',
+  'accept-mismatch-at',
   'role',
   'host',
   // These describe a single run.
