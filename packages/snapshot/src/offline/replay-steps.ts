@@ -6,10 +6,11 @@ import {
   emptyMembership,
   sameInitialState,
   type SnapshotMeta,
+  type Value,
 } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { checkPath, toError } from '../errors.ts';
-import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { streamContent } from '../stream-content.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
@@ -28,7 +29,7 @@ export interface SnapshotFile {
   readonly meta: SnapshotMeta;
 }
 
-/** Lists the snapshots, newest first. Throws if one does not belong to the log's group. */
+/** Lists the snapshots, newest first. Throws if one is too new, or not of the log's group. */
 export async function listSnapshots(
   snapshots: string | undefined,
   log: DecidedLog,
@@ -40,6 +41,7 @@ export async function listSnapshots(
     meta === undefined || isEmptyState(meta) ? [] : [{ file, group, meta }],
   );
   for (const { file, group, meta } of files) {
+    checkLayoutIsKnown(meta);
     if (group === log.name && belongsToGroup(log, meta)) continue;
     const problem = `${file} belongs to a different group than the log in ${log.location}`;
     throw new RslError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
@@ -80,11 +82,6 @@ export async function loadFirstUsable(
 ): Promise<SnapshotMeta | undefined> {
   const { logger } = options;
   for (const { file, meta } of files) {
-    checkLayoutIsKnown(meta);
-    if (meta.layout !== imageLayout) {
-      logger?.warn({ file, layout: meta.layout }, 'skipping a snapshot with an unsupported layout');
-      continue;
-    }
     const { reader } = await openSnapshotFile(file);
     try {
       await reader.verify(progressReporter(options, 'verifying', meta.bytes));
@@ -104,12 +101,13 @@ export async function loadFirstUsable(
   return undefined;
 }
 
-/** Executes the slots that follow the loaded state, up to `through`. */
+/** Executes the slots that follow the loaded state, up to `through`, and visits each. */
 export async function executeLog(
   offline: OfflineState,
   log: DecidedLog,
   through: Slot,
   options: StepOptions,
+  visit?: (slot: Slot, value: Value) => void,
 ): Promise<void> {
   const next = offline.state.executedThrough + 1;
   if (next > through) return;
@@ -120,6 +118,7 @@ export async function executeLog(
   const onExecuted = progressReporter(options, 'executing', through - next + 1);
   await log.read(next, through, (slot, value) => {
     offline.execute(slot, value);
+    visit?.(slot, value);
     onExecuted(slot - next + 1);
   });
 }
