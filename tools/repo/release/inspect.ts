@@ -80,9 +80,15 @@ export function* findProblems(files: Files, requirements: Requirements): Generat
     if (!files.get(path)?.length) yield `${path} is missing`;
   }
   const changelog = String(files.get('CHANGELOG.md'));
-  if (requirements.needsChangelog && !changelog.includes(`\n## ${manifest.version}\n`))
+  if (requirements.needsChangelog && !hasChangelogEntry(changelog, manifest.version))
     yield `CHANGELOG.md has no entry for ${manifest.version}`;
   if (manifest.files?.includes('native')) yield* findNativeProblems(files, manifest, requirements);
+}
+
+/** True if the changelog has a section for `version` that lists at least one change. */
+export function hasChangelogEntry(changelog: string, version: string): boolean {
+  const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
+  return /^- \S/m.test(section ?? '');
 }
 
 function targetsOf(field: unknown): string[] {

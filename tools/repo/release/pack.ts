@@ -11,14 +11,18 @@ export interface Tarball {
   readonly path: string;
 }
 
-/** Writes the tarballs to dist/packages in `root`, and returns them in dependency order. */
-export async function packAll(root: string, commit = 'HEAD'): Promise<Tarball[]> {
+/** Writes the tarballs of `packages` to dist/packages in `root`, and returns them in order. */
+export async function packAll(
+  root: string,
+  packages = listPackages(root),
+  commit = 'HEAD',
+): Promise<Tarball[]> {
   const destination = join(root, 'dist/packages');
   rmSync(destination, { recursive: true, force: true });
   mkdirSync(destination, { recursive: true });
   const repositoryUrl = readRepositoryUrl(root);
-  const packages = listPackages(root);
-  const versions = new Map(packages.map(({ manifest }) => [manifest.name, manifest.version]));
+  const manifests = listPackages(root).map(({ manifest }) => manifest);
+  const versions = new Map(manifests.map(({ name, version }) => [name, version]));
   const tarballs: Tarball[] = [];
   for (const {
     directory,

@@ -2,41 +2,42 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import type { Tarball } from './pack.ts';
-import { ReleaseError } from './workspace.ts';
+import { listPackages, type Manifest, ReleaseError, type WorkspacePackage } from './workspace.ts';
 
 export const isLoopback = (registry: string): boolean =>
   /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(registry).hostname);
 
-/** A registry that an .npmrc file sets for the scope would override `--registry`. */
-export const registryFlags = (url: string): string[] => [
-  `--registry=${url}`,
-  `--@rsl:registry=${url}`,
-];
-
-/** Returns the tarballs whose versions the registry lacks, in the same order. */
-export async function findUnpublished(
-  tarballs: readonly Tarball[],
-  registry: string,
-): Promise<Tarball[]> {
-  const published = await Promise.all(tarballs.map((tarball) => isPublished(tarball, registry)));
-  return tarballs.filter((_, i) => !published[i]);
+/** Returns the packages of `root` whose versions the registry lacks, in dependency order. */
+export async function findUnpublished(root: string, registry: string): Promise<WorkspacePackage[]> {
+  const packages = listPackages(root);
+  const published = await Promise.all(
+    packages.map(({ manifest }) => isPublished(manifest, registry, root)),
+  );
+  return packages.filter((_, i) => !published[i]);
 }
 
-function isPublished({ name, version, path }: Tarball, registry: string): Promise<boolean> {
-  const args = ['view', `${name}@${version}`, 'version', '--json', ...registryFlags(registry)];
+/** Asks with pnpm, which reads the same .npmrc files as npm, and starts much faster. */
+function isPublished({ name, version }: Manifest, registry: string, cwd: string): Promise<boolean> {
+  // A registry that an .npmrc file sets for the scope would override `--registry`.
+  const flags = ['--json', `--registry=${registry}`, `--config.@rsl:registry=${registry}`];
+  const args = ['view', `${name}@${version}`, 'version', ...flags];
   return new Promise((resolve, reject) => {
-    execFile('npm', args, { cwd: dirname(path) }, (error, stdout) => {
+    execFile('pnpm', args, { cwd }, (error, stdout) => {
       if (error === null) resolve(stdout.includes(version));
-      else if (stdout.includes('"E404"')) resolve(false);
-      else reject(new ReleaseError(`Cannot look up ${name} in ${registry}: ${error.message}`));
+      else if (/"ERR_PNPM_(FETCH_404|PACKAGE_NOT_FOUND)"/.test(stdout)) resolve(false);
+      else {
+        const reason = stdout || error.message;
+        reject(new ReleaseError(`Cannot look up ${name} in ${registry}: ${reason}`));
+      }
     });
   });
 }
 
 /** Stops at the first failure, so that no package is published before its dependencies. */
 export function publish(tarballs: readonly Tarball[], registry: string): void {
+  const registryFlags = [`--registry=${registry}`, `--@rsl:registry=${registry}`];
   for (const [i, { name, version, path }] of tarballs.entries()) {
-    const flags = ['--access=public', '--loglevel=warn', ...registryFlags(registry)];
+    const flags = ['--access=public', '--loglevel=warn', ...registryFlags];
     const options = { cwd: dirname(path), stdio: 'inherit' } as const;
     if (spawnSync('npm', ['publish', path, ...flags], options).status === 0) continue;
     throw new ReleaseError(

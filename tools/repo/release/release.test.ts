@@ -22,7 +22,7 @@ const manifest = {
 const contents = {
   LICENSE: 'x',
   'README.md': 'x',
-  'CHANGELOG.md': '# x\n## 0.2.0\n',
+  'CHANGELOG.md': '# x\n## 0.2.0\n### Minor Changes\n- A change.\n',
   'assets/a.cc': 'x',
   'dist/index.d.ts': "export * from './types.js';",
   'dist/types.d.ts': 'x',
@@ -58,6 +58,7 @@ test.each(Object.keys(contents))('refuses a tarball without %s', (path) => {
 
 test.each([
   ['is not a Linux binary for arm64', 'prebuilds/linux-arm64.node', elf(62)],
+  ['has no entry for 0.2.0', 'CHANGELOG.md', '## 0.2.0\n### Minor Changes\n## 0.1.0\n- Old.\n'],
   ['imports @rsl/storage', 'dist/chunk.js', 'import {\n  a\n} from "@rsl/storage/a";'],
 ])('refuses a file that %s', (problem, path, text) => {
   expect(problemsWith({ [path]: text }).join()).toContain(problem);

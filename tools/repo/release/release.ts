@@ -26,18 +26,17 @@ export async function release(options: ReleaseOptions): Promise<string[]> {
 
   options.build?.();
   const commit = isReal ? run('git', ['rev-parse', 'HEAD'], root).trim() : 'HEAD';
-  const tarballs = await packAll(root, commit);
+  const tarballs = await packAll(root, await findUnpublished(root, registry), commit);
   const architectures = isReal ? releasedArchitectures : [process.arch];
   await checkComplete(tarballs, { architectures, needsChangelog: true });
-  const unpublished = await findUnpublished(tarballs, registry);
-  options.lint?.(unpublished);
+  options.lint?.(tarballs);
 
-  const list = unpublished.map(({ name, version }) => `${name}@${version}`).join(', ');
+  const list = tarballs.map(({ name, version }) => `${name}@${version}`).join(', ');
   console.log(`${isDryRun ? 'Would publish' : 'Publishing'} to ${registry}: ${list || 'nothing'}`);
-  if (!isDryRun) publish(unpublished, registry);
+  if (!isDryRun) publish(tarballs, registry);
   // The release workflow finds the tags to push in this output.
   if (!isDryRun && isReal) console.log(run('changeset', ['tag'], root));
-  return unpublished.map(({ name }) => name);
+  return tarballs.map(({ name }) => name);
 }
 
 function* findObstacles(root: string, registry: string): Generator<string> {

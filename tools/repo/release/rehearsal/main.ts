@@ -10,6 +10,7 @@ import { release } from '../release.ts';
 import { listPackages, readManifest } from '../workspace.ts';
 import { checkScripts, checkServer, checkSourceMaps, checkTwoCores } from './installed.ts';
 import { killServers, sh } from './processes.ts';
+import { checkPublished } from './published.ts';
 import { Registry } from './registry.ts';
 import { TutorialApp } from './tutorial-app.ts';
 
@@ -39,6 +40,7 @@ async function rehearse(folder: string): Promise<void> {
   await registry.start();
   const names = listPackages(copy).map(({ manifest }) => manifest.name);
   assert.deepEqual(await release(options), names.slice(names.indexOf('@rsl/node')));
+  await checkPublished(copy, registry.url);
 
   const apps = [new TutorialApp('npm', folder), new TutorialApp('pnpm', folder)] as const;
   const inBoth = (work: (app: TutorialApp) => Promise<unknown>) => Promise.all(apps.map(work));
@@ -66,6 +68,7 @@ async function rehearse(folder: string): Promise<void> {
       await app.checkDataSurvives();
     });
   }
+  await checkPublished(copy, registry.url);
   step('refuse to mix two copies of core');
   await checkTwoCores(apps[0], firstCore);
 }
@@ -82,7 +85,7 @@ async function copyCheckout(copy: string): Promise<void> {
   };
   cpSync(root, copy, { recursive: true, filter });
   writeFileSync(join(copy, 'package.json'), JSON.stringify({ ...readManifest(root), repository }));
-  await applyChangeset(copy, '@rsl/core');
+  await sh('changeset version', copy);
 }
 
 async function applyChangeset(copy: string, name: string): Promise<void> {
@@ -104,7 +107,6 @@ async function checkRefusals(copy: string, registry: string): Promise<void> {
 function checkMetadata(folder: string): void {
   const expected = { type: 'git', url: `git+${repository}.git`, directory: 'packages/core' };
   assert.deepEqual(readManifest(folder).repository, expected);
-  assert.match(readFileSync(join(folder, 'CHANGELOG.md'), 'utf8'), /A change\./);
   const readme = readFileSync(join(folder, 'README.md'), 'utf8');
   assert.ok(readme.includes(`](${repository}/blob/HEAD/docs/`));
   assert.doesNotMatch(readme, /\]\(\.\.?\//);
