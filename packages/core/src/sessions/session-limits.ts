@@ -10,7 +10,7 @@ export const sessionLimits = {
    * The limit on the cached results of all sessions. If it is exceeded, the results of the least
    * recently used sessions are dropped.
    */
-  resultBytesMax: 256 * 1024 * 1024,
+  totalResultBytesMax: 256 * 1024 * 1024,
   /** For these limits, a cached result counts as its length plus this many bytes. */
   resultOverheadBytes: 64,
   /**

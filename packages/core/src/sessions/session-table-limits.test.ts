@@ -6,7 +6,7 @@ vi.mock('./session-limits.ts', () => ({
     sessionsMax: 16,
     sessionWindowMax: 64,
     sessionResultBytesMax: 1_000,
-    resultBytesMax: 1_500,
+    totalResultBytesMax: 1_500,
     resultOverheadBytes: 64,
     sessionTtlMsMin: 1_000,
     sessionTtlMsMax: 10_000,
@@ -15,7 +15,7 @@ vi.mock('./session-limits.ts', () => ({
 
 const { SessionTable } = await import('./session-table.ts');
 
-test('evicts the results of the least recently used session above resultBytesMax', () => {
+test('evicts the results of the least recently used session above totalResultBytesMax', () => {
   const sessions = new SessionTable();
   const all = [1, 2, 3].map((slot) => sessions.open({ slot, offset: 0 }, 5_000));
   const [a, b, c] = all as NonNullable<(typeof all)[number]>[];

@@ -11,8 +11,13 @@ import { retainedBytesOf, SessionState, type PackedResults } from './session-sta
 import { sessionLimits } from './session-limits.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
 
-const { resultBytesMax, sessionResultBytesMax, sessionsMax, sessionTtlMsMax, sessionTtlMsMin } =
-  sessionLimits;
+const {
+  totalResultBytesMax,
+  sessionResultBytesMax,
+  sessionsMax,
+  sessionTtlMsMax,
+  sessionTtlMsMin,
+} = sessionLimits;
 
 export class SessionTable {
   readonly #byId = new Map<SessionId, SessionState>();
@@ -90,7 +95,7 @@ export class SessionTable {
     this.bytes += session.finish(sequence, bytes, start, end);
     if (bytesBefore === 0 && session.bytes > 0) this.#withResults.set(session.id, session);
     if (session.bytes > sessionResultBytesMax) this.#evict(session);
-    while (this.bytes > resultBytesMax) this.#evictOldest();
+    while (this.bytes > totalResultBytesMax) this.#evictOldest();
     invariant(
       () => this.#bytesAddUp(),
       'sessions-3: the byte count is the sum over all open sessions',
@@ -100,7 +105,10 @@ export class SessionTable {
   /** Like `finish`, for consecutive sequence numbers. Stores them in bulk if they all fit. */
   finishAll(session: SessionState, firstSequence: number, packed: PackedResults): void {
     const addedBytes = retainedBytesOf(packed);
-    const freeBytes = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
+    const freeBytes = Math.min(
+      sessionResultBytesMax - session.bytes,
+      totalResultBytesMax - this.bytes,
+    );
     if (addedBytes <= freeBytes && firstSequence > session.acknowledged) {
       if (session.bytes === 0) this.#withResults.set(session.id, session);
       session.finishAll(firstSequence, packed);

@@ -2,7 +2,7 @@
 import type { SequenceStatus } from '../../src/sessions/session-state.ts';
 
 export interface SessionLimits {
-  readonly resultBytesMax: number;
+  readonly totalResultBytesMax: number;
   readonly resultOverheadBytes: number;
   readonly sessionResultBytesMax: number;
   readonly sessionTtlMsMax: number;
@@ -71,7 +71,7 @@ export class SessionsModel {
       this.resultLru = this.resultLru.filter((other) => other !== id);
     }
     if (this.bytesOf(id) > 0 && !this.resultLru.includes(id)) this.resultLru.push(id);
-    while (this.bytes > this.#limits.resultBytesMax)
+    while (this.bytes > this.#limits.totalResultBytesMax)
       this.#evictResults(this.resultLru.shift() as string);
   }
 

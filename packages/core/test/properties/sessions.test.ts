@@ -16,7 +16,7 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
     sessionsMax: 5,
     sessionWindowMax: 300,
     sessionResultBytesMax: 1_200,
-    resultBytesMax: 3_000,
+    totalResultBytesMax: 3_000,
     resultOverheadBytes: 64,
     sessionTtlMsMin: 10,
     sessionTtlMsMax: 200,
@@ -186,7 +186,11 @@ class TableTester {
     assertSame(sessions.count, model.open.size, 'count');
     assertSame(sessions.leaderTimeMs, model.leaderTimeMs, 'leaderTimeMs');
     assertSame(sessions.bytes, model.bytes, 'bytes');
-    assertSame(sessions.bytes <= sessionLimits.resultBytesMax, true, 'within resultBytesMax');
+    assertSame(
+      sessions.bytes <= sessionLimits.totalResultBytesMax,
+      true,
+      'within totalResultBytesMax',
+    );
     assertSame(sessions.nextExpiryInMs, model.nextExpiryInMs, 'nextExpiryInMs');
     assertSame(idsOf(sessions.all()), [...model.open.keys()].join(), 'order of opening');
     assertSame(idsOf(sessions.sessionsWithResults()), model.resultLru.join(), 'LRU order');

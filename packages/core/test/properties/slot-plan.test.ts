@@ -37,7 +37,7 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
     sessionsMax: 4,
     sessionWindowMax: 20,
     sessionResultBytesMax: 700,
-    resultBytesMax: 1_500,
+    totalResultBytesMax: 1_500,
     resultOverheadBytes: 64,
     sessionTtlMsMin: 10,
     sessionTtlMsMax: 200,
