@@ -80,8 +80,7 @@ export type PeerMessage =
   | DigestsMessage;
 
 /**
- * The result of `fetchNow`. `no-source` means that no peer served a snapshot within the timeout
- * (the `noSourceMs` option).
+ * The result of `fetchNow`. `no-source` means that no peer served a snapshot within `noSourceMs`.
  */
 export type FetchOutcome =
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }

@@ -41,7 +41,7 @@ export type SnapshotProgress =
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }
-  /** No peer served a snapshot at or after `neededSlot` within `noSourceMs`. Fetching continues. */
+  /** No peer served a snapshot at or after `neededSlot` within a minute. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
 /** A snapshot that is being saved, copied from a peer, or loaded. */
