@@ -1,4 +1,4 @@
-/** `npm run fuzz`: fuzzes the targets in targets/ in parallel, one per core, and prints the results. */
+/** `npm run fuzz`: fuzzes the targets in targets/, one per core, and prints the results. */
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
