@@ -5,13 +5,15 @@ set -eu
 
 target=$(realpath -m "${1:?pass the directory to install rsl-server in}")
 cd "$(dirname "$0")/.."
-export TURBO_TELEMETRY_DISABLED=1
 
+# Without this setting, `pnpm run` would first install the dependencies of the whole workspace.
 pnpm() {
-  npm exec --yes --package="$(node -p 'require("./package.json").packageManager')" -- pnpm "$@"
+  npm exec --yes --package="$(node -p 'require("./package.json").packageManager')" -- \
+    pnpm --config.verify-deps-before-run=false "$@"
 }
 
 pnpm install --frozen-lockfile --filter=@rsl/server...
-pnpm exec turbo run build:production --filter=@rsl/server --output-logs=errors-only
+# Turborepo is not used here: outside a Git checkout, it follows the links in node_modules.
+pnpm --filter=@rsl/server... run build:production
 # By default, the files would be hard links into pnpm's store and this checkout.
 pnpm --filter=@rsl/server deploy --prod --config.package-import-method=copy "$target"

@@ -18,7 +18,6 @@ x-member: &member
   build:
     context: ../..
     dockerfile: deploy/docker/Dockerfile
-  command: [start]
   restart: unless-stopped
   # The server gives up on a graceful stop after 15 s.
   stop_grace_period: 30s

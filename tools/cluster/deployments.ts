@@ -1,8 +1,7 @@
-/** Runs three local servers with the arguments and settings of the files in deploy/. */
+/** Runs three local servers with the arguments and settings of the files in deploy/systemd. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import http from 'node:http';
 import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +10,6 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { parse, parseAllDocuments } from 'yaml';
 import { atMostOnceOptions } from './connection.ts';
 import { waitOptions } from './deadline.ts';
 import { freePortRange } from './ports.ts';
@@ -25,59 +23,21 @@ export const memberIds = [1, 2, 3];
 const ports = { client: 6401, peer: 7401, admin: 8401 };
 const program = serverProgramPath('production');
 
-interface MemberSettings {
-  readonly args: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-  /** The contents of /etc/rsl/server.yaml. */
-  readonly config?: string;
-}
-
-const deployments = {
-  systemd(id: number): MemberSettings {
-    const [, args = ''] =
-      /^ExecStart=\S+ (.+)/m.exec(readDeployFile('systemd/rsl-server.service')) ?? [];
-    const config = readDeployFile('systemd/server.yaml').replace(/^id: 1/m, `id: ${id}`);
-    return { args: args.split(' '), config };
-  },
-  compose(id: number): MemberSettings {
-    const { services } = parse(readDeployFile('docker/compose.yaml'), { merge: true });
-    const { command: args, environment: env } = services[`rsl-${id}`];
-    return { args, env };
-  },
-  kubernetes(id: number): MemberSettings {
-    const { spec } = parseAllDocuments(readDeployFile('kubernetes/rsl.yaml'))
-      .map((document) => document.toJS())
-      .find(({ kind }) => kind === 'StatefulSet');
-    const [container] = spec.template.spec.containers;
-    const podIndex = String(spec.ordinals.start + id - 1);
-    const env: Record<string, string> = {};
-    // Only the ID has no literal value. Kubernetes expands $(NAME) from the earlier variables.
-    for (const { name, value = podIndex } of container.env as { name: string; value?: string }[]) {
-      env[name] = value.replaceAll(/\$\((\w+)\)/g, (all, other: string) => env[other] ?? all);
-    }
-    return { args: container.args, env };
-  },
-};
-
-export type Deployment = keyof typeof deployments;
-
 export class DeployedGroup {
   readonly directory = mkdtempSync(join(tmpdir(), 'rsl-deploy-'));
   /** The stdout and stderr of all servers. */
   output = '';
-  readonly #deployment: Deployment;
   readonly #firstPort: number;
   readonly #processes = new Map<number, ChildProcess>();
 
-  static async create(deployment: Deployment): Promise<DeployedGroup> {
+  static async create(): Promise<DeployedGroup> {
     const portCount = memberIds.length * Object.keys(ports).length;
-    return new DeployedGroup(deployment, await freePortRange(portCount));
+    return new DeployedGroup(await freePortRange(portCount));
   }
 
-  private constructor(deployment: Deployment, firstPort: number) {
-    this.#deployment = deployment;
+  private constructor(firstPort: number) {
     this.#firstPort = firstPort;
-    if (this.#usesTls) this.runCerts('init');
+    this.runCerts('init');
   }
 
   /** Runs `rsl-server certs`, which writes to `certs` in the group's directory. */
@@ -85,10 +45,10 @@ export class DeployedGroup {
     execFileSync(process.execPath, [program, 'certs', ...args], { cwd: this.directory });
   }
 
-  /** Replaces the members' addresses, such as db2:8401 and rsl-2.rsl-peers:7401, by local ones. */
+  /** Replaces the members' addresses, such as db2:8401 and rsl-2:8401, by local ones. */
   localizeAddresses(text: string): string {
     return text.replaceAll(
-      /\b(?:db|rsl-)(\d)[a-z.-]*:(\d+)/g,
+      /\b(?:db|rsl-)(\d):(\d+)/g,
       (_, id, port) => `127.0.0.1:${this.#localPort(Number(id), Number(port))}`,
     );
   }
@@ -107,22 +67,16 @@ export class DeployedGroup {
 
   /** Requests a path from the admin port. Without `client`, it sends no certificate. */
   async get(id: number, path: string, client?: string): Promise<{ status: number; body: string }> {
-    const options = {
-      host: '127.0.0.1',
-      port: this.#localPort(id, ports.admin),
-      path,
-      agent: false,
-    };
-    const request = this.#usesTls
-      ? https.get({ ...options, ...this.#tlsOf(client) })
-      : http.get(options);
+    const port = this.#localPort(id, ports.admin);
+    const options = { host: '127.0.0.1', port, path, agent: false };
+    const request = https.get({ ...options, ...this.#tlsOf(client) });
     const [response] = await once(request, 'response');
     return { status: response.statusCode, body: await readText(response) };
   }
 
   /** Sends one Redis command as an admin. */
   async call(id: number, command: string, ...args: readonly string[]): Promise<unknown> {
-    const options = { ...atMostOnceOptions, ...(this.#usesTls && { tls: this.#tlsOf('admin') }) };
+    const options = { ...atMostOnceOptions, tls: this.#tlsOf('admin') };
     const client = new Redis(this.#localPort(id, ports.client), '127.0.0.1', options);
     try {
       await once(client, 'ready');
@@ -141,10 +95,6 @@ export class DeployedGroup {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  get #usesTls(): boolean {
-    return deployments[this.#deployment](1).env?.['RSL_ALLOW_PLAINTEXT'] !== 'true';
-  }
-
   #localPort(id: number, port: number): number {
     const index = Object.values(ports).indexOf(port);
     if (index < 0) throw new Error(`Port ${port} is not one of ${JSON.stringify(ports)}.`);
@@ -158,14 +108,13 @@ export class DeployedGroup {
     return { ca, cert: read(`client-${client}.crt`), key: read(`client-${client}.key`) };
   }
 
-  /** Runs `rsl-server init` as the guide does: with the admin's certificate, or in a container. */
+  /** Runs `rsl-server init` as the guide does. */
   async #init(): Promise<void> {
-    const asAdmin = this.localizeAddresses(
+    const args = this.localizeAddresses(
       '--members 1=db1:7401,2=db2:7401,3=db3:7401 --client db1:6401 --tls-ca certs/ca.crt ' +
         '--tls-cert certs/client-admin.crt --tls-key certs/client-admin.key',
     ).split(' ');
-    const [args, env] = this.#usesTls ? [asAdmin, {}] : [[], this.#environmentOf(1)];
-    const options = { cwd: this.directory, env };
+    const options = { cwd: this.directory, env: {} };
     await promisify(execFile)(process.execPath, [program, 'init', ...args], options);
   }
 
@@ -176,17 +125,13 @@ export class DeployedGroup {
       .replaceAll('/var/lib/rsl', join(this.directory, `data-${id}`));
   }
 
-  #environmentOf(id: number): Record<string, string> {
-    const entries = Object.entries(deployments[this.#deployment](id).env ?? {});
-    return Object.fromEntries(entries.map(([name, value]) => [name, this.#localize(id, value)]));
-  }
-
   #spawn(id: number): ChildProcess {
     const localize = (text: string): string => this.#localize(id, text);
-    const { args, config } = deployments[this.#deployment](id);
-    if (config !== undefined) writeFileSync(localize('/etc/rsl/server.yaml'), localize(config));
-    const env = this.#environmentOf(id);
-    const child = spawn(process.execPath, [program, ...args.map(localize)], { env });
+    const unit = readDeployFile('systemd/rsl-server.service');
+    const [, args = ''] = /^ExecStart=\S+ (.+)/m.exec(unit) ?? [];
+    const config = readDeployFile('systemd/server.yaml').replace(/^id: 1/m, `id: ${id}`);
+    writeFileSync(localize('/etc/rsl/server.yaml'), localize(config));
+    const child = spawn(process.execPath, [program, ...args.split(' ').map(localize)], { env: {} });
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (bytes) => (this.output += String(bytes)));
     }

@@ -19,6 +19,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'slow-links': ['slow-links.ts', 'the leader stays and no write fails on links of 2 Mbit/s'],
   combinations: ['combinations/main.ts', 'all stores, transports and layers work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
+  deploy: ['deploy/main.ts', 'the image builds, and runs as the Compose and Kubernetes files say'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
   nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],

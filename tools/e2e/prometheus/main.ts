@@ -29,7 +29,7 @@ const checks = {
   'RslUnavailable fires after two servers are killed': checkUnavailable,
 };
 
-const group = await DeployedGroup.create('systemd');
+const group = await DeployedGroup.create();
 group.runCerts('client', 'prometheus', '--role', 'read-only');
 writeConfig('prometheus/prometheus.yaml', 'prometheus.yaml');
 writeConfig('docker/prometheus.yaml', 'compose-prometheus.yaml');

@@ -1,4 +1,5 @@
-/** Installs the pinned version of each JavaScript runtime in a cache outside the workspace. */
+/** Installs pinned JavaScript runtimes and other programs in a cache outside the workspace. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -20,28 +21,46 @@ export const runtimes: readonly Runtime[] = [
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rsl-runtimes');
 
-/** Returns the path of the executable. Node comes from conda-forge, and the others from npm. */
-export function install({ name, version }: Runtime): string {
-  const folder = join(cache, `${name}-${version}`);
-  const executable = join(folder, name === 'node' ? 'bin' : 'node_modules/.bin', name);
+/** Returns the cache's folder `name`. Calls `fill` to create it, unless that has succeeded before. */
+export function cachedFolder(name: string, fill: (folder: string) => void): string {
+  const folder = join(cache, name);
   const marker = join(folder, 'installed');
-  if (existsSync(marker)) return executable;
+  if (existsSync(marker)) return folder;
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(name === 'node' ? cache : folder, { recursive: true });
-  if (name === 'node') {
-    run(
-      'micromamba',
-      ['create', '-q', '-y', '-p', folder, '-c', 'conda-forge', `nodejs=${version}`],
-      cache,
-    );
-  } else {
+  mkdirSync(cache, { recursive: true });
+  fill(folder);
+  writeFileSync(marker, '');
+  return folder;
+}
+
+export function describeMissingMicromamba(): string | undefined {
+  if (spawnSync('micromamba', ['--version']).status === 0) return undefined;
+  return 'cannot find micromamba, which installs programs from conda-forge; put it on the PATH';
+}
+
+/** Installs a package of conda-forge. Returns the folder that contains its `bin`. */
+export const installFromCondaForge = (name: string, version: string): string =>
+  cachedFolder(`${name}-${version}`, (folder) => {
+    const args = ['create', '-q', '-y', '-p', folder, '-c', 'conda-forge', `${name}=${version}`];
+    run('micromamba', args, cache);
+  });
+
+const installFromNpm = (name: string, version: string): string =>
+  cachedFolder(`${name}-${version}`, (folder) => {
+    mkdirSync(folder);
     // The install script puts the executable for this platform in place.
     const manifest = { dependencies: { [name]: version }, allowScripts: { [name]: true } };
     writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
     run('npm', ['install', '--no-audit', '--no-fund'], folder);
-  }
-  const reported = run(executable, ['--version'], folder);
+  });
+
+/** Returns the path of the executable. Node comes from conda-forge, and the others from npm. */
+export function install({ name, version }: Runtime): string {
+  const executable =
+    name === 'node'
+      ? join(installFromCondaForge('nodejs', version), 'bin/node')
+      : join(installFromNpm(name, version), 'node_modules/.bin', name);
+  const reported = run(executable, ['--version'], cache);
   if (!reported.includes(version)) throw new Error(`expected ${name} ${version}, got ${reported}`);
-  writeFileSync(marker, '');
   return executable;
 }

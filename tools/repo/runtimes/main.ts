@@ -2,7 +2,6 @@
  * `npm run check -- runtimes [node | bun | deno]`: runs the quick start from the packed tarballs on
  * each runtime. For Bun and Deno, it also checks what the library's safety depends on.
  */
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -13,7 +12,7 @@ import {
 } from '../../e2e/suite.ts';
 import { checkServersAndClient, copyPrograms } from '../packages/quick-start-programs.ts';
 import { packTarballs, root, run, withTempDir } from '../packages/tarballs.ts';
-import { install, type Runtime, runtimes } from './install.ts';
+import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
 import { checkLock, checkSync, checkTls } from './safety.ts';
 
 const [, , only] = process.argv;
@@ -48,9 +47,8 @@ if (counts.failed > 0) process.exitCode = 1;
 printCounts(counts);
 
 function describeMissingTool({ name }: Runtime): string | undefined {
-  if (name !== 'node') return describeMissingPrograms({ strace: 'strace' });
-  if (spawnSync('micromamba', ['--version']).status === 0) return undefined;
-  return 'cannot find micromamba, which installs Node from conda-forge; put it on the PATH';
+  if (name === 'node') return describeMissingMicromamba();
+  return describeMissingPrograms({ strace: 'strace' });
 }
 
 async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {

@@ -1,0 +1,43 @@
+/**
+ * Builds the image, and runs it as the Compose file and the Kubernetes manifest say. No port, name
+ * or path in those files is replaced.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { namespacesUnavailableReason } from '../../cluster/hosts.ts';
+import { describeMissingMicromamba } from '../../repo/runtimes/install.ts';
+import { describeMissingPrograms, skipSuite } from '../suite.ts';
+import { buildImage } from './image.ts';
+import { installPrograms } from './programs.ts';
+
+parseArgs({});
+const missing =
+  describeMissingPrograms({
+    buildah: 'buildah',
+    bwrap: 'bubblewrap',
+    'mkfs.ext4': 'e2fsprogs',
+    mmdebstrap: 'mmdebstrap',
+    'systemd-analyze': 'systemd',
+  }) ??
+  describeMissingMicromamba() ??
+  namespacesUnavailableReason();
+if (missing !== undefined) skipSuite('deploy', missing);
+
+const env = { ...process.env, PATH: [...installPrograms(), process.env['PATH']].join(':') };
+const directory = mkdtempSync(join(tmpdir(), 'rsl-deploy-'));
+try {
+  const startMs = performance.now();
+  buildImage(directory);
+  console.log(`Built the image in ${Math.round((performance.now() - startMs) / 1_000)} s.`);
+  // The namespaces end with the checks, and take every process, mount and address with them.
+  const namespaces = ['--net', '--mount', '--pid', '--mount-proc', '--kill-child'];
+  const checks = fileURLToPath(new URL('checks.ts', import.meta.url));
+  const args = [...namespaces, process.execPath, ...process.execArgv, checks, directory];
+  process.exitCode = spawnSync('unshare', args, { env, stdio: 'inherit' }).status ?? 1;
+} finally {
+  rmSync(directory, { recursive: true, force: true });
+}
