@@ -24,6 +24,7 @@ const checks = {
   'Kubernetes refuses a misspelt field and a privileged pod': () => kubernetes.refuseMistakes(),
   'the pods become ready only after init': () => kubernetes.createGroup(),
   'the Services and the disruption budget select the pods': () => kubernetes.checkSelectors(),
+  'a pod reloads its certificates': () => kubernetes.reloadCertificates(),
   'a rolling restart stops one member at a time': () => kubernetes.restart(),
   'a member that lost its volume votes only once it is renewed': () => kubernetes.loseVolume(),
   'every member has every acknowledged write': () => kubernetes.checkWrites(),
@@ -59,7 +60,7 @@ function printLogs(): void {
   for (const name of readdirSync(directory)) {
     try {
       const lines = readFileSync(join(directory, name, 'log'), 'utf8').split('\n');
-      console.error(`--- ${name}\n${lines.slice(-20).join('\n')}`);
+      console.error(`--- ${name}\n${lines.slice(-12).join('\n')}`);
     } catch {
       // Only the folders of processes have a log.
     }

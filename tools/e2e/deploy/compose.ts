@@ -1,6 +1,5 @@
 /** Runs the members of deploy/docker/compose.yaml, as Docker Compose reads that file. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend, type Reply } from '../../cluster/connection.ts';
@@ -64,10 +63,10 @@ export async function checkCompose(image: Image, directory: string): Promise<voi
   assert.equal(await first.call('SET', 'greeting', 'hello'), 'OK');
   for (const { call } of members) assert.equal(await call('GET', 'greeting'), 'hello');
   outputOf(await first.exec(['rsl-server', 'can-stop', '--wait', '60']));
-  for (const { exited, kill, name } of members) {
+  for (const { exited, kill, readLog } of members) {
     kill('SIGTERM');
     assert.equal(await exited, 0);
-    assert.doesNotMatch(readFileSync(join(directory, `compose-${name}/log`), 'utf8'), /ignoring/);
+    assert.doesNotMatch(readLog(), /ignoring/);
   }
   network.remove();
 }

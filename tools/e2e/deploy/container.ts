@@ -38,6 +38,8 @@ export interface ContainerSpec {
 export interface Container {
   /** Resolves with the exit code. */
   readonly exited: Promise<number>;
+  /** Returns the output so far. */
+  readLog(): string;
   /** Runs a command as `docker exec` does. */
   exec(command: readonly string[]): Promise<Outcome>;
   /** Signals the container's process 1. */
@@ -67,6 +69,7 @@ export async function startContainer(spec: ContainerSpec): Promise<Container> {
   const enter = ['nsenter', `--target=${pid}`, '--all', '--root', '--wd', ...asUser];
   return {
     exited,
+    readLog: () => readFileSync(join(spec.directory, 'log'), 'utf8'),
     exec: (command) => runToEnd([...enter, ...command], { env }),
     kill: (signal) => void process.kill(pid, signal),
   };

@@ -2,7 +2,7 @@
  * Builds deploy/docker/Dockerfile with Buildah, which needs no daemon. No image is pulled: a minimal
  * Debian 12 with Node from conda-forge takes the place of the base image.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deployPath } from '../../cluster/deployments.ts';
 import { run } from '../../repo/packages/tarballs.ts';
@@ -39,6 +39,8 @@ export function buildImage(directory: string): void {
   const output = `--output=type=local,dest=${join(directory, 'root')}`;
   const asInGuide = ['-f', 'deploy/docker/Dockerfile', '-t', 'rsl-server:local', '.'];
   buildah('build', '--isolation=chroot', '--pull-never', output, ...asInGuide);
+  // Buildah creates the folder for its owner alone.
+  chmodSync(join(directory, 'root'), 0o755);
   const { OCIv1 } = JSON.parse(buildah('inspect', '--type=image', 'rsl-server:local'));
   writeFileSync(join(directory, 'config.json'), JSON.stringify(OCIv1.config));
 }
@@ -58,6 +60,8 @@ function createBaseImage(buildah: Buildah): void {
   buildah('copy', container, installFromCondaForge('nodejs', base.nodeVersion), '/opt/node');
   const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/node/bin';
   buildah('config', `--env=PATH=${path}`, container);
+  // This build of Node would look for the file in the folder in which it was installed.
+  buildah('config', '--env=OPENSSL_CONF=/opt/node/ssl/openssl.cnf', container);
   // Behind a proxy that inspects TLS, npm needs the same certificates as on this machine.
   const certificates = process.env['NODE_EXTRA_CA_CERTS'];
   if (certificates !== undefined) {

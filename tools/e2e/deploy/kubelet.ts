@@ -28,8 +28,9 @@ export interface PodState {
   readonly address: string;
   /** `started` means that the startup probe has passed. */
   phase: 'starting' | 'started' | 'pre-stop' | 'stopping' | 'stopped';
-  /** Undefined until the first readiness probe has ended. */
-  isReady?: boolean;
+  /** The number of readiness probes that have ended. */
+  probes: number;
+  isReady: boolean;
   hasBeenReady: boolean;
   container?: Container;
 }
@@ -78,7 +79,15 @@ export class Kubelet {
     const hostIndex = this.pods.length;
     const host = this.network.hosts[hostIndex] as Host;
     const { address } = host;
-    const state: PodState = { pod, hostIndex, address, phase: 'starting', hasBeenReady: false };
+    const state: PodState = {
+      pod,
+      hostIndex,
+      address,
+      phase: 'starting',
+      probes: 0,
+      isReady: false,
+      hasBeenReady: false,
+    };
     this.pods.push(state);
     await run([...host.commandPrefix, 'ip', 'route', 'add', 'default', 'dev', 'eth0']);
     const { containers, hostname, securityContext } = pod.spec;
@@ -177,7 +186,8 @@ async function runProbes(state: PodState): Promise<void> {
     assert(!failure?.isAtThreshold, `The liveness probe of ${name} failed: ${failure?.reason}`);
   });
   await repeatProbe(state, readinessProbe, 'started', async (failure) => {
-    const wasReady = state.isReady ?? false;
+    const wasReady = state.isReady;
+    state.probes += 1;
     state.isReady = failure === undefined || (wasReady && !failure.isAtThreshold);
     state.hasBeenReady ||= state.isReady;
     if (state.isReady === wasReady) return;

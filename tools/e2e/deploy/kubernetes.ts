@@ -13,7 +13,7 @@ import { FixedRateLoad } from '../replace/load.ts';
 import { callApi, dnsAddress, list, startControlPlane } from './control-plane.ts';
 import type { Image } from './image.ts';
 import { Kubelet, type PodState } from './kubelet.ts';
-import { run } from './programs.ts';
+import { outputOf, run } from './programs.ts';
 
 const guide = readDeployFile('../docs/guide/deployment.md').split('\n## Kubernetes\n')[1] ?? '';
 const [applyScript = '', initScript = ''] = [...guide.matchAll(/^```sh\n(.*?)^```/gms)].map(
@@ -69,9 +69,7 @@ export class KubernetesChecks {
   }
 
   async createGroup(): Promise<void> {
-    const areProbed = (): boolean => memberIds.every((id) => this.#pod(id).isReady !== undefined);
-    await pWaitFor(areProbed, waitOptions('the first readiness probes'));
-    assert(memberIds.every((id) => !this.#pod(id).hasBeenReady));
+    await Promise.all(memberIds.map((id) => this.#expectNotReady(id)));
     assert.deepEqual(await readyAddresses('rsl'), []);
     // Port forwarding needs a real kubelet.
     const [line = '', id, ports = ''] = /^.* port-forward rsl-(\d) (.*) &$/m.exec(initScript) ?? [];
@@ -90,6 +88,13 @@ export class KubernetesChecks {
       }
     }
     await evictInDryRun('rsl-1');
+  }
+
+  async reloadCertificates(): Promise<void> {
+    const { exec, readLog } = this.#pod(1).container ?? assert.fail();
+    const [, command = ''] = commandInGuide('kill -HUP').split(' -- ');
+    outputOf(await exec(['sh', '-c', command]));
+    await pWaitFor(() => readLog().includes('reloaded'), waitOptions('the reload'));
   }
 
   async restart(): Promise<void> {
@@ -136,12 +141,12 @@ export class KubernetesChecks {
       if (phase === 'starting') for (const to of others) network.blockTraffic(from, to);
     };
     await this.#shell(commandInGuide('delete pvc'));
-    const isProbed = (): boolean => this.#pod(3) !== old && this.#pod(3).isReady !== undefined;
-    await pWaitFor(isProbed, waitOptions('the new pod'));
-    const { store } = await this.#status(3);
-    const isConnected = async (): Promise<boolean> =>
-      (await this.#status(2)).peers.some((peer) => peer.store === store);
-    await pWaitFor(isConnected, waitOptions('member 2 to hear from member 3', 250));
+    await pWaitFor(() => this.#pod(3) !== old, waitOptions('the new pod'));
+    await this.#expectNotReady(3);
+    const hasJoined = async (): Promise<boolean> => (await this.#status(3)).state !== 'waiting';
+    await pWaitFor(hasJoined, waitOptions('member 3 to hear from member 2', 250));
+    const { state, store } = await this.#status(3);
+    assert.equal(state, 'non-voter');
     const replies = await Promise.all([2, 3].map((id) => this.#call(id, 'SET', 'minority', '1')));
     for (const reply of replies) assert(reply instanceof ErrorReply, 'A write has succeeded.');
     assert(!this.#pod(3).hasBeenReady);
@@ -158,6 +163,17 @@ export class KubernetesChecks {
   async checkWrites(): Promise<void> {
     const keys = this.#acknowledged;
     for (const id of memberIds) assert.deepEqual(await this.#call(id, 'MGET', ...keys), keys);
+  }
+
+  /** Waits until the server has started, and then for a whole readiness probe. */
+  async #expectNotReady(id: number): Promise<void> {
+    const state = this.#pod(id);
+    const answers = (): Promise<boolean> => this.#status(id).then(Boolean, () => false);
+    await pWaitFor(answers, waitOptions(`member ${id} to start`, 250));
+    // One probe may have begun earlier.
+    const probes = state.probes + 2;
+    await pWaitFor(() => state.probes >= probes, waitOptions(`the probes of member ${id}`));
+    assert(!state.hasBeenReady, `Member ${id} is ready, although it must not vote.`);
   }
 
   /** Waits until the servers, the Services and the disruption budget all count three members. */
