@@ -11,7 +11,10 @@ import { deployPath, readDeployFile } from './deployments.ts';
 
 vi.mock('../../apps/server/src/cli/logger.ts');
 // The certificates exist only on a member's machine.
-vi.mock('../../apps/server/src/security/tls-files.ts');
+vi.mock('../../apps/server/src/security/tls-files.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  readTlsFiles: () => undefined,
+}));
 afterEach(() => void vi.unstubAllEnvs());
 
 /** Parses the arguments without running the command. Returns the command's name. */

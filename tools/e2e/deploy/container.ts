@@ -39,11 +39,11 @@ export interface Container {
   /** Resolves with the exit code. */
   readonly exited: Promise<number>;
   /** Returns the output so far. */
-  readLog(): string;
+  readonly readLog: () => string;
   /** Runs a command as `docker exec` does. */
-  exec(command: readonly string[]): Promise<Outcome>;
+  readonly exec: (command: readonly string[]) => Promise<Outcome>;
   /** Signals the container's process 1. */
-  kill(signal: NodeJS.Signals): void;
+  readonly kill: (signal: NodeJS.Signals) => void;
 }
 
 export async function startContainer(spec: ContainerSpec): Promise<Container> {
@@ -51,12 +51,11 @@ export async function startContainer(spec: ContainerSpec): Promise<Container> {
   const imageEnv = config.Env.map((entry) => entry.split(/=(.*)/s, 2));
   const env = { ...Object.fromEntries(imageEnv), ...spec.env };
   const asUser = dropPrivileges(spec);
-  const [program = '', ...args] = [
-    ...spec.host.commandPrefix,
-    ...['bwrap', '--info-fd', '3', '--unshare-pid', '--as-pid-1', '--unshare-ipc', '--unshare-uts'],
-    ...['--hostname', spec.hostname, '--chdir', config.WorkingDir || '/', ...prepareMounts(spec)],
-    ...[...asUser, ...config.Entrypoint, ...spec.args],
-  ];
+  const namespaces = ['--unshare-pid', '--as-pid-1', '--unshare-ipc', '--unshare-uts'];
+  const sandbox = ['bwrap', '--info-fd', '3', ...namespaces, '--hostname', spec.hostname];
+  const files = [...prepareMounts(spec), '--chdir', config.WorkingDir || '/'];
+  const command = [...asUser, ...config.Entrypoint, ...spec.args];
+  const [program = '', ...args] = [...spec.host.commandPrefix, ...sandbox, ...files, ...command];
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr]) {
     stream?.on('data', (bytes) => appendFileSync(join(spec.directory, 'log'), bytes));
@@ -70,7 +69,7 @@ export async function startContainer(spec: ContainerSpec): Promise<Container> {
   return {
     exited,
     readLog: () => readFileSync(join(spec.directory, 'log'), 'utf8'),
-    exec: (command) => runToEnd([...enter, ...command], { env }),
+    exec: (words) => runToEnd([...enter, ...words], { env }),
     kill: (signal) => void process.kill(pid, signal),
   };
 }

@@ -15,8 +15,12 @@ export const dnsAddress = '10.96.0.10';
 
 /** The node controllers are left out, because the simulated nodes send no heartbeats. */
 const controllers = [
-  ...['statefulset', 'disruption', 'endpointslice', 'serviceaccount'],
-  ...['persistentvolume-binder', 'pvc-protection'],
+  'statefulset',
+  'disruption',
+  'endpointslice',
+  'serviceaccount',
+  'persistentvolume-binder',
+  'pvc-protection',
 ];
 
 export async function callApi<T>(method: string, path: string, body?: object): Promise<T> {
@@ -52,13 +56,18 @@ export async function startControlPlane(directory: string): Promise<string> {
   start('etcd');
   start(
     'kube-apiserver',
-    ...['--etcd-servers=http://127.0.0.1:2379', '--cert-dir=.', '--advertise-address=10.96.0.1'],
-    ...['--service-cluster-ip-range=10.96.0.0/16', '--service-account-issuer=test'],
-    ...[`--service-account-key-file=${key}`, `--service-account-signing-key-file=${key}`],
+    '--etcd-servers=http://127.0.0.1:2379',
+    '--cert-dir=.',
+    '--advertise-address=10.96.0.1',
+    '--service-cluster-ip-range=10.96.0.0/16',
+    '--service-account-issuer=test',
+    `--service-account-key-file=${key}`,
+    `--service-account-signing-key-file=${key}`,
     `--token-auth-file=${write('tokens.csv', `${token},admin,1,system:masters`)}`,
     `--admission-control-config-file=${write('admission.json', admission)}`,
     // Only Pod Security should refuse a privileged pod.
-    ...['--allow-privileged', '--disable-admission-plugins=TaintNodesByCondition'],
+    '--allow-privileged',
+    '--disable-admission-plugins=TaintNodesByCondition',
   );
   start('kubectl', `--kubeconfig=${kubeconfig}`, 'proxy');
   const isReady = async (): Promise<boolean> =>

@@ -1,6 +1,6 @@
 /**
- * Builds deploy/docker/Dockerfile with Buildah, which needs no daemon. No image is pulled: a minimal
- * Debian 12 with Node from conda-forge takes the place of the base image.
+ * Builds deploy/docker/Dockerfile with Buildah, which needs no daemon. No image is pulled: a
+ * minimal Debian 12 with Node from conda-forge takes the place of the base image.
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -23,7 +23,7 @@ export class Volumes {
     this.#directory = directory;
   }
 
-  /** Creates a volume for each new claim. A volume is a sparse file with the claim's UID as name. */
+  /** Creates a volume for each new claim: a sparse file that is named after the claim's UID. */
   async provision(): Promise<void> {
     for (const { metadata, spec } of await list<Claim>('/api/v1/persistentvolumeclaims')) {
       const { name, namespace, uid } = metadata;

@@ -21,7 +21,7 @@ export const runtimes: readonly Runtime[] = [
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rsl-runtimes');
 
-/** Returns the cache's folder `name`. Calls `fill` to create it, unless that has succeeded before. */
+/** Returns the cache's folder `name`. Calls `fill` to create it, unless that has been done. */
 export function cachedFolder(name: string, fill: (folder: string) => void): string {
   const folder = join(cache, name);
   const marker = join(folder, 'installed');
