@@ -15,7 +15,7 @@ vi.mock('../../apps/server/src/security/tls-files.ts', async (importOriginal) =>
   ...(await importOriginal<object>()),
   readTlsFiles: () => undefined,
 }));
-afterEach(() => void vi.unstubAllEnvs());
+afterEach(() => void vi.unstubAllEnvs().clearAllMocks());
 
 /** Parses the arguments without running the command. Returns the command's name. */
 async function accept(args: readonly string[], env: Record<string, string> = {}): Promise<string> {
