@@ -11,6 +11,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   restart: ['rolling-restart.ts', 'a rolling restart fails no command and barely pauses writes'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
   replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
+  soak: ['soak/main.ts', 'memory, descriptors and disk use level off in an hour with faults'],
   'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],
   overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],

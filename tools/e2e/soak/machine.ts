@@ -1,0 +1,40 @@
+/** The application of the soak test. Its state is bounded as long as the library does its part. */
+import { defineMachine, effect, type SessionId } from '@rsl/node';
+import { tailLength } from './sequence.ts';
+
+export const machine = defineMachine({
+  state: () => ({
+    lists: new Map<string, number[]>(),
+    /** The sessions that have called `register`, and have not ended. */
+    sessions: new Set<SessionId | undefined>(),
+    /** The side effects that are recorded, but not yet confirmed. */
+    jobs: new Set<number>(),
+    jobsStarted: 0,
+  }),
+  effects: { runJob: effect<number>() },
+  commands: {
+    append({ lists }, write: { list: string; number: number; padding: string }, { markChanged }) {
+      const tail = [...(lists.get(write.list) ?? []), write.number].slice(-tailLength);
+      lists.set(write.list, tail);
+      markChanged(write.list);
+      return tail;
+    },
+    register: ({ sessions }, _: undefined, { session }) => void sessions.add(session),
+    startJob(state, _: undefined, { effects }) {
+      state.jobsStarted += 1;
+      state.jobs.add(state.jobsStarted);
+      effects.runJob(state.jobsStarted);
+      return state.jobsStarted;
+    },
+    confirmJob: ({ jobs }, job: number) => void jobs.delete(job),
+  },
+  queries: {
+    /** `tag` only makes watches distinct. */
+    highest: ({ lists }, { list }: { list: string; tag?: number }) =>
+      Math.max(0, ...(lists.get(list) ?? [])),
+    isPending: ({ jobs }, job: number) => jobs.has(job),
+    leftovers: ({ jobs, sessions }) => jobs.size + sessions.size,
+  },
+  watchKeys: { highest: ({ list }) => list },
+  sessionEnded: ({ sessions }, session) => void sessions.delete(session),
+});

@@ -1,0 +1,23 @@
+/**
+ * Preloaded into each process of the soak test. It answers a connection to its Unix socket with the
+ * memory in use after a full garbage collection, and ends the process if the test has ended.
+ */
+import { createServer } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { isMainThread } from 'node:worker_threads';
+
+if (isMainThread) {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc');
+  const server = createServer((socket) => {
+    // Buffers are freed in the background, and the second collection waits for that.
+    collectGarbage();
+    collectGarbage();
+    socket.on('error', () => {}).end(JSON.stringify(process.memoryUsage()));
+  });
+  server.listen(`${process.env.SOAK_PROBES}/${process.pid}`).unref();
+
+  const parent = process.ppid;
+  setInterval(() => process.ppid === parent || process.kill(process.pid, 'SIGKILL'), 1_000).unref();
+}
