@@ -24,3 +24,21 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run test:full
+
+  soak:
+    name: soak test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: node:24-bookworm
+      options: --init --volume /tmp:/tmp
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: npm run e2e -- soak --seed "$GITHUB_RUN_NUMBER" --samples soak-samples.jsonl
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: soak-samples
+          path: soak-samples.jsonl

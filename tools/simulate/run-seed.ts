@@ -45,7 +45,7 @@ export interface SeedResult {
 }
 
 /**
- * Every third seed runs the server's state machine. Soak runs do not: keys are rotated, so after
+ * Every third seed runs the server's state machine. Long runs do not: keys are rotated, so after
  * hours there would be so many that saving them would dominate the run time. Neither do runs
  * that ask for scarce resources, whose bursts are not Redis commands, or for watches.
  */

@@ -40,7 +40,7 @@ export interface ExternalClientsOptions {
   readonly random: SeededRandom;
   /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
-  /** True for soak (very long) runs, which use longer session TTLs and a coarser timer tick. */
+  /** True for runs with a soak phase, which use longer session TTLs and a coarser timer tick. */
   readonly isSoak: boolean;
   readonly hasWatches: boolean;
   readonly nextCommandId: () => number;

@@ -30,7 +30,7 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
 }
 
 /**
- * Returns random timings. Long (soak) runs use the slower timings of a geographically distributed
+ * Returns random timings. Long runs use the slower timings of a geographically distributed
  * group.
  */
 export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Timings> {
@@ -72,7 +72,7 @@ export function randomStorageOptions(
     store,
     chunkBytes: groupRandom.pick([512, 4 * KiB]),
     windowChunks: groupRandom.pick([1, 4, 16]),
-    // Soak runs have time for the default interval.
+    // Long runs have time for the default interval.
     queryIntervalMs: isSoak ? 1_000 : 200,
     offerWaitMs: groupRandom.pick([1, 100]),
     chunkRetryMs: 200,

@@ -23,14 +23,14 @@ export class Load {
   /** How often each activity has succeeded. */
   readonly counts: Record<string, number> = {};
   ports: Ports;
-  readonly #speed: number;
+  readonly speed: number;
   readonly #loops: Promise<void>[] = [];
   #isStopping = false;
 
   constructor({ ports, seed, speed }: LoadOptions) {
     this.random = new SeededRandom(seed);
     this.ports = ports;
-    this.#speed = speed;
+    this.speed = speed;
   }
 
   /**
@@ -41,7 +41,7 @@ export class Load {
     this.counts[activity] = 0;
     const loop = async (): Promise<void> => {
       while (!this.#isStopping) {
-        const pause = delay((500 + this.random.nextInt(1_000)) / perSecond / this.#speed);
+        const pause = delay((500 + this.random.nextInt(1_000)) / perSecond / this.speed);
         if ((await step()) !== false) this.counts[activity] = (this.counts[activity] ?? 0) + 1;
         await pause;
       }

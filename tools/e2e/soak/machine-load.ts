@@ -64,7 +64,7 @@ function open(load: Load, connectTo: 'leader' | 'any', transport?: ClientConnect
   return connect({ machine, addresses, connectTo, sessionTtlMs, ...(transport && { transport }) });
 }
 
-/** Returns false after the errors that a client must expect if it is stalled past its TTL. */
+/** Returns false after the errors that a client must expect on a slow machine with faults. */
 async function tolerate(work: Promise<void>): Promise<boolean> {
   try {
     await work;
@@ -82,19 +82,24 @@ const append = (client: Client, sequence: Sequence): Promise<void> =>
     client.commands.append({ list: sequence.name, number, padding }, options),
   );
 
-/** Opens one watch for the whole run. Each step reads it up to the last acknowledged write. */
+/** Keeps one watch open. Each step reads it up to the last acknowledged write. */
 function follow(client: Client, sequence: Sequence): () => Promise<boolean> {
-  const results = client.watch.highest({ list: sequence.name }, options)[Symbol.asyncIterator]();
+  const { name } = sequence;
+  let results: AsyncIterator<number> | undefined;
   let last = -1;
-  return async () => {
-    const target = sequence.acknowledged;
-    if (last >= target) return false;
+  const readThrough = async (target: number): Promise<void> => {
+    results ??= client.watch.highest({ list: name }, options)[Symbol.asyncIterator]();
     while (last < target) {
       const { value } = (await results.next()) as { value: number };
-      assert(value > last, `The watch of ${sequence.name} went from ${last} to ${value}.`);
+      assert(value > last, `The watch of ${name} went from ${last} to ${value}.`);
       last = value;
     }
-    return true;
+  };
+  return async () => {
+    if (last >= sequence.acknowledged) return false;
+    if (await tolerate(readThrough(sequence.acknowledged))) return true;
+    results = undefined;
+    return false;
   };
 }
 

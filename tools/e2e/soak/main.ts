@@ -18,7 +18,14 @@ import { valuesMin } from './growth.ts';
 import type { LoadOptions, Ports } from './load.ts';
 import { measureCpuSeconds, measureDisk, measureProcess, probeEnvironment } from './measure.ts';
 import { machineProgram, serverProgram } from './programs.ts';
-import { format, judgeActivities, judgeGrowth, type Phase, type Sample } from './verdict.ts';
+import {
+  findMissingActivities,
+  findStalledActivities,
+  format,
+  judgeGrowth,
+  type Phase,
+  type Sample,
+} from './verdict.ts';
 
 const { values } = parseArgs({
   options: {
@@ -120,28 +127,30 @@ async function takeSample(phase: Phase): Promise<void> {
   if (exits.length > 0) finish(exits);
   clients.send(currentPorts());
   const usage: Sample['usage'] = { clients: await measureProcess(directory, clients.pid ?? 0) };
-  for (const group of groups) {
-    for (const role of roles) {
-      const { options, pid } = group.member(role);
-      const keepsProcess = phase === 'calm' || role === 'survivor';
-      if (!keepsProcess && role === 'replaced') continue;
-      usage[`${group.program.name} ${role}`] = {
-        ...(keepsProcess && (await measureProcess(directory, pid))),
-        ...measureDisk(options.directory),
-      };
-    }
-    // Nothing asks the survivor to save, so a truncation shows that it saved a snapshot by itself.
-    const { firstSlot, state } = await group.program.status(group.member('survivor'));
-    count(group, 'log truncations', firstSlot > (firstSlots.get(group) ?? firstSlot));
-    count(group, 'samples led by the survivor', state === 'leader');
-    firstSlots.set(group, firstSlot);
-  }
+  await Promise.all(groups.map((group) => measureGroup(group, phase, usage)));
   const seconds = Math.round((performance.now() - startMs) / 1_000);
   const sample = { seconds, phase, usage, counts: { ...counts } };
   if (Math.floor(seconds / 60) > Math.floor((samples.at(-1)?.seconds ?? 0) / 60))
     printProgress(sample);
   samples.push(sample);
   appendFileSync(values.samples, `${JSON.stringify(sample)}\n`);
+}
+
+async function measureGroup(group: Group, phase: Phase, usage: Sample['usage']): Promise<void> {
+  for (const role of roles) {
+    const { options, pid } = group.member(role);
+    const keepsProcess = phase === 'calm' || role === 'survivor';
+    if (!keepsProcess && role === 'replaced') continue;
+    usage[`${group.program.name} ${role}`] = {
+      ...(keepsProcess && (await measureProcess(directory, pid))),
+      ...measureDisk(options.directory),
+    };
+  }
+  // Nothing asks the survivor to save, so a truncation shows that it saved a snapshot by itself.
+  const { firstSlot, state } = await group.program.status(group.member('survivor'));
+  count(group, 'log truncations', firstSlot > (firstSlots.get(group) ?? firstSlot));
+  count(group, 'samples led by the survivor', state === 'leader');
+  firstSlots.set(group, firstSlot);
 }
 
 function printProgress({ phase, seconds, usage }: Sample): void {
@@ -180,12 +189,12 @@ function report(): void {
   const problems = [
     ...groups.flatMap(findUnexpectedExits),
     ...groups.flatMap(findLeakWarnings),
-    ...judgeActivities(samples, judgesGrowth ? 4 : 1),
+    ...findMissingActivities(samples),
   ];
   if (judgesGrowth) {
     const growth = judgeGrowth(samples);
     console.log(`The floor in the second and in the last quarter of each phase:\n${growth.table}`);
-    problems.push(...growth.problems);
+    problems.push(...growth.problems, ...findStalledActivities(samples));
   } else console.log('Growth was NOT checked: that needs a run of at least 60 minutes.');
   finish(problems);
 }

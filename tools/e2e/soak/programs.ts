@@ -46,7 +46,7 @@ export const serverProgram: Program = {
   segmentBytes: 64 * MiB,
   extraArgs: (adminPort) =>
     [
-      `--admin 127.0.0.1:${adminPort} --snapshot-every-slots 500 --retain-slots 50`,
+      `--admin 127.0.0.1:${adminPort} --snapshot-every-bytes ${8 * MiB} --retain-slots 50`,
       `--election-timeout-ms 1000 --timeout-ms ${hangTimeoutMs} --disk-stall-ms ${hangTimeoutMs}`,
     ].flatMap((flags) => flags.split(' ')),
   create: (first) => createGroup([first]),

@@ -21,6 +21,8 @@ import { Sequence, tailLength } from './sequence.ts';
 /** The indexes of the member that is never killed, and of the one that is killed most often. */
 const [survivor, restarted] = [0, 1];
 
+const bulkWritesPerSecond = 4;
+
 const appendScript = `
   redis.call('RPUSH', KEYS[1], ARGV[1])
   redis.call('LTRIM', KEYS[1], -${tailLength}, -1)
@@ -40,7 +42,8 @@ export function startRedisLoad(load: Load): () => Promise<void> {
     repeat('blocking pops', 1, popItems);
     repeat('stream entries', 1, readStream);
   }
-  load.repeat('server expiring keys', 5, converse(load, survivor, writeExpiringKeys));
+  const writeBulk = converse(load, survivor, (redis) => writeExpiringKeys(redis, load.speed));
+  load.repeat('server expiring keys', bulkWritesPerSecond, writeBulk);
 
   const visitors = createSequence('visitors');
   const visit = (work: (redis: Redis) => Promise<unknown>) => async (): Promise<boolean> => {
@@ -52,13 +55,14 @@ export function startRedisLoad(load: Load): () => Promise<void> {
     return tolerate(run()).finally(() => connections[0]?.disconnect());
   };
   // Each visitor has a script of its own. They are large, so that the script cache fills early.
-  const comment = (): string => `-- ${uniqueName()} ${'x'.repeat(16_000)}`;
+  const comment = (): string => `-- ${uniqueName()} ${'x'.repeat(64_000)}`;
   const appendAndQuit = async (redis: Redis): Promise<void> => {
     await append(redis, visitors, comment());
     await call(redis, 'QUIT');
   };
   load.repeat('server clients that close', 2, visit(appendAndQuit));
-  load.repeat('server clients that vanish', 2, () => visit((redis) => vanish(redis, load))());
+  const leave = (redis: Redis): Promise<void> => vanish(redis, load);
+  load.repeat('server clients that vanish', 2, visit(leave));
   load.repeat('server scrapes', 1, () => scrape(load));
 
   return async () => {
@@ -169,19 +173,26 @@ const readStream: Conversation = (redis, writer, key) => async (n) => {
 
 /**
  * The server's caches of recent slots (48 MiB), its log files (64 MiB each) and its record of
- * removed keys (32,768) have fixed sizes. This activity turns each over within four minutes.
+ * removed keys (32,768) have fixed sizes. This activity turns each over within four minutes. On a
+ * slow machine it writes more per step, because a cache that is still filling looks like a leak.
  */
-const writeExpiringKeys: Conversation = (redis) => {
+function writeExpiringKeys(redis: Redis, speed: number): () => Promise<unknown> {
   const value = 'x'.repeat(64 * 1024);
-  return async () => {
+  const write = (): Promise<Reply>[] => {
     const keys = Array.from({ length: 50 }, () => `expiring:${uniqueName()}`);
-    await Promise.all([
+    return [
       call(redis, 'SET', `expiring:${uniqueName()}`, value, 'PX', 1_000),
       call(redis, 'MSET', ...keys.flatMap((key) => [key, 1])),
       call(redis, 'DEL', ...keys),
-    ]);
+    ];
   };
-};
+  let lastMs = performance.now();
+  return () => {
+    const due = Math.round(((performance.now() - lastMs) / 1_000) * bulkWritesPerSecond * speed);
+    lastMs = performance.now();
+    return Promise.all(Array.from({ length: Math.min(Math.max(due, 1), 32) }, write).flat());
+  };
+}
 
 /** Leaves something unfinished, and resets the connection. */
 async function vanish(redis: Redis, { random }: Load): Promise<void> {
@@ -199,10 +210,7 @@ async function vanish(redis: Redis, { random }: Load): Promise<void> {
     () => call(redis, 'psubscribe', `${name}:*`),
     () => block('BLPOP', name, 0),
     () => block('XREAD', 'BLOCK', 0, 'STREAMS', name, '$'),
-    () =>
-      Promise.all(
-        ['WATCH', 'MULTI', 'GET'].map((c) => call(redis, c, ...(c === 'MULTI' ? [] : [name]))),
-      ),
+    () => Promise.all([call(redis, 'WATCH', name), call(redis, 'MULTI'), call(redis, 'GET', name)]),
     () => new Promise((resolve) => redis.stream.write('*2\r\n$3\r\nGET\r\n$9000\r\nx', resolve)),
   ])();
   if (isOpen(redis)) redis.stream.resetAndDestroy();

@@ -72,14 +72,20 @@ export function judgeGrowth(samples: readonly Sample[]): { table: string; proble
   return { table: lines.map((line) => line.trimEnd()).join('\n'), problems };
 }
 
-/** Describes the activities that did not happen in each of `parts` parts of each phase. */
-export function judgeActivities(samples: readonly Sample[], parts: number): string[] {
+/** Describes the activities that never happened. */
+export const findMissingActivities = (samples: readonly Sample[]): string[] =>
+  Object.entries(samples.at(-1)?.counts ?? {})
+    .filter(([, total]) => total === 0)
+    .map(([activity]) => `${activity} never happened.`);
+
+/** Describes the activities that did not happen in every quarter of each phase. */
+export function findStalledActivities(samples: readonly Sample[]): string[] {
   const problems: string[] = [];
   for (const [activity, total] of Object.entries(samples.at(-1)?.counts ?? {})) {
     const isFault = faults.some((fault) => activity.endsWith(fault));
     for (const phase of isFault ? ['faults'] : ['faults', 'calm']) {
       const counts = samples.filter((s) => s.phase === phase).map((s) => s.counts[activity] ?? 0);
-      if (!keptRising(counts, parts)) problems.push(`${activity} stalled in the ${phase} phase.`);
+      if (!keptRising(counts, 4)) problems.push(`${activity} stalled in the ${phase} phase.`);
     }
     if (activity.endsWith('samples led by the survivor') && total < samples.length / 2)
       problems.push(`${activity}: only ${total} of ${samples.length}.`);

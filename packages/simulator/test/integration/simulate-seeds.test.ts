@@ -1,4 +1,4 @@
-/** Multi-seed and soak simulations. The smoke tests are in simulate.test.ts. */
+/** Multi-seed and long simulations. The smoke tests are in simulate.test.ts. */
 import { crc32 } from 'node:zlib';
 import { type FaultProfile, Simulation } from '@rsl/simulator';
 import { expect, test } from 'vitest';
@@ -21,7 +21,7 @@ test('seeds 1 to 8 pass and produce the golden traces', async () => {
   expect(hash.toString(16).padStart(8, '0')).toBe('4ca75bd9');
 });
 
-test('a soak run with rare faults passes', async () => {
+test('a long run with rare faults passes', async () => {
   const faults = { crash: 3, isolate: 3 } satisfies Partial<FaultProfile>;
   const soakMsMax = 200_000;
   const options = { seed: 2, faults, soakMsMax, replicas: 3, safetyOnly: false, durationMs: 1 };
