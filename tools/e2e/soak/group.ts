@@ -117,6 +117,12 @@ export class Group {
     this.program.save(victim).catch(() => {});
     await delay(this.#random.nextInt(20));
     await victim.kill();
+    // The group must get over the kill by itself, before the test intervenes.
+    await this.#waitFor('a leader after the kill', async () => {
+      const { leader } = await this.program.status(this.member('survivor'));
+      return leader !== undefined && leader !== victim.id;
+    });
+    await this.restoreLeader();
     await delay(this.#random.nextInt(4_000));
     victim.start();
     const { executedThrough } = await this.program.status(this.member('survivor'));
@@ -140,6 +146,7 @@ export class Group {
       return true;
     });
     this.#replacedIndex = added.id - 1;
+    await this.restoreLeader();
     await this.#waitFor(`member ${removed.id} to exit`, () => !removed.isRunning);
     rmSync(removed.options.directory, { recursive: true });
   }

@@ -22,9 +22,9 @@ export function probeEnvironment(probes: string, nodeOptions = ''): Record<strin
 export async function measureProcess(probes: string, pid: number): Promise<ProcessUsage> {
   const socket = connect({ path: join(probes, String(pid)), timeout: hangTimeoutMs });
   socket.on('timeout', () => socket.destroy(new Error(`Process ${pid} does not answer.`)));
-  const { external, heapUsed, rss } = (await json(socket)) as NodeJS.MemoryUsage;
+  const memory = (await json(socket)) as Pick<ProcessUsage, 'heap' | 'external' | 'rss'>;
   const count = (name: string): number => readdirSync(`/proc/${pid}/${name}`).length;
-  return { heap: heapUsed, external, rss, descriptors: count('fd'), threads: count('task') };
+  return { ...memory, descriptors: count('fd'), threads: count('task') };
 }
 
 export function measureDisk(directory: string): DiskUsage {

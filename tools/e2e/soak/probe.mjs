@@ -3,7 +3,7 @@
  * memory in use after a full garbage collection, and ends the process if the test has ended.
  */
 import { createServer } from 'node:net';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
 
@@ -14,7 +14,11 @@ if (isMainThread) {
     // Buffers are freed in the background, and the second collection waits for that.
     collectGarbage();
     collectGarbage();
-    socket.on('error', () => {}).end(JSON.stringify(process.memoryUsage()));
+    const { external, heapUsed, rss } = process.memoryUsage();
+    // Leave out compiled code, which grows for as long as V8 finds functions to optimize.
+    const code = getHeapCodeStatistics();
+    const heap = heapUsed - code.code_and_metadata_size - code.bytecode_and_metadata_size;
+    socket.on('error', () => {}).end(JSON.stringify({ heap, external, rss }));
   });
   server.listen(`${process.env.SOAK_PROBES}/${process.pid}`).unref();
 

@@ -177,20 +177,17 @@ const readStream: Conversation = (redis, writer, key) => async (n) => {
  * slow machine it writes more per step, because a cache that is still filling looks like a leak.
  */
 function writeExpiringKeys(redis: Redis, speed: number): () => Promise<unknown> {
-  const value = 'x'.repeat(64 * 1024);
-  const write = (): Promise<Reply>[] => {
-    const keys = Array.from({ length: 50 }, () => `expiring:${uniqueName()}`);
-    return [
-      call(redis, 'SET', `expiring:${uniqueName()}`, value, 'PX', 1_000),
-      call(redis, 'MSET', ...keys.flatMap((key) => [key, 1])),
-      call(redis, 'DEL', ...keys),
-    ];
-  };
   let lastMs = performance.now();
   return () => {
     const due = Math.round(((performance.now() - lastMs) / 1_000) * bulkWritesPerSecond * speed);
     lastMs = performance.now();
-    return Promise.all(Array.from({ length: Math.min(Math.max(due, 1), 32) }, write).flat());
+    const size = Math.min(Math.max(due, 1), 14); // A command has at most 1,000,000 bytes.
+    const keys = Array.from({ length: 50 * size }, () => `expiring:${uniqueName()}`);
+    return Promise.all([
+      call(redis, 'SET', `expiring:${uniqueName()}`, 'x'.repeat(64 * 1024 * size), 'PX', 1_000),
+      call(redis, 'MSET', ...keys.flatMap((key) => [key, 1])),
+      call(redis, 'DEL', ...keys),
+    ]);
   };
 }
 

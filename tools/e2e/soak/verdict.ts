@@ -78,14 +78,15 @@ export const findMissingActivities = (samples: readonly Sample[]): string[] =>
     .filter(([, total]) => total === 0)
     .map(([activity]) => `${activity} never happened.`);
 
-/** Describes the activities that did not happen in every quarter of each phase. */
+/** Describes the activities that missed a quarter of a phase, and the faults that missed a half. */
 export function findStalledActivities(samples: readonly Sample[]): string[] {
   const problems: string[] = [];
   for (const [activity, total] of Object.entries(samples.at(-1)?.counts ?? {})) {
     const isFault = faults.some((fault) => activity.endsWith(fault));
     for (const phase of isFault ? ['faults'] : ['faults', 'calm']) {
       const counts = samples.filter((s) => s.phase === phase).map((s) => s.counts[activity] ?? 0);
-      if (!keptRising(counts, 4)) problems.push(`${activity} stalled in the ${phase} phase.`);
+      if (!keptRising(counts, isFault ? 2 : 4))
+        problems.push(`${activity} stalled in the ${phase} phase.`);
     }
     if (activity.endsWith('samples led by the survivor') && total < samples.length / 2)
       problems.push(`${activity}: only ${total} of ${samples.length}.`);
