@@ -16,7 +16,7 @@ import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { recentDigestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** A safety limit on the number of peers whose digests are stored. */
+/** The most peers whose digests are stored. A configuration has fewer members. */
 const peersMax = 256;
 
 export interface DivergenceDetectorContext {
@@ -69,7 +69,7 @@ export class DivergenceDetector {
 
   onMessage(from: ReplicaId, message: DigestsMessage, nowMs: number, out: SnapshotOutbox): void {
     if (message.isRequest) this.#sendDigests([from], { isRequest: false }, out);
-    if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) return;
+    if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) this.#evictNonMember();
     this.#peerDigests.set(from, [...message.digests, ...this.#disputedDigestOf(from)]);
     // Extend the deadline while a member is still hashing the disputed slot. Its digest may yet
     // show that this replica is correct.
@@ -77,6 +77,14 @@ export class DivergenceDetector {
       this.#deadlineMs = nowMs + this.#context.options.digestWaitMs;
     }
     this.#compare(nowMs, out);
+  }
+
+  /** Removed members accumulate in a long run, and must not keep the current members out. */
+  #evictNonMember(): void {
+    const { members } = this.#context.membership();
+    const ids = [...this.#peerDigests.keys()];
+    const oldest = ids.find((id) => !members.some((member) => member.id === id));
+    this.#peerDigests.delete(oldest ?? (ids[0] as ReplicaId));
   }
 
   /**

@@ -210,3 +210,12 @@ test('retains only the latest digests, and ignores the digests of non-members', 
   for (let peer = 1_000; peer < 1_600; peer += 1) fixture.receive(peer, 9, 'b');
   expect(fixture.requests).toEqual([]);
 });
+
+test('compares the digests of new members after hundreds of members have come and gone', () => {
+  const fixture = new Fixture(3).receive(2, 100, 'b');
+  for (let id = 3; id <= 300; id += 1) {
+    fixture.membership = membershipOf([1, 2, id]);
+    fixture.receive(id, 100, 'b');
+  }
+  expect(fixture.saveLocal(100, 'a').verdicts).toEqual([['this-replica', [2, 300]]]);
+});
