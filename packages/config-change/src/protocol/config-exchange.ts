@@ -395,6 +395,7 @@ export class ConfigExchange {
   #reportStatus(view: ReplicaView, waitingFor: readonly ReplicaId[], nowMs: number): void {
     const { layerContext, outbox } = this.#context;
     const isFirstReport = this.#reportedAtMs === -Infinity;
+    this.#peers.forgetDeparted(this.#membership, nowMs);
     const peers = this.#peers.statuses(nowMs);
     const change = this.#broadcastActiveChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
     this.#wasChangingAtLastReport = change !== undefined;

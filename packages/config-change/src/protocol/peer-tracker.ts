@@ -18,6 +18,8 @@ export interface PeerState {
 
 /** The most peers to track, including non-members. The least recently seen is evicted first. */
 const peersMax = 256;
+/** A non-member is forgotten once it is disconnected and has been silent for this long. */
+const nonMemberSilenceMsMax = 60_000;
 /** The shortest time between two replies to a peer that is in another configuration. */
 const mismatchReplyIntervalMs = 100;
 
@@ -84,6 +86,14 @@ export class PeerTracker {
     }
   }
 
+  /** Forgets the non-members that have gone, so that removed members are not reported forever. */
+  forgetDeparted({ members }: Membership, nowMs: number): void {
+    for (const [id, { lastContactMs }] of this.#peers) {
+      if (nowMs - lastContactMs < nonMemberSilenceMsMax || this.#connected.has(id)) continue;
+      if (!members.some((member) => member.id === id)) this.#forget(id);
+    }
+  }
+
   /** Whether to respond to a frame from another configuration. Rate-limited for each peer. */
   shouldReplyToMismatch(id: ReplicaId, nowMs: number): boolean {
     const peer = this.recordContact(id, nowMs);
@@ -116,8 +126,11 @@ export class PeerTracker {
 
   #evictOldest(): void {
     const [oldest] = [...this.#peers].sort(([, a], [, b]) => a.lastContactMs - b.lastContactMs);
-    if (oldest === undefined) return;
-    this.#peers.delete(oldest[0]);
-    this.#nonMembers.delete(oldest[0]);
+    if (oldest !== undefined) this.#forget(oldest[0]);
+  }
+
+  #forget(id: ReplicaId): void {
+    this.#peers.delete(id);
+    this.#nonMembers.delete(id);
   }
 }

@@ -377,3 +377,21 @@ test('with renewsLostStores, a lost store is renewed automatically', () => {
   expect(cluster.node(3).view.isVoter).toBe(true);
   expect(cluster.checker.newestConfiguration.number).toBe(2);
 });
+
+test('a removed member is listed for only a minute after it has gone, unlike a member', () => {
+  const cluster = createCluster([1, 2, 3, 4]);
+  const listedPeers = (): number[] | undefined =>
+    cluster
+      .node(1)
+      .notifications.findLast((notification) => notification.kind === 'group-view')
+      ?.view.peers.map(({ id }) => id)
+      .filter((id) => id !== 1);
+  cluster.change(1, { remove: [4] });
+  cluster.wait(3_000);
+  cluster.isolate(3);
+  cluster.isolate(4);
+  cluster.wait(3_000);
+  expect(listedPeers()).toEqual([2, 3, 4]);
+  cluster.wait(60_000);
+  expect(listedPeers()).toEqual([2, 3]);
+});
