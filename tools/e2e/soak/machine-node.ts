@@ -36,7 +36,7 @@ const node = await startNode({
   limits: { cacheBytesMax: MiB / 4, streamBytesMax: MiB / 4 },
   log: { segmentBytes: MiB },
   snapshots: { everySlots: 300, retainSlots: 50, compareEverySlots: 2_000 },
-  timings: { electionTimeoutMsMin: 1_000, heartbeatMs: 150, diskStallMsMax: hangTimeoutMs },
+  timings: { electionTimeoutMsMin: 3_000, heartbeatMs: 250, diskStallMsMax: hangTimeoutMs },
 });
 node.on('stopped', ({ error }) => process.exit(error?.code === 'RSL_RETIRED' ? 0 : 1));
 

@@ -101,7 +101,7 @@ async function runPhase(phase: Phase, work: (group: Group) => Promise<void>): Pr
 async function injectFaults(group: Group): Promise<void> {
   for (let i = 0; i < faults.length || performance.now() - startMs < faultsMs; i += 1) {
     const fault = faults[i % faults.length] as (typeof faults)[number];
-    await delay(faultIntervalMs);
+    await keepLeader(group, faultIntervalMs);
     await group.inject(fault);
     count(group, fault, true);
   }
@@ -109,10 +109,16 @@ async function injectFaults(group: Group): Promise<void> {
 
 /** Lasts longer if the machine is so slow that there would be too few samples. */
 async function keepCalm(group: Group): Promise<void> {
-  const endMs = performance.now() + calmMs;
   const samplesMin = samples.length + (judgesGrowth ? valuesMin : 0);
-  while (performance.now() < endMs || samples.length < samplesMin) {
-    await delay(Math.min(5_000, calmMs / 10));
+  await keepLeader(group, calmMs);
+  while (samples.length < samplesMin) await keepLeader(group, sampleIntervalMs);
+}
+
+/** Waits, and meanwhile undoes any election that a stall of the machine has caused. */
+async function keepLeader(group: Group, durationMs: number): Promise<void> {
+  const endMs = performance.now() + durationMs;
+  while (performance.now() < endMs) {
+    await delay(Math.min(5_000, durationMs));
     await group.restoreLeader();
   }
 }

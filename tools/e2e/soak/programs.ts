@@ -12,8 +12,6 @@ export interface Program {
   readonly name: 'machine' | 'server';
   readonly path: string;
   readonly nodeOptions: string;
-  /** The size of one file of the log. */
-  readonly segmentBytes: number;
   extraArgs(adminPort: number): string[];
   create(first: ServerProcess): Promise<unknown>;
   status(member: ServerProcess): Promise<ReplicaStatus>;
@@ -29,7 +27,6 @@ export const machineProgram: Program = {
   name: 'machine',
   path: fileURLToPath(new URL('./machine-node.ts', import.meta.url)),
   nodeOptions: `--import=${new URL('../../repo/build/run-sources.mjs', import.meta.url).href}`,
-  segmentBytes: MiB,
   extraArgs: () => [],
   create: (first) => callNode(first, 'create'),
   status: (member) => callNode(member, 'status'),
@@ -43,17 +40,16 @@ export const serverProgram: Program = {
   name: 'server',
   path: serverProgramPath('production'),
   nodeOptions: '',
-  segmentBytes: 64 * MiB,
   extraArgs: (adminPort) =>
     [
       `--admin 127.0.0.1:${adminPort} --snapshot-every-bytes ${8 * MiB} --retain-slots 50`,
-      `--election-timeout-ms 1000 --timeout-ms ${hangTimeoutMs} --disk-stall-ms ${hangTimeoutMs}`,
+      `--election-timeout-ms 3000 --timeout-ms ${hangTimeoutMs} --disk-stall-ms ${hangTimeoutMs}`,
     ].flatMap((flags) => flags.split(' ')),
   create: (first) => createGroup([first]),
   status: (member) => callServer(member, 'RSL.STATUS'),
   save: (member) => callServer(member, 'RSL.SNAPSHOT', 'SAVE'),
   transfer: (member, to) =>
-    callServer(member, 'RSL.LEADER', 'TRANSFER', `${to}`, 'TIMEOUT', '9000'),
+    callServer(member, 'RSL.LEADER', 'TRANSFER', `${to}`, 'TIMEOUT', '30000'),
   replace: (kept, removed, added) =>
     new MembershipOperator([...kept, removed, added]).changeMembers(
       [...kept, added].map(({ id }) => id),

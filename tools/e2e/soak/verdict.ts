@@ -2,7 +2,6 @@
 import { faults, type Role } from './group.ts';
 import { keptRising, measureGrowth, valuesMin } from './growth.ts';
 import type { Usage } from './measure.ts';
-import { machineProgram, serverProgram } from './programs.ts';
 
 /**
  * Some state lasts only as long as a leader or a configuration does, so faults would hide its
@@ -22,26 +21,26 @@ export interface Sample {
 
 const MiB = 1024 * 1024;
 
-/** How much each measurement may rise. The log may also rise by one of its files. */
+/** How much each measurement may rise. */
 const tolerances: Usage = {
   heap: 1.5 * MiB,
   external: 4 * MiB,
   rss: 32 * MiB,
   descriptors: 3,
   threads: 0,
-  log: MiB,
+  log: 2 * MiB,
   other: MiB / 4,
   files: 3,
 };
+/** The server's log files have 64 MiB each, and its snapshots hold large, short-lived keys. */
+const serverTolerances: Usage = { ...tolerances, log: 65 * MiB, other: 3 * MiB };
 const metrics = Object.keys(tolerances) as (keyof Usage)[];
 
 export const format = (metric: keyof Usage, value: number): string =>
   ['descriptors', 'threads', 'files'].includes(metric) ? `${value}` : (value / MiB).toFixed(1);
 
-function toleranceOf(subject: Subject, metric: keyof Usage): number {
-  const { segmentBytes } = subject.startsWith('server') ? serverProgram : machineProgram;
-  return tolerances[metric] + (metric === 'log' ? segmentBytes : 0);
-}
+const toleranceOf = (subject: Subject, metric: keyof Usage): number =>
+  (subject.startsWith('server') ? serverTolerances : tolerances)[metric];
 
 /** Returns a table of each measurement's early and late floor, and describes those that grow. */
 export function judgeGrowth(samples: readonly Sample[]): { table: string; problems: string[] } {
