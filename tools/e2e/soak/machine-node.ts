@@ -35,7 +35,7 @@ const node = await startNode({
   // Everything that grows up to a bound reaches it within a minute.
   limits: { cacheBytesMax: MiB / 4, streamBytesMax: MiB / 4 },
   log: { segmentBytes: MiB },
-  snapshots: { everySlots: 300, retainSlots: 50, compareEverySlots: 2_000 },
+  snapshots: { everySlots: 300, retainSlots: 50, retainSlotsMax: 500, compareEverySlots: 2_000 },
   timings: { electionTimeoutMsMin: 3_000, heartbeatMs: 250, diskStallMsMax: hangTimeoutMs },
 });
 node.on('stopped', ({ error }) => process.exit(error?.code === 'RSL_RETIRED' ? 0 : 1));

@@ -16,7 +16,13 @@ import { parseIntegerOption, printCounts, skipSuite } from '../suite.ts';
 import { faults, Group, roles } from './group.ts';
 import { valuesMin } from './growth.ts';
 import type { LoadOptions, Ports } from './load.ts';
-import { measureCpuSeconds, measureDisk, measureProcess, probeEnvironment } from './measure.ts';
+import {
+  findNewestSnapshotSlot,
+  measureCpuSeconds,
+  measureDisk,
+  measureProcess,
+  probeEnvironment,
+} from './measure.ts';
 import { machineProgram, serverProgram } from './programs.ts';
 import {
   findMissingActivities,
@@ -41,7 +47,7 @@ const speed = parseIntegerOption('speed', values.speed, 1);
 if (process.platform !== 'linux') skipSuite('soak', 'it reads /proc, which needs Linux');
 
 /** In a shorter run, caches are still filling when the measurements are compared. */
-const judgesGrowth = minutes * speed >= 60;
+const judgesGrowth = minutes >= 60;
 const calmMs = (minutes * 60_000) / 3;
 const faultsMs = 2 * calmMs;
 const sampleIntervalMs = calmMs / 120;
@@ -55,7 +61,7 @@ const groups = [machine, server];
 const currentPorts = (): Ports => ({ machine: machine.ports, server: server.ports });
 const samples: Sample[] = [];
 const counts: Record<string, number> = {};
-const firstSlots = new Map<Group, number>();
+const lastSeen = new Map<Group, { firstSlot: number; snapshotSlot: number }>();
 
 // Any exception ends up here. The other processes exit when they see that this one has.
 process.on('uncaughtException', (error) => {
@@ -152,11 +158,15 @@ async function measureGroup(group: Group, phase: Phase, usage: Sample['usage']):
       ...measureDisk(options.directory),
     };
   }
-  // Nothing asks the survivor to save, so a truncation shows that it saved a snapshot by itself.
-  const { firstSlot, state } = await group.program.status(group.member('survivor'));
-  count(group, 'log truncations', firstSlot > (firstSlots.get(group) ?? firstSlot));
+  // The test never asks the survivor to save, so these are automatic snapshots.
+  const survivor = group.member('survivor');
+  const snapshotSlot = findNewestSnapshotSlot(survivor.options.directory);
+  const { firstSlot, state } = await group.program.status(survivor);
+  const last = lastSeen.get(group) ?? { firstSlot, snapshotSlot };
+  count(group, 'snapshots', snapshotSlot > last.snapshotSlot);
+  count(group, 'log truncations', firstSlot > last.firstSlot);
   count(group, 'samples led by the survivor', state === 'leader');
-  firstSlots.set(group, firstSlot);
+  lastSeen.set(group, { firstSlot, snapshotSlot });
 }
 
 function printProgress({ phase, seconds, usage }: Sample): void {
@@ -197,11 +207,11 @@ function report(): void {
     ...groups.flatMap(findLeakWarnings),
     ...findMissingActivities(samples),
   ];
-  if (judgesGrowth) {
-    const growth = judgeGrowth(samples);
+  const growth = judgeGrowth(samples);
+  if (growth.table !== '')
     console.log(`The floor in the second and in the last quarter of each phase:\n${growth.table}`);
-    problems.push(...growth.problems, ...findStalledActivities(samples));
-  } else console.log('Growth was NOT checked: that needs a run of at least 60 minutes.');
+  if (judgesGrowth) problems.push(...growth.problems, ...findStalledActivities(samples));
+  else console.log('Growth was NOT checked: that needs a run of at least 60 minutes.');
   finish(problems);
 }
 

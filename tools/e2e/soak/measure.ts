@@ -41,6 +41,15 @@ export function measureDisk(directory: string): DiskUsage {
   return usage;
 }
 
+/** Returns 0 if the data directory has no snapshot. */
+export const findNewestSnapshotSlot = (directory: string): number =>
+  Math.max(
+    0,
+    ...list(join(directory, 'snapshots')).map((name) =>
+      Number(/^(\d+)\.snapshot$/.exec(name)?.[1] ?? 0),
+    ),
+  );
+
 function list(directory: string): string[] {
   try {
     return readdirSync(directory);

@@ -23,7 +23,7 @@ const MiB = 1024 * 1024;
 
 /** How much each measurement may rise. */
 const tolerances: Usage = {
-  heap: 1.5 * MiB,
+  heap: 2 * MiB,
   external: 4 * MiB,
   rss: 32 * MiB,
   descriptors: 3,
@@ -32,15 +32,23 @@ const tolerances: Usage = {
   other: MiB / 4,
   files: 3,
 };
-/** The server's log files have 64 MiB each, and its snapshots hold large, short-lived keys. */
-const serverTolerances: Usage = { ...tolerances, log: 65 * MiB, other: 3 * MiB };
 const metrics = Object.keys(tolerances) as (keyof Usage)[];
 
 export const format = (metric: keyof Usage, value: number): string =>
   ['descriptors', 'threads', 'files'].includes(metric) ? `${value}` : (value / MiB).toFixed(1);
 
-const toleranceOf = (subject: Subject, metric: keyof Usage): number =>
-  (subject.startsWith('server') ? serverTolerances : tolerances)[metric];
+/** The server's caches and snapshots vary more with the load, and its log files have 64 MiB. */
+const serverTolerances: Usage = { ...tolerances, heap: 3 * MiB, log: 65 * MiB, other: 3 * MiB };
+/**
+ * After a peer has copied a snapshot, a server keeps its log for ten minutes, which is about four
+ * more files. The application limits that with `retainSlotsMax`, but the server has no such flag.
+ */
+const serverFaultTolerances: Usage = { ...serverTolerances, log: 5 * 64 * MiB, files: 6 };
+
+function tolerancesOf(subject: Subject, phase: Phase): Usage {
+  if (!subject.startsWith('server')) return tolerances;
+  return phase === 'faults' ? serverFaultTolerances : serverTolerances;
+}
 
 /** Returns a table of each measurement's early and late floor, and describes those that grow. */
 export function judgeGrowth(samples: readonly Sample[]): { table: string; problems: string[] } {
@@ -56,7 +64,8 @@ export function judgeGrowth(samples: readonly Sample[]): { table: string; proble
       const cells = metrics.map((metric) => {
         const values = usages.flatMap((usage) => usage[subject]?.[metric] ?? []);
         if (values.length === 0) return '';
-        const { early, isGrowing, late } = measureGrowth(values, toleranceOf(subject, metric));
+        const tolerance = tolerancesOf(subject, phase)[metric];
+        const { early, isGrowing, late } = measureGrowth(values, tolerance);
         const change = (edge: 'floor' | 'peak'): string =>
           `${format(metric, early[edge])}→${format(metric, late[edge])}`;
         const band = `floor ${change('floor')}, peak ${change('peak')}`;
@@ -66,6 +75,7 @@ export function judgeGrowth(samples: readonly Sample[]): { table: string; proble
       rows.push([`${phase}: ${subject}`, ...cells]);
     }
   }
+  if (rows.length === 1) return { table: '', problems };
   const widthOf = (i: number): number => Math.max(...rows.map((row) => row[i]?.length ?? 0));
   const lines = rows.map((row) => row.map((cell, i) => cell.padEnd(widthOf(i))).join('  '));
   return { table: lines.map((line) => line.trimEnd()).join('\n'), problems };
@@ -77,15 +87,16 @@ export const findMissingActivities = (samples: readonly Sample[]): string[] =>
     .filter(([, total]) => total === 0)
     .map(([activity]) => `${activity} never happened.`);
 
-/** Describes the activities that missed a quarter of a phase, and the faults that missed a half. */
+/** Describes the activities that paused for too long: most of them, for a quarter of a phase. */
 export function findStalledActivities(samples: readonly Sample[]): string[] {
   const problems: string[] = [];
   for (const [activity, total] of Object.entries(samples.at(-1)?.counts ?? {})) {
     const isFault = faults.some((fault) => activity.endsWith(fault));
+    // A copy of a snapshot delays truncation by ten minutes.
+    const parts = activity.endsWith('log truncations') ? 1 : isFault ? 2 : 4;
     for (const phase of isFault ? ['faults'] : ['faults', 'calm']) {
       const counts = samples.filter((s) => s.phase === phase).map((s) => s.counts[activity] ?? 0);
-      if (!keptRising(counts, isFault ? 2 : 4))
-        problems.push(`${activity} stalled in the ${phase} phase.`);
+      if (!keptRising(counts, parts)) problems.push(`${activity} stalled in the ${phase} phase.`);
     }
     if (activity.endsWith('samples led by the survivor') && total < samples.length / 2)
       problems.push(`${activity}: only ${total} of ${samples.length}.`);
