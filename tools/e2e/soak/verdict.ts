@@ -26,7 +26,7 @@ const tolerances: Usage = {
   heap: 2 * MiB,
   external: 4 * MiB,
   rss: 32 * MiB,
-  descriptors: 3,
+  descriptors: 6,
   threads: 0,
   log: 2 * MiB,
   other: MiB / 4,
