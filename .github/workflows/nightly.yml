@@ -29,3 +29,21 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: npm run test:full
+
+  soak:
+    name: soak test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: node:24-bookworm
+      options: --init --volume /tmp:/tmp
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: npm run e2e -- soak --seed "$GITHUB_RUN_NUMBER" --samples soak-samples.jsonl
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: soak-samples
+          path: soak-samples.jsonl
