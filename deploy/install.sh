@@ -13,7 +13,6 @@ pnpm() {
 }
 
 pnpm install --frozen-lockfile --filter=@rsl/server...
-# Turborepo is not used here: outside a Git checkout, it follows the links in node_modules.
 pnpm --filter=@rsl/server... run build:production
 # By default, the files would be hard links into pnpm's store and this checkout.
 pnpm --filter=@rsl/server deploy --prod --config.package-import-method=copy "$target"
