@@ -38,8 +38,10 @@ export function connectionLimitsOf(commandBytesMax: number): ClientTransportLimi
   return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
 }
 
+/** Its layout is the same in every version, because a replica of any version must read it. */
 export interface Hello {
   readonly kind: 'hello';
+  /** The highest protocol version that the client supports. */
   readonly version: number;
   readonly group: string;
   readonly auth?: Credentials;

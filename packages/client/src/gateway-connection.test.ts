@@ -180,8 +180,15 @@ test('announces that it closes a connection, so that the client suspects no cras
   expect(flow).toEqual(['close']);
 });
 
-test('refuses a client with another group or protocol version', () => {
-  for (const other of [{ group: 'other' }, { version: 2 }]) {
+test('welcomes a client that also supports a later protocol version', () => {
+  const { flow, sent, receive } = createFixture();
+  receive({ kind: 'hello', version: 2, group: 'tested' });
+  expect(sent).toMatchObject([{ kind: 'welcome' }]);
+  expect(flow).toEqual([]);
+});
+
+test('refuses a client of another group, or of an earlier protocol version', () => {
+  for (const other of [{ group: 'other' }, { version: 0 }]) {
     const { flow, sent, receive, state } = createFixture();
     receive({ kind: 'hello', version: 1, group: 'tested', ...other });
     expect(sent).toMatchObject([{ kind: 'refused' }]);

@@ -237,7 +237,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#hasHello = true;
     const { access, connection, replica } = this.#context;
     const { group: localGroup } = replica.status();
-    if (group !== localGroup || version !== clientProtocolVersion) {
+    // A later client falls back to this version when it receives this version's welcome.
+    if (group !== localGroup || version < clientProtocolVersion) {
       // Do not reveal the group's name to a client that still has to log in.
       const localGroupLabel = access.isRequiredFor(connection)
         ? 'another group'
