@@ -9,6 +9,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   bullmq: ['bullmq/faults.ts', 'no acknowledged BullMQ job is lost when the leader fails'],
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
   restart: ['rolling-restart.ts', 'a rolling restart fails no command and barely pauses writes'],
+  'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from the last release, and back'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
   replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
   'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],

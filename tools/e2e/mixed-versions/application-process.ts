@@ -1,0 +1,98 @@
+/**
+ * Runs one member of the application. It takes the arguments of `rsl-server start` or `rsl-server
+ * restore`, so that the test can launch both programs alike. It serves `operations` at `--client`.
+ */
+import { once } from 'node:events';
+import { createServer, type RequestListener } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { parseArgs } from 'node:util';
+import { serialize } from 'node:v8';
+import { adminHandler } from '@rsl/admin';
+import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
+import { journal } from './application-workload.ts';
+
+const text = { type: 'string', default: '' } as const;
+const { positionals, values: flags } = parseArgs({
+  allowPositionals: true,
+  options: {
+    id: text,
+    members: text,
+    data: text,
+    listen: text,
+    client: text,
+    admin: text,
+    'session-listen': text,
+    'retain-slots': text,
+    'group-version-max': { type: 'string' },
+    'allow-plaintext': { type: 'boolean' },
+  },
+});
+if (positionals[0] === 'restore') {
+  await restoreBackup({ backup: positionals[1] ?? '', dataDir: flags.data });
+  process.exit(0);
+}
+
+/** Parses `1=PEER_ADDRESS/CLIENT_ADDRESS,…`. */
+const parseMembers = (list: string): MemberAddresses =>
+  Object.fromEntries(
+    list.split(',').map((member) => {
+      const [id, tcp, client] = member.split(/[=/]/);
+      return [id, { tcp, client }];
+    }),
+  );
+
+const logAt = (level: number) => (fields: object, msg: string) => {
+  const replacer = (_: string, value: unknown): unknown =>
+    value instanceof Error ? { ...value, message: value.message } : value;
+  console.log(JSON.stringify({ level, ...fields, msg }, replacer));
+};
+
+const ownEntry = `${flags.id}=${flags.listen}/${flags['session-listen']}`;
+const groupVersionMax = flags['group-version-max'];
+const node = await startNode({
+  machine: journal,
+  id: Number(flags.id),
+  members: parseMembers(`${flags.members},${ownEntry}`),
+  dataDir: flags.data,
+  effects: { confirm: (receipt, { commands, signal }) => commands.confirm(receipt, { signal }) },
+  snapshots: { retainSlots: Number(flags['retain-slots']) },
+  // A member that cannot use its data must not get away with starting afresh.
+  renewsLostStores: false,
+  logger: { debug() {}, info: logAt(30), warn: logAt(40), error: logAt(50) },
+  ...(groupVersionMax === undefined ? {} : { groupVersionMax: Number(groupVersionMax) }),
+});
+process.on('SIGTERM', () => void node.close().then(() => process.exit(0)));
+node.on('stopped', ({ error }) => {
+  if (error?.code === 'RSL_RETIRED') process.exit(0);
+  if (error !== undefined) throw error;
+});
+
+const options = { timeoutMs: hangTimeoutMs };
+const operations = {
+  status: async () => node.status(),
+  state: (writer: string) => node.queries.state(writer, options),
+  createGroup: async () => void (await node.createGroup(options)),
+  canStop: () => node.replica.canStop(),
+  transferLeadership: (to: number) => node.transferLeadership(to, options),
+  replace: (remove: number, add: string) =>
+    node.members.change({ remove, add: parseMembers(add) }, options),
+  saveSnapshot: async () => void (await node.snapshots.saveNow()),
+  backUp: (directory: string) => node.backup(directory, options),
+};
+export type Operations = typeof operations;
+
+async function listen(address: string, listener: RequestListener): Promise<void> {
+  const [host, port] = address.split(':');
+  await once(createServer(listener).listen(Number(port), host), 'listening');
+}
+
+// An operation that fails is an unhandled rejection, which ends the process and the test.
+await listen(flags.client, (request, response) => {
+  const operation = operations[request.url?.slice(1) as keyof Operations];
+  response.setHeader('connection', 'close');
+  void json(request)
+    .then((args) => Reflect.apply(operation, undefined, args as unknown[]))
+    .then((result) => response.end(serialize(result)));
+});
+await listen(flags.admin, adminHandler(node));

@@ -1,0 +1,36 @@
+/** Operates the application through the library calls that each of its members offers over HTTP. */
+import { fileURLToPath } from 'node:url';
+import { deserialize } from 'node:v8';
+import pWaitFor from 'p-wait-for';
+import { waitOptions } from '../../cluster/deadline.ts';
+import type { Operations } from './application-process.ts';
+import { expectedApplicationState } from './application-workload.ts';
+import type { Member } from './member.ts';
+import type { Subject } from './subject.ts';
+
+async function call<Name extends keyof Operations>(
+  { clientAddress }: Member,
+  name: Name,
+  ...args: Parameters<Operations[Name]>
+): Promise<Awaited<ReturnType<Operations[Name]>>> {
+  const request = { method: 'POST', body: JSON.stringify(args) };
+  const response = await fetch(`http://${clientAddress}/${name}`, request);
+  return deserialize(Buffer.from(await response.arrayBuffer()));
+}
+
+export const applicationSubject: Subject = {
+  name: 'application',
+  programOf: () => fileURLToPath(new URL('application-process.ts', import.meta.url)),
+  expectedState: expectedApplicationState,
+  readState: (member, writer) => call(member, 'state', writer),
+  status: (member) => call(member, 'status'),
+  createGroup: (member) => call(member, 'createGroup'),
+  waitUntilCanStop(member) {
+    const canStop = async (): Promise<boolean> => (await call(member, 'canStop')).canStop;
+    return pWaitFor(canStop, waitOptions(`a quorum without ${member}`, 100));
+  },
+  transferLeadership: (via, to) => call(via, 'transferLeadership', to.id),
+  replace: (via, removed, added) => call(via, 'replace', removed.id, added.server.memberSpec),
+  saveSnapshot: (member) => call(member, 'saveSnapshot'),
+  backUp: (member, directory) => call(member, 'backUp', directory),
+};

@@ -1,0 +1,57 @@
+/**
+ * Upgrades a group from an earlier revision to the working tree and back, once with rsl-server and
+ * once with an application of the library. See docs/internals/torture.md.
+ */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { exitWithUsageError, printCounts } from '../suite.ts';
+import { applicationSubject } from './application-subject.ts';
+import { buildRevision, findCommit } from './revision.ts';
+import { Scenario } from './scenario.ts';
+import { createServerSubject } from './server-subject.ts';
+
+const { positionals: names, values } = parseArgs({
+  allowPositionals: true,
+  options: { from: { type: 'string' } },
+});
+const unknown = names.find((name) => name !== 'rsl-server' && name !== 'application');
+if (unknown !== undefined)
+  exitWithUsageError(`Expected "rsl-server", "application" or --from REV, got "${unknown}".`);
+
+const earlier = buildRevision(findCommit(values.from));
+const subjects = [createServerSubject(earlier), applicationSubject].filter(
+  ({ name }) => names.length === 0 || names.includes(name),
+);
+const directory = mkdtempSync(join(tmpdir(), 'rsl-mixed-versions-'));
+let scenario: Scenario | undefined;
+let passed = 0;
+
+function checkMembers(): void {
+  for (const member of scenario?.allMembers ?? []) member.checkForProblems();
+}
+
+// Whatever fails first ends the test, instead of leaving the current step to wait for its timeout.
+const monitor = setInterval(checkMembers, 250);
+process.on('uncaughtException', (error) => {
+  console.error('FAILED:', error);
+  console.error(`The members' logs and data are in ${directory}.`);
+  printCounts({ passed, failed: 1 });
+  process.exit(1);
+});
+process.on('SIGTERM', () => process.exit(143));
+process.on('exit', () => {
+  for (const { server } of scenario?.allMembers ?? []) server.signal('SIGKILL');
+});
+
+for (const subject of subjects) {
+  mkdirSync(join(directory, subject.name));
+  scenario = new Scenario(subject, earlier, join(directory, subject.name));
+  await scenario.run();
+  checkMembers();
+  passed += 1;
+}
+clearInterval(monitor);
+rmSync(directory, { recursive: true });
+printCounts({ passed });

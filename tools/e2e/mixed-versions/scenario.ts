@@ -1,0 +1,250 @@
+/**
+ * Takes a group of three from an earlier revision to the working tree and back, under load, as
+ * docs/guide/upgrades.md describes. Each step checks that it had the effect that it is there for.
+ */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { ReplicaStatus } from '@rsl/core';
+import pWaitFor from 'p-wait-for';
+import { waitOptions } from '../../cluster/deadline.ts';
+import { localHosts } from '../../cluster/hosts.ts';
+import { freePortRange } from '../../cluster/ports.ts';
+import { createServers, portsPerServer } from '../../cluster/servers.ts';
+import { Launcher } from './launcher.ts';
+import { Load, type Progress } from './load.ts';
+import { Member, type MemberOptions } from './member.ts';
+import { type Revision, workingTree } from './revision.ts';
+import type { Subject } from './subject.ts';
+
+/** Three initial members, and for each direction a replacement and a restored group of one. */
+const memberCount = 7;
+/** A busy machine raises these. */
+const harmlessAlarms: readonly string[] = ['timeouts-grown', 'disk-stalled'];
+
+type Three = [Member, Member, Member];
+
+export class Scenario {
+  readonly #subject: Subject;
+  readonly #earlier: Revision;
+  readonly #launcher: Launcher;
+  readonly #load: Load;
+  readonly #startMs = performance.now();
+  /** Every member that has been created, including those of restored groups. */
+  readonly allMembers: Member[] = [];
+  #unusedOptions: MemberOptions[] = [];
+  #members: Member[] = [];
+  /** The group's application version, which it must keep for a rollback to be possible. */
+  #groupVersion: number | undefined;
+
+  constructor(subject: Subject, earlier: Revision, directory: string) {
+    this.#subject = subject;
+    this.#earlier = earlier;
+    this.#launcher = new Launcher(directory);
+    this.#load = new Load(subject);
+  }
+
+  async run(): Promise<void> {
+    await this.#createGroup();
+    await this.#moveGroup(this.#earlier, workingTree);
+    await this.#moveGroup(workingTree, this.#earlier);
+    await this.#load.stop();
+    await this.#checkAlarms();
+    const writers = [...this.#load.progress.values()];
+    for (const member of this.#members) {
+      for (const { name, rounds } of writers) {
+        const state = { [`${name} on ${member}`]: await this.#subject.readState(member, name) };
+        assert.deepEqual(state, { [`${name} on ${member}`]: this.#subject.expectedState(rounds) });
+      }
+    }
+    for (const member of this.#members) await member.stop();
+    const rounds = writers.reduce((sum, writer) => sum + writer.rounds, 0);
+    this.#log(`every member has exactly the ${rounds} rounds of the ${writers.length} writers`);
+    this.#log(`all ${this.#launcher.checkModules()} processes ran the intended revision`);
+  }
+
+  async #createGroup(): Promise<void> {
+    const launcher = this.#launcher;
+    const { programOf } = this.#subject;
+    const firstPort = await freePortRange(memberCount * (portsPerServer + 1));
+    const firstAdminPort = firstPort + memberCount * portsPerServer;
+    const cluster = { hosts: localHosts(memberCount), directory: launcher.directory, firstPort };
+    const options = createServers({ ...cluster, initialMemberIds: [1, 2, 3] }).map(
+      (server, i) => ({ ...server.options, adminPort: firstAdminPort + i, launcher, programOf }),
+    );
+    this.#unusedOptions = [...options];
+    this.#members = [1, 2, 3].map(() => this.#createMember(this.#earlier));
+    await this.#startGroup(this.#members);
+    // Members 6 and 7 belong to the restored groups.
+    const addresses = options.slice(0, 5).map(({ sessionPort }) => `127.0.0.1:${sessionPort}`);
+    for (const revision of [this.#earlier, workingTree])
+      this.#load.startClients(launcher, revision, addresses);
+    for (const member of this.#members) await this.#load.attach(member);
+    await this.#load.waitForRounds();
+    const { settings } = await this.#subject.status(this.#members[0] as Member);
+    this.#groupVersion = settings.applicationVersion;
+    this.#log(`created a group on ${this.#earlier.name}, with clients of both revisions`);
+  }
+
+  /** Moves each member from one revision to the other. */
+  async #moveGroup(from: Revision, to: Revision): Promise<void> {
+    const [first, second, third] = this.#members as Three;
+    // Both of its peers still run `from`, so the snapshot that it installs is from that revision.
+    await this.#restart(first, to, () => this.#truncateLogs(first));
+    await this.#lead(first);
+    await this.#lead(second);
+    await this.#restart(second, to);
+    await this.#lead(third);
+    await this.#checkBackup(third, to);
+    const replacement = await this.#replace(third, first, to);
+    await this.#lead(replacement);
+    await this.#restart(third, to);
+    assert(this.#members.every(({ revision }) => revision === to));
+    this.#log(`the group has moved from ${from.name} to ${to.name}`);
+  }
+
+  /**
+   * Restarts a member with another revision, which must load the member's snapshot and log. If
+   * given, `fallBehind` runs while the member is down, and returns a slot that it must install.
+   */
+  async #restart(member: Member, to: Revision, fallBehind?: () => Promise<number>): Promise<void> {
+    const subject = this.#subject;
+    const from = member.revision;
+    const { executedThrough: savedSlotMin, store } = await subject.status(member);
+    await subject.saveSnapshot(member);
+    await this.#load.waitForRounds();
+    await subject.waitUntilCanStop(member);
+    await this.#load.detach(member);
+    const { executedThrough: stoppedSlotMin } = await subject.status(member);
+    await member.stop();
+    await this.#load.waitForRounds();
+    const missedSlot = await fallBehind?.();
+    member.start(to, this.#groupVersion);
+    await member.waitFor('/readyz');
+    await this.#load.attach(member);
+    await this.#load.waitForRounds();
+
+    assert.equal((await subject.status(member)).store, store, `${member} has a new log`);
+    const [own = 0, installed = 0] = member.loadedSnapshots();
+    assert(own >= savedSlotMin && own < (missedSlot ?? Infinity), `${member} loaded slot ${own}`);
+    this.#log(`${member} started from ${from.name}'s data, of slots ${own} to ${stoppedSlotMin}`);
+    if (missedSlot !== undefined) {
+      assert(installed >= missedSlot, `${member} installed no snapshot with slot ${missedSlot}`);
+      this.#log(`${member} installed ${from.name}'s snapshot of slot ${installed}`);
+    }
+    await this.#checkAlarms();
+  }
+
+  /** Makes the other members drop a slot that `stopped` lacks from their logs, and returns it. */
+  async #truncateLogs(stopped: Member): Promise<number> {
+    const peers = this.#members.filter((member) => member !== stopped);
+    const statuses = await this.#statusesOf(peers);
+    const missedSlot = Math.max(...statuses.map((status) => status.executedThrough)) + 1;
+    const isTruncated = async (): Promise<boolean> => {
+      await Promise.all(peers.map((peer) => this.#subject.saveSnapshot(peer)));
+      await this.#load.waitForRounds();
+      return (await this.#statusesOf(peers)).every(({ firstSlot }) => firstSlot > missedSlot);
+    };
+    await pWaitFor(isTruncated, waitOptions(`the logs to drop slot ${missedSlot}`));
+    return missedSlot;
+  }
+
+  /** Has `leader` decide rounds of every writer, and serve the clients of both revisions. */
+  async #lead(leader: Member): Promise<void> {
+    const via = this.#members.find(({ revision }) => revision !== leader.revision) as Member;
+    // The clients take a while to move, and a busy machine can cause an election in the meantime.
+    const hasLed = async (): Promise<boolean> => {
+      const before = await this.#subject.status(leader);
+      if (before.state !== 'leader') {
+        await this.#subject.transferLeadership(via, leader);
+        return false;
+      }
+      const hadClients = this.#load.areClientsAt(leader);
+      await this.#load.waitForRounds();
+      const { ballot, state } = await this.#subject.status(leader);
+      return hadClients && state === 'leader' && isDeepStrictEqual(ballot, before.ballot);
+    };
+    await pWaitFor(hasLed, waitOptions(`${leader} to lead, with clients of both revisions`));
+    this.#log(`${leader} led ${this.#members.filter((other) => other !== leader).join(' and ')}`);
+  }
+
+  async #replace(via: Member, removed: Member, revision: Revision): Promise<Member> {
+    const members = this.#members.map(({ server }) => server.memberSpec).join(',');
+    const added = this.#createMember(revision, { members });
+    added.start(revision, this.#groupVersion);
+    await added.waitFor('/livez');
+    await this.#load.detach(removed);
+    await this.#subject.replace(via, removed, added);
+    this.#members = [...this.#members.filter((member) => member !== removed), added];
+    await added.waitFor('/readyz');
+    await this.#load.attach(added);
+    await this.#load.waitForRounds();
+    for (const status of await this.#statusesOf(this.#members)) {
+      const ids = status.members.map(({ id }) => id);
+      assert.deepEqual(new Set(ids), new Set(this.#members.map(({ id }) => id)));
+    }
+    await pWaitFor(() => !removed.server.isRunning, waitOptions(`${removed} to stop by itself`));
+    this.#log(`${via} replaced ${removed} with ${added}`);
+    return added;
+  }
+
+  /** Restores a backup of `source` with another revision, as a new group of one. */
+  async #checkBackup(source: Member, revision: Revision): Promise<void> {
+    const subject = this.#subject;
+    const backup = join(this.#launcher.directory, `backup-${this.allMembers.length}`);
+    const before = [...this.#load.progress.values()];
+    await subject.backUp(source, backup);
+    await this.#load.waitForRounds();
+    const after = new Map(this.#load.progress);
+
+    const options = this.#unusedOptions.pop() as MemberOptions;
+    const members = new Member(options, revision).server.memberSpec;
+    const restored = new Member({ ...options, members }, revision);
+    this.allMembers.push(restored);
+    const args = ['restore', backup, '--data', options.directory];
+    await this.#launcher.start(revision, subject.programOf(revision), args).exit;
+    await this.#startGroup([restored]);
+    for (const { name, rounds: roundsMin } of before) {
+      const { rounds: roundsMax } = after.get(name) as Progress;
+      const candidates = Array.from({ length: roundsMax - roundsMin + 1 }, (_, i) =>
+        subject.expectedState(roundsMin + i),
+      );
+      // The backup may have been taken in the middle of a round, so compare each part separately.
+      for (const [part, value] of Object.entries(await subject.readState(restored, name))) {
+        const isExpected = candidates.some((state) => isDeepStrictEqual(state[part], value));
+        assert(isExpected, `The backup's ${part} of ${name} is not from round ${roundsMin} on.`);
+      }
+    }
+    await restored.stop();
+    this.#log(`${revision.name} restored a backup of ${source}`);
+  }
+
+  #createMember(revision: Revision, overrides: Partial<MemberOptions> = {}): Member {
+    const options = this.#unusedOptions.shift() as MemberOptions;
+    const member = new Member({ ...options, ...overrides }, revision);
+    this.allMembers.push(member);
+    return member;
+  }
+
+  async #startGroup(members: readonly Member[]): Promise<void> {
+    for (const member of members) member.start(member.revision);
+    for (const member of members) await member.waitFor('/livez');
+    await this.#subject.createGroup(members[0] as Member);
+    for (const member of members) await member.waitFor('/readyz');
+  }
+
+  async #checkAlarms(): Promise<void> {
+    const alarms = (await this.#statusesOf(this.#members)).flatMap((status) => status.alarms);
+    const unexpected = alarms.filter(({ kind }) => !harmlessAlarms.includes(kind));
+    assert.deepEqual(unexpected, []);
+  }
+
+  #statusesOf(members: readonly Member[]): Promise<ReplicaStatus[]> {
+    return Promise.all(members.map((member) => this.#subject.status(member)));
+  }
+
+  #log(message: string): void {
+    const seconds = ((performance.now() - this.#startMs) / 1_000).toFixed(0).padStart(3);
+    console.log(`${seconds} s  ${this.#subject.name}: ${message}`);
+  }
+}
