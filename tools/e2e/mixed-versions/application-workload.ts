@@ -1,6 +1,6 @@
 /**
- * A small application and its writers. A round makes a single call, a burst of calls that the client
- * bundles, and a query. It then watches for the outcome of a side effect.
+ * A small application and its writers. A round makes a single call, a burst of calls that the
+ * client bundles, and a query. It then watches for the outcome of a side effect.
  */
 import assert from 'node:assert/strict';
 import { connect, defineMachine, effect, SnapshotMap } from '@rsl/node';
@@ -58,7 +58,8 @@ export const journal = defineMachine({
     state: ({ confirmed, counts, entries }, writer: string) => ({
       entries: entries.get(writer),
       // A backup may be taken in the middle of a burst.
-      bursts: Math.ceil((counts.get(writer) ?? 0) / burstCalls),
+      burstsStarted: Math.ceil((counts.get(writer) ?? 0) / burstCalls),
+      burstsFinished: Math.floor((counts.get(writer) ?? 0) / burstCalls),
       confirmed: confirmed.get(writer),
     }),
   },
@@ -66,7 +67,7 @@ export const journal = defineMachine({
 
 export function expectedApplicationState(rounds: number): WriterState {
   const entries = Array.from({ length: rounds }, (_, i) => entryOf(i + 1));
-  return { entries, bursts: rounds, confirmed: rounds };
+  return { entries, burstsStarted: rounds, burstsFinished: rounds, confirmed: rounds };
 }
 
 export function createApplicationWriter({ name: writer, ...options }: WriterOptions): Writer {
