@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
 import { adminHandler } from '@rsl/admin';
 import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
@@ -87,12 +87,12 @@ async function listen(address: string, listener: RequestListener): Promise<void>
   await once(createServer(listener).listen(Number(port), host), 'listening');
 }
 
-// An operation that fails is an unhandled rejection, which ends the process and the test.
 await listen(flags.client, (request, response) => {
   const operation = operations[request.url?.slice(1) as keyof Operations];
   response.setHeader('connection', 'close');
   void json(request)
     .then((args) => Reflect.apply(operation, undefined, args as unknown[]))
-    .then((result) => response.end(serialize(result)));
+    .then((result) => response.end(serialize(result)))
+    .catch((error: unknown) => response.writeHead(500).end(inspect(error)));
 });
 await listen(flags.admin, adminHandler(node));

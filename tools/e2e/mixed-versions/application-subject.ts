@@ -9,12 +9,13 @@ import type { Member } from './member.ts';
 import type { Subject } from './subject.ts';
 
 async function call<Name extends keyof Operations>(
-  { clientAddress }: Member,
+  member: Member,
   name: Name,
   ...args: Parameters<Operations[Name]>
 ): Promise<Awaited<ReturnType<Operations[Name]>>> {
   const request = { method: 'POST', body: JSON.stringify(args) };
-  const response = await fetch(`http://${clientAddress}/${name}`, request);
+  const response = await fetch(`http://${member.clientAddress}/${name}`, request);
+  if (!response.ok) throw new Error(`${name} failed on ${member}: ${await response.text()}`);
   return deserialize(Buffer.from(await response.arrayBuffer()));
 }
 

@@ -76,19 +76,30 @@ export function createApplicationWriter({ name: writer, ...options }: WriterOpti
   const callOptions = { timeoutMs: hangTimeoutMs };
   // One watch lasts through all restarts.
   const confirmations = client.watch.confirmed(writer, callOptions);
+  let hasBundled = false;
+  const runBurst = async (round: number): Promise<void> => {
+    const before = await client.status(callOptions);
+    const counts = Array.from({ length: burstCalls }, (_, i) => (round - 1) * burstCalls + i + 1);
+    // The client bundles only calls without options.
+    assert.deepEqual(await Promise.all(counts.map(() => commands.increment(writer))), counts);
+    const { counters, self } = await client.status(callOptions);
+    const logged = Number(counters['commands']) - Number(before.counters['commands']);
+    hasBundled ||= self === before.self && logged > 0 && logged < burstCalls;
+  };
   return {
     async runRound(round) {
       const entry = entryOf(round);
       assert.equal(await commands.append({ writer, entry }, callOptions), round);
-      const counts = Array.from({ length: burstCalls }, (_, i) => (round - 1) * burstCalls + i + 1);
-      const burst = counts.map(() => commands.increment(writer, callOptions));
-      assert.deepEqual(await Promise.all(burst), counts);
+      await runBurst(round);
       assert.deepEqual(await queries.lastEntry(writer, callOptions), entry);
       let { value } = await confirmations.next();
       if (value === round - 1) ({ value } = await confirmations.next());
       assert.equal(value, round);
     },
     connectedMember: async () => (await client.status(callOptions)).self,
-    close: () => client.close(),
+    async close() {
+      assert(hasBundled, `Each call of ${writer} was a command of its own.`);
+      await client.close();
+    },
   };
 }

@@ -58,7 +58,8 @@ export class Launcher {
       const root = `${pathToFileURL(revision.root).href}/`;
       const hasCore = urls.some((url) => url.startsWith(`${root}packages/core/dist/production/`));
       assert(hasCore, `${modulesFile} lacks the @rsl/core of ${root}`);
-      const isPackage = (url: string): boolean => /\/(packages|apps)\/[^/]+\/(dist|src)\//.test(url);
+      const isPackage = (url: string): boolean =>
+        /\/(packages|apps)\/[^/]+\/(dist|src)\//.test(url);
       const foreign = urls.find((url) => isPackage(url) && !url.startsWith(root));
       assert(foreign === undefined, `A process of ${root} loaded ${foreign}`);
     }

@@ -35,7 +35,13 @@ function checkMembers(): void {
 // Whatever fails first ends the test, instead of leaving the current step to wait for its timeout.
 const monitor = setInterval(checkMembers, 250);
 process.on('uncaughtException', (error) => {
-  console.error('FAILED:', error);
+  // A member's problem is the likely cause of any other error.
+  try {
+    checkMembers();
+    console.error('FAILED:', error);
+  } catch (memberError) {
+    console.error('FAILED:', (memberError as Error).message);
+  }
   console.error(`The members' logs and data are in ${directory}.`);
   printCounts({ passed, failed: 1 });
   process.exit(1);

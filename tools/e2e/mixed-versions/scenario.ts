@@ -69,9 +69,12 @@ export class Scenario {
     const firstPort = await freePortRange(memberCount * (portsPerServer + 1));
     const firstAdminPort = firstPort + memberCount * portsPerServer;
     const cluster = { hosts: localHosts(memberCount), directory: launcher.directory, firstPort };
-    const options = createServers({ ...cluster, initialMemberIds: [1, 2, 3] }).map(
-      (server, i) => ({ ...server.options, adminPort: firstAdminPort + i, launcher, programOf }),
-    );
+    const options = createServers({ ...cluster, initialMemberIds: [1, 2, 3] }).map((server, i) => ({
+      ...server.options,
+      adminPort: firstAdminPort + i,
+      launcher,
+      programOf,
+    }));
     this.#unusedOptions = [...options];
     this.#members = [1, 2, 3].map(() => this.#createMember(this.#earlier));
     await this.#startGroup(this.#members);
@@ -152,11 +155,15 @@ export class Scenario {
   /** Has `leader` decide rounds of every writer, and serve the clients of both revisions. */
   async #lead(leader: Member): Promise<void> {
     const via = this.#members.find(({ revision }) => revision !== leader.revision) as Member;
-    // The clients take a while to move, and a busy machine can cause an election in the meantime.
+    // The clients take a while to move. On a busy machine, a transfer can also time out, or be
+    // followed by an election.
     const hasLed = async (): Promise<boolean> => {
       const before = await this.#subject.status(leader);
       if (before.state !== 'leader') {
-        await this.#subject.transferLeadership(via, leader);
+        await this.#subject.transferLeadership(via, leader).catch((error: Error) => {
+          if (!error.message.includes('the transfer timed out')) throw error;
+          this.#log(`the transfer to ${leader} timed out`);
+        });
         return false;
       }
       const hadClients = this.#load.areClientsAt(leader);
