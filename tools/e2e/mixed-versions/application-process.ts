@@ -62,6 +62,7 @@ const node = await startNode({
   logger: { debug() {}, info: logAt(30), warn: logAt(40), error: logAt(50) },
   ...(groupVersionMax === undefined ? {} : { groupVersionMax: Number(groupVersionMax) }),
 });
+logAt(30)({ event: 'open', executedThrough: node.status().executedThrough }, 'log opened');
 process.on('SIGTERM', () => void node.close().then(() => process.exit(0)));
 node.on('stopped', ({ error }) => {
   if (error?.code === 'RSL_RETIRED') process.exit(0);

@@ -18,17 +18,21 @@ interface LogLine {
   readonly level: number;
   readonly msg: string;
   readonly slot?: number;
+  readonly event?: string;
+  readonly executedThrough?: number;
 }
 
 /** A member logs these as warnings, but they mean that two revisions disagree. */
 const incompatibility =
-  /RSL_FRAME_INVALID|RSL_INCOMPATIBLE|diverged|version in common|unsupported|corrupt|damaged/;
+  /RSL_FRAME_INVALID|RSL_INCOMPATIBLE|diverged|version in common|unsupported|corrupt|has lost/;
 
 export class Member {
   readonly options: MemberOptions;
   /** The current or last run. */
   server: ServerProcess;
   revision: Revision;
+  /** A removed server reports that it has retired, which is otherwise a problem. */
+  isRemoved = false;
   #runCount = 0;
 
   constructor(options: MemberOptions, revision: Revision) {
@@ -84,9 +88,16 @@ export class Member {
     return lines.flatMap(({ msg, slot = 0 }) => (msg === 'snapshot loaded' ? slot : []));
   }
 
+  /** The last slot that this run had executed when it had replayed its own log. */
+  replayedThrough(): number {
+    const lines = this.#readLog().map(parseLogLine);
+    return lines.find(({ event }) => event === 'open')?.executedThrough ?? 0;
+  }
+
   /** Throws if this run has crashed, logged an error, or met something that it cannot read. */
   checkForProblems(): void {
     const problems = this.#readLog().filter((text) => {
+      if (this.isRemoved && text.includes('RSL_RETIRED')) return false;
       const { level } = parseLogLine(text);
       return level >= 50 || (level === 40 && incompatibility.test(text));
     });

@@ -130,7 +130,9 @@ export class Scenario {
     assert.equal((await subject.status(member)).store, store, `${member} has a new log`);
     const [own = 0, installed = 0] = member.loadedSnapshots();
     assert(own >= savedSlotMin && own < (missedSlot ?? Infinity), `${member} loaded slot ${own}`);
-    this.#log(`${member} started from ${from.name}'s data, of slots ${own} to ${stoppedSlotMin}`);
+    const replayed = member.replayedThrough();
+    assert(replayed >= stoppedSlotMin, `${member} replayed ${replayed} of ${stoppedSlotMin} slots`);
+    this.#log(`${member} started from ${from.name}'s data, of slots ${own} to ${replayed}`);
     if (missedSlot !== undefined) {
       assert(installed >= missedSlot, `${member} installed no snapshot with slot ${missedSlot}`);
       this.#log(`${member} installed ${from.name}'s snapshot of slot ${installed}`);
@@ -181,6 +183,7 @@ export class Scenario {
     added.start(revision, this.#groupVersion);
     await added.waitFor('/livez');
     await this.#load.detach(removed);
+    removed.isRemoved = true;
     await this.#subject.replace(via, removed, added);
     this.#members = [...this.#members.filter((member) => member !== removed), added];
     await added.waitFor('/readyz');
