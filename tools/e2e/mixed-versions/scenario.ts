@@ -151,12 +151,20 @@ export class Scenario {
       return (await this.#statusesOf(peers)).every(({ firstSlot }) => firstSlot > missedSlot);
     };
     await pWaitFor(isTruncated, waitOptions(`the logs to drop slot ${missedSlot}`));
+    // A leader can resend its own proposals from memory, so another member has to take over.
+    const index = (await this.#statusesOf(peers)).findIndex(({ state }) => state !== 'leader');
+    await this.#transferLeadership(peers[index] as Member, peers[index] as Member);
     return missedSlot;
   }
 
   /** Has `leader` decide rounds of every writer, and serve the clients of both revisions. */
   async #lead(leader: Member): Promise<void> {
     const via = this.#members.find(({ revision }) => revision !== leader.revision) as Member;
+    await this.#transferLeadership(via, leader);
+    this.#log(`${leader} led ${this.#members.filter((other) => other !== leader).join(' and ')}`);
+  }
+
+  async #transferLeadership(via: Member, leader: Member): Promise<void> {
     // The clients take a while to move. On a busy machine, a transfer can also time out, or be
     // followed by an election.
     const hasLed = async (): Promise<boolean> => {
@@ -174,7 +182,6 @@ export class Scenario {
       return hadClients && state === 'leader' && isDeepStrictEqual(ballot, before.ballot);
     };
     await pWaitFor(hasLed, waitOptions(`${leader} to lead, with clients of both revisions`));
-    this.#log(`${leader} led ${this.#members.filter((other) => other !== leader).join(' and ')}`);
   }
 
   async #replace(via: Member, removed: Member, revision: Revision): Promise<Member> {
