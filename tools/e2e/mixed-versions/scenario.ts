@@ -165,14 +165,15 @@ export class Scenario {
   }
 
   async #transferLeadership(via: Member, leader: Member): Promise<void> {
-    // The clients take a while to move. On a busy machine, a transfer can also time out, or be
+    // The clients take a while to move. On a busy machine, a transfer can also fail, or be
     // followed by an election.
     const hasLed = async (): Promise<boolean> => {
       const before = await this.#subject.status(leader);
       if (before.state !== 'leader') {
         await this.#subject.transferLeadership(via, leader).catch((error: Error) => {
-          if (!error.message.includes('the transfer timed out')) throw error;
-          this.#log(`the transfer to ${leader} timed out`);
+          const refusal = /cannot make member \d+ the leader.*/.exec(error.message);
+          if (refusal === null) throw error;
+          this.#log(`${refusal[0]}; trying again`);
         });
         return false;
       }
