@@ -15,7 +15,7 @@ async function call<Name extends keyof Operations>(
 ): Promise<Awaited<ReturnType<Operations[Name]>>> {
   const request = { method: 'POST', body: JSON.stringify(args) };
   const response = await fetch(`http://${member.clientAddress}/${name}`, request);
-  if (!response.ok) throw new Error(`${name} failed on ${member}: ${await response.text()}`);
+  if (!response.ok) throw new Error(`${name} failed on ${member.label}: ${await response.text()}`);
   return deserialize(Buffer.from(await response.arrayBuffer()));
 }
 
@@ -28,7 +28,7 @@ export const applicationSubject: Subject = {
   createGroup: (member) => call(member, 'createGroup'),
   waitUntilCanStop(member) {
     const canStop = async (): Promise<boolean> => (await call(member, 'canStop')).canStop;
-    return pWaitFor(canStop, waitOptions(`a quorum without ${member}`, 100));
+    return pWaitFor(canStop, waitOptions(`a quorum without ${member.label}`, 100));
   },
   transferLeadership: (via, to) => call(via, 'transferLeadership', to.id),
   replace: (via, removed, added) => call(via, 'replace', removed.id, added.server.memberSpec),

@@ -49,7 +49,7 @@ export class Member {
     return `127.0.0.1:${this.options.clientPort}`;
   }
 
-  toString(): string {
+  get label(): string {
     return `member ${this.id} (${this.revision.name})`;
   }
 
@@ -69,7 +69,7 @@ export class Member {
   async stop(): Promise<void> {
     await this.server.stop();
     this.checkForProblems();
-    assert.equal(this.server.exitCode, 0, `${this} did not stop cleanly`);
+    assert.equal(this.server.exitCode, 0, `${this.label} did not stop cleanly`);
   }
 
   /** `/livez` succeeds once the process serves requests, and `/readyz` once it can vote. */
@@ -79,7 +79,10 @@ export class Member {
       await response.arrayBuffer();
       return response.ok;
     };
-    await pWaitFor(() => succeeds().catch(() => false), waitOptions(`${probe} of ${this}`, 100));
+    await pWaitFor(
+      () => succeeds().catch(() => false),
+      waitOptions(`${probe} of ${this.label}`, 100),
+    );
   }
 
   /** The slots of the snapshots that this run has loaded, in order. */
@@ -102,7 +105,7 @@ export class Member {
       return level >= 50 || (level === 40 && incompatibility.test(text));
     });
     problems.push(...this.server.unexpectedExits);
-    if (problems.length > 0) throw new Error(`${this} failed:\n${problems.join('\n')}`);
+    if (problems.length > 0) throw new Error(`${this.label} failed:\n${problems.join('\n')}`);
   }
 
   #readLog(): string[] {

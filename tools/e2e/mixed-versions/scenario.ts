@@ -53,8 +53,9 @@ export class Scenario {
     const writers = [...this.#load.progress.values()];
     for (const member of this.#members) {
       for (const { name, rounds } of writers) {
-        const state = { [`${name} on ${member}`]: await this.#subject.readState(member, name) };
-        assert.deepEqual(state, { [`${name} on ${member}`]: this.#subject.expectedState(rounds) });
+        const where = { member: member.label, writer: name };
+        const state = await this.#subject.readState(member, name);
+        assert.deepEqual({ where, state }, { where, state: this.#subject.expectedState(rounds) });
       }
     }
     for (const member of this.#members) await member.stop();
@@ -127,15 +128,24 @@ export class Scenario {
     await this.#load.attach(member);
     await this.#load.waitForRounds();
 
-    assert.equal((await subject.status(member)).store, store, `${member} has a new log`);
+    assert.equal((await subject.status(member)).store, store, `${member.label} has a new log`);
     const [own = 0, installed = 0] = member.loadedSnapshots();
-    assert(own >= savedSlotMin && own < (missedSlot ?? Infinity), `${member} loaded slot ${own}`);
+    assert(
+      own >= savedSlotMin && own < (missedSlot ?? Infinity),
+      `${member.label} loaded slot ${own}`,
+    );
     const replayed = member.replayedThrough();
-    assert(replayed >= stoppedSlotMin, `${member} replayed ${replayed} of ${stoppedSlotMin} slots`);
-    this.#log(`${member} started from ${from.name}'s data, of slots ${own} to ${replayed}`);
+    assert(
+      replayed >= stoppedSlotMin,
+      `${member.label} replayed ${replayed} of ${stoppedSlotMin} slots`,
+    );
+    this.#log(`${member.label} started from ${from.name}'s data, of slots ${own} to ${replayed}`);
     if (missedSlot !== undefined) {
-      assert(installed >= missedSlot, `${member} installed no snapshot with slot ${missedSlot}`);
-      this.#log(`${member} installed ${from.name}'s snapshot of slot ${installed}`);
+      assert(
+        installed >= missedSlot,
+        `${member.label} installed no snapshot with slot ${missedSlot}`,
+      );
+      this.#log(`${member.label} installed ${from.name}'s snapshot of slot ${installed}`);
     }
     await this.#checkAlarms();
   }
@@ -161,7 +171,8 @@ export class Scenario {
   async #lead(leader: Member): Promise<void> {
     const via = this.#members.find(({ revision }) => revision !== leader.revision) as Member;
     await this.#transferLeadership(via, leader);
-    this.#log(`${leader} led ${this.#members.filter((other) => other !== leader).join(' and ')}`);
+    const followers = this.#members.filter((member) => member !== leader);
+    this.#log(`${leader.label} led ${followers.map(({ label }) => label).join(' and ')}`);
   }
 
   async #transferLeadership(via: Member, leader: Member): Promise<void> {
@@ -182,7 +193,7 @@ export class Scenario {
       const { ballot, state } = await this.#subject.status(leader);
       return hadClients && state === 'leader' && isDeepStrictEqual(ballot, before.ballot);
     };
-    await pWaitFor(hasLed, waitOptions(`${leader} to lead, with clients of both revisions`));
+    await pWaitFor(hasLed, waitOptions(`${leader.label} to lead, with clients of both revisions`));
   }
 
   async #replace(via: Member, removed: Member, revision: Revision): Promise<Member> {
@@ -201,8 +212,11 @@ export class Scenario {
       const ids = status.members.map(({ id }) => id);
       assert.deepEqual(new Set(ids), new Set(this.#members.map(({ id }) => id)));
     }
-    await pWaitFor(() => !removed.server.isRunning, waitOptions(`${removed} to stop by itself`));
-    this.#log(`${via} replaced ${removed} with ${added}`);
+    await pWaitFor(
+      () => !removed.server.isRunning,
+      waitOptions(`${removed.label} to stop by itself`),
+    );
+    this.#log(`${via.label} replaced ${removed.label} with ${added.label}`);
     return added;
   }
 
@@ -234,7 +248,7 @@ export class Scenario {
       }
     }
     await restored.stop();
-    this.#log(`${revision.name} restored a backup of ${source}`);
+    this.#log(`${revision.name} restored a backup of ${source.label}`);
   }
 
   #createMember(revision: Revision, overrides: Partial<MemberOptions> = {}): Member {
