@@ -44,7 +44,7 @@ const parseMembers = (list: string): MemberAddresses =>
 
 const logAt = (level: number) => (fields: object, msg: string) => {
   const replacer = (_: string, value: unknown): unknown =>
-    value instanceof Error ? { ...value, message: value.message } : value;
+    value instanceof Error ? inspect(value) : value;
   console.log(JSON.stringify({ level, ...fields, msg }, replacer));
 };
 
