@@ -22,6 +22,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # With all history and tags, from which the mixed-version test builds the last release.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Some suites install programs from conda-forge with micromamba.
       - uses: mamba-org/setup-micromamba@v2
