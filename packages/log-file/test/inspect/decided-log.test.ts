@@ -65,6 +65,20 @@ describe('openDecidedLog', () => {
     expect(await readDecided(directory)).toEqual([lineOf(late), lineOf(vote(2)), lineOf(vote(3))]);
   });
 
+  test('does not take an abandoned proposal for the first membership of its group', async () => {
+    const members = [{ id: 1, store: 'ab'.repeat(8), role: 'voter', addresses: {} } as const];
+    const first = { group: 'cd'.repeat(8), number: 1, firstSlot: 1, members, previous: [] };
+    const openInGroup = async (group: string) =>
+      openDecidedLog(
+        await createClosedLog([
+          { kind: 'bootstrap', membership: first },
+          { kind: 'configuration', membership: { ...first, group, number: 2, firstSlot: 5 } },
+        ]),
+      );
+    expect((await openInGroup(first.group)).firstMembership).toEqual(first);
+    expect((await openInGroup('ef'.repeat(8))).firstMembership).toBeUndefined();
+  });
+
   test('extends over contiguous learned values', async () => {
     const learned = [decidedRecord(2), decidedRecord(3), decidedRecord(5)];
     const directory = await createClosedLog([vote(1), decidedThroughRecord(1)], learned);

@@ -149,8 +149,9 @@ async function replayOnOpenMachine(
   const baseSnapshot = await loadFirstUsable(offline, candidates, options);
   let membership = findStartingMembership(baseSnapshot, log);
   await executeLog(offline, log, through, options, (slot, value) => {
-    if (membership !== undefined && valueKindOf(value) === 'stop')
-      membership = membershipAfterStop(membership, slot, value);
+    if (valueKindOf(value) !== 'stop') return;
+    const ending = findMembershipAt(slot, log, membership);
+    membership = ending && membershipAfterStop(ending, slot, value);
   });
   const { executedThrough: slot, timeMs } = offline.state;
   const saved = to === undefined ? undefined : await saveState(offline, to, membership, options);
@@ -189,9 +190,7 @@ async function saveState(
   const { log } = options;
   const slot = state.executedThrough;
   // A snapshot stores the membership that applies to the slot after it.
-  const membership = [log.membership, replayedMembership].find(
-    (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,
-  );
+  const membership = findMembershipAt(slot + 1, log, replayedMembership);
   if (membership === undefined) {
     const problem = `${log.location} has no membership for slot ${slot + 1}`;
     throw new InvalidOptionError('to', `${problem}; use the data of another member`);
@@ -211,8 +210,18 @@ function findStartingMembership(base: SnapshotMeta | undefined, log: DecidedLog)
   // An initial state has the empty membership. A snapshot of a later slot must not inherit that,
   // because a restore would treat it as an initial state too, and use its slot numbers again.
   const isInitial = base?.membership.number === emptyMembership.number;
-  if (base === undefined || (isInitial && log.membership !== undefined)) return log.firstMembership;
-  return base.membership;
+  return base === undefined || isInitial ? log.firstMembership : base.membership;
+}
+
+/**
+ * Returns the membership that applies to `slot`, if it is known. The log's membership can be the
+ * older one, because a replica records it only after it has reached a stop or stored a snapshot.
+ */
+function findMembershipAt(slot: Slot, log: DecidedLog, replayed: Membership | undefined) {
+  const begun = [log.membership, replayed].flatMap((membership) =>
+    membership !== undefined && membership.firstSlot <= slot ? [membership] : [],
+  );
+  return begun.sort((a, b) => b.number - a.number)[0];
 }
 
 /** Returns the membership that follows `stop`, the value that ends `current` in `slot`. */

@@ -206,6 +206,26 @@ describe('replay', () => {
       expect(saved?.meta.membership).toEqual(membership);
     });
 
+    // A crash can come between the record that decides a stop and that of the next configuration.
+    test.for([
+      ['an initial member', first],
+      ['a member that was added', undefined],
+    ] as const)("follows a change that %s has yet to record", async ([, firstMembership]) => {
+      const changed = executeChanges();
+      const log = { ...changed, firstMembership, membership: second };
+      const { saved } = await runReplay({ log, to: createTempDirectory() });
+      expect(saved?.meta.membership).toEqual(changed.membership);
+    });
+
+    test("prefers a snapshot's membership to an older one in the log", async () => {
+      const changed = executeChanges();
+      const snapshots = createTempDirectory();
+      await runReplay({ log: changed, through: 3, to: snapshots });
+      const log = { ...changed, membership: first };
+      const { saved } = await runReplay({ log, snapshots, through: 3, to: createTempDirectory() });
+      expect(saved?.meta.membership).toEqual(second);
+    });
+
     test('saves a backup of a restored group whose slots a restore does not reuse', async () => {
       const snapshots = createTempDirectory();
       execute(['c=3']);

@@ -160,7 +160,9 @@ export class ScannedLog implements DecidedLog {
   }
 
   get firstMembership() {
-    return this.#store.bootstrap;
+    // The replica may have accepted a group that was never created, and then joined another.
+    const { bootstrap } = this.#store;
+    return bootstrap?.group === this.group ? bootstrap : undefined;
   }
 
   /** The group's ID, as recorded in its membership. */
