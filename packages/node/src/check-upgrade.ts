@@ -13,6 +13,7 @@ import {
 import { describeValue } from './addresses.ts';
 import { groupDirectoryOf } from './host/group-storage.ts';
 import { defaultLocation, readLocation } from './log-location.ts';
+import { checkAddressFormat } from './own-address.ts';
 
 /** Options for `checkUpgrade`. Most programs need only `machine` and `dataDir`. */
 export interface CheckUpgradeOptions extends Omit<OfflineOptions, 'snapshots'> {
@@ -56,8 +57,9 @@ export async function checkUpgrade(options: CheckUpgradeOptions): Promise<Upgrad
     const owner = group === undefined ? 'belongs' : 'does not belong';
     throw new InvalidOptionError('group', `${problem}, because ${dataDir} ${owner} to a host`);
   }
-  const log = options.log ?? (await openLog(dataDir, group));
   const groupDirectory = group === undefined ? dataDir : groupDirectoryOf(dataDir, group);
+  checkAddressFormat(groupDirectory);
+  const log = options.log ?? (await openLog(dataDir, group));
   const directory = join(groupDirectory, 'snapshots');
   const backup = log === undefined ? dataDir : undefined;
   return checkOffline({

@@ -164,7 +164,11 @@ describe.each([
 test('a newer address.json is refused', async () => {
   const { dataDir, folder } = await copyAfterCrash('node-file');
   fs.writeFileSync(join(dataDir, 'address.json'), '{"format":2}\n');
-  await expectRefusals(folder, 'format', { start: () => start(dataDir) });
+  await expectRefusals(folder, 'format', {
+    start: () => start(dataDir),
+    migrate: () => migrate(dataDir),
+    checkUpgrade: () => node.checkUpgrade({ machine, dataDir }),
+  });
 });
 
 test('rsl-server reports a newer snapshot, and recovers no older state in its place', async () => {
