@@ -103,7 +103,7 @@ export const bytesOfWaiter = ({ args, request }: WaitingCommand): number =>
 /** To decide whether a waiter yields, at most this many waiters per server are inspected. */
 const inspectedWaitersMax = 64;
 /** The type codes of this file's records in a snapshot. */
-const recordKinds = { registration: 30, waiter: 31, readyKey: 32 } as const;
+export const recordKinds = { registration: 30, waiter: 31, readyKey: 32 } as const;
 
 export type ParseWaitingCommand = (commandId: number, args: readonly string[]) => WaitingCommand;
 

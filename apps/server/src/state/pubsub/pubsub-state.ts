@@ -23,7 +23,7 @@ export interface PubSubListener {
 }
 
 /** The type codes of pub/sub records in a snapshot. Records for keys use other codes. */
-const recordKinds = { eventFlags: 14, registration: 15 } as const;
+export const recordKinds = { eventFlags: 14, registration: 15 } as const;
 
 export class PubSubState {
   /** This replica's local listener. It has no effect on the replicated state. */

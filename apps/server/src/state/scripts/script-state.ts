@@ -16,7 +16,7 @@ export const scriptLimits = {
   cachedBytesMax: 4 * 1024 * 1024,
 } as const;
 
-const recordKinds = { meter: 16, script: 17, hasEvicted: 18, compiled: 19 } as const;
+export const recordKinds = { meter: 16, script: 17, hasEvicted: 18, compiled: 19 } as const;
 
 class ScriptCache {
   /** The sources by SHA-1 hash, oldest first. */
