@@ -210,7 +210,7 @@ describe('replay', () => {
     test.for([
       ['an initial member', first],
       ['a member that was added', undefined],
-    ] as const)("follows a change that %s has yet to record", async ([, firstMembership]) => {
+    ] as const)('follows a change that %s has yet to record', async ([, firstMembership]) => {
       const changed = executeChanges();
       const log = { ...changed, firstMembership, membership: second };
       const { saved } = await runReplay({ log, to: createTempDirectory() });
