@@ -11,10 +11,10 @@ import { startServer } from '../src/cli/start.ts';
 import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { FakeReplica } from './fake-replica.ts';
 
-const started = vi.hoisted(() => ({ replica: undefined as object | undefined }));
+const startReplica = vi.hoisted(() => vi.fn());
 
 vi.mock('@rsl/core', async (load) => {
-  return { ...(await load<object>()), startReplica: async () => started.replica };
+  return { ...(await load<object>()), startReplica };
 });
 
 /** Emits `stopped` once, in the turn after `fail`, to the listeners registered by then. */
@@ -27,9 +27,11 @@ class FailingReplica extends FakeReplica {
 test('the process exits if the replica stops before clients are served', async () => {
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
   const writeStderr = vi.spyOn(LogSink.prototype, 'write').mockReturnValue();
-  const replica = new FailingReplica(new KeyValueMachine(1_000));
-  started.replica = replica;
-  replica.fail(new RslError('RSL_STORAGE_FAILED', 'the disk is gone'));
+  startReplica.mockImplementation(async () => {
+    const replica = new FailingReplica(new KeyValueMachine(1_000));
+    replica.fail(new RslError('RSL_STORAGE_FAILED', 'the disk is gone'));
+    return replica;
+  });
   const inspectActions = { inspectLog: async () => {}, inspectSnapshots: async () => {} };
   const otherActions = { join: async () => {}, status: async () => {}, ...inspectActions };
   const args = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];
