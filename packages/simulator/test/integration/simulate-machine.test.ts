@@ -273,7 +273,8 @@ describe('finds nondeterminism', () => {
       state: () => ({ padding: 'x'.repeat(300_000), count: 0, last: 0 }),
       commands: { add: (state) => void (state.last = (state.count += 1) > 30 ? calls++ : 0) },
     });
-    const { message } = await failureOf(simulateMachine(machine, { command: add }));
+    // Without faults, because a replica that restarts may find the difference first, in its replay.
+    const { message } = await failureOf(simulateMachine(machine, { command: add, faults: 'none' }));
     expect(message).toMatch(/not deterministic.*state\.last is/);
   });
 });
