@@ -25,6 +25,6 @@ test('forgets its items on a reset', () => {
   expect(queue.at(5)).toBe('new');
 });
 
-test('refuses to remove an item from an empty queue', () => {
+test.runIf(CONTRACTS)('refuses to remove an item from an empty queue', () => {
   expect(() => new SlotQueue(1).shift()).toThrow('queue-1');
 });
