@@ -5,7 +5,7 @@ import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import { openRuntime } from '../assembly/runtime.ts';
 import { startReplica } from '../assembly/start-replica.ts';
-import { checkNoDuplicateCore } from './duplicate-core.ts';
+import { checkNoDuplicateCore, coreModuleUrl } from './duplicate-core.ts';
 import { ApplicationError, isRslError, OverloadedError, RetiredError, RslError } from './errors.ts';
 import type * as detection from './duplicate-core.ts';
 import type * as errors from './errors.ts';
@@ -16,7 +16,9 @@ const reload = <T>(path: string): Promise<T> =>
 
 const own = { open: () => Promise.reject(new Error('opened')) };
 const foreign = { ...own, coreModuleUrl: 'file:///other/core.js' };
-const stateMachine = defineMachine({ state: () => ({}), commands: { noop() {} } }).create();
+const machine = defineMachine({ state: () => ({}), commands: { noop() {} } });
+// In a test of a build, `defineMachine` uses the built copy of core, and this file the sources.
+const stateMachine = Object.assign(machine.create(), { coreModuleUrl });
 const options = { group: 'g', self: 1, stateMachine, log: own, transport: own };
 const layer = { name: 'layer', channel: 16, engine: foreign, application: own };
 const module = `data:text/javascript,export const make = () => (${JSON.stringify(foreign)})`;

@@ -1,12 +1,12 @@
 /** Tests routing, failover and shutdown of the `lanes` transport on two in-memory networks. */
 import { expect, test } from 'vitest';
+import { lanes } from '@rsl/core';
 import { MemoryNetwork, memoryTransport, SeededRandom } from '@rsl/testing';
 import { InvalidOptionError, listenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import type { Endpoint, Lane, Transport } from '../ports/transport.ts';
-import { lanes } from './lanes.ts';
 
 /** Ticks fire only when `tick` is called. Deferred work runs during `settle`. */
 class Fixture {

@@ -1,8 +1,8 @@
 /** Fills, interrupts and checks migrations between any two stores. Usable without vitest. */
 import assert from 'node:assert/strict';
+import { type MigrateLogOptions, migrateLog, silentLogger } from '@rsl/core';
 import * as fixture from '../../../testing/src/conformance/log-store-fixture.ts';
 import { openEngineResources } from '../../src/engine/open-engine.ts';
-import { type MigrateLogOptions, migrateLog, silentLogger } from '../../src/index.ts';
 import { createOpenContext } from '../../src/protocol.ts';
 import type { Factory } from '../../src/index.ts';
 import type { LogRecord, LogStore, Transport } from '../../src/protocol.ts';

@@ -1,8 +1,8 @@
 /** Tests the checksums of results and states. */
-import { SnapshotMap } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { checksumOf, mixResult } from '../../src/release/checksums.ts';
 import { ClassTable } from '../../src/values/class-table.ts';
+import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { saveState, StateLoader } from '../../src/values/state-codec.ts';
 
 class Account {
