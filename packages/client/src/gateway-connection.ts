@@ -237,7 +237,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#hasHello = true;
     const { access, connection, replica } = this.#context;
     const { group: localGroup } = replica.status();
-    // A later client falls back to this version when it receives this version's welcome.
+    // A newer client is accepted: the welcome tells it to use this replica's protocol version.
     if (group !== localGroup || version < clientProtocolVersion) {
       // Do not reveal the group's name to a client that still has to log in.
       const localGroupLabel = access.isRequiredFor(connection)

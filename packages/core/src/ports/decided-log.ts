@@ -14,7 +14,7 @@ export interface DecidedLog {
   readonly replica: ReplicaId;
   /** The latest configuration, or undefined if the log has none yet. */
   readonly membership: Membership | undefined;
-  /** The group's first configuration, or undefined if the replica was added later. */
+  /** The group's first configuration, or undefined if this replica did not help create it. */
   readonly firstMembership: Membership | undefined;
   /** The ID of the group that the replica belongs to or has agreed to bootstrap, if any. */
   readonly group: GroupId | undefined;
