@@ -4,7 +4,7 @@
  * 32-bit.
  */
 import { Args } from '../args.ts';
-import type { ReplySink } from '../resp/reply-sink.ts';
+import type { LazyString, ReplySink } from '../resp/reply-sink.ts';
 import { memoryPages, pageBytes } from './engine-layout.ts';
 
 const tags = {
@@ -181,8 +181,8 @@ export class LuaReplyWriter implements ReplySink {
     this.bulk(digits);
   }
 
-  bulk(value: string): void {
-    this.#writeText(tags.bulk, value);
+  bulk(value: LazyString): void {
+    this.#writeText(tags.bulk, value.toString());
   }
 
   verbatim(text: string): void {

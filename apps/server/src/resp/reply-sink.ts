@@ -1,3 +1,8 @@
+/** The destination of replies, which hides their encoding from the commands. */
+
+/** A string, or an object that takes time to build one. A sink builds it only if it has to. */
+export type LazyString = Pick<string, 'length' | 'toString'>;
+
 /**
  * The interface through which commands reply. Each call writes one RESP value, and an array, map or
  * set header is followed by its items. Strings are latin1, one character per byte.
@@ -21,7 +26,7 @@ export interface ReplySink {
   boolean(value: boolean): void;
   /** An integer of any size. RESP2 sends it as a bulk string. */
   bigNumber(digits: string): void;
-  bulk(value: string): void;
+  bulk(value: LazyString): void;
   null(): void;
   /** A null array, which RESP2 distinguishes from a null bulk string. */
   nullArray(): void;

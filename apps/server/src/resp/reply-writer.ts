@@ -1,5 +1,5 @@
 /** Encodes replies as RESP2 or RESP3, into memory from a shared bump allocator (`Slab`). */
-import type { ReplySink } from './reply-sink.ts';
+import type { LazyString, ReplySink } from './reply-sink.ts';
 import type { Slab } from './slab.ts';
 
 export type RespVersion = 2 | 3;
@@ -95,10 +95,10 @@ export class ReplyWriter implements ReplySink {
     else this.#writeLine(0x28, digits); // '('
   }
 
-  bulk(value: string): void {
+  bulk(value: LazyString): void {
     if (!this.#reserve(value.length + framingBytesMax)) return;
     this.#writeNumber(0x24, value.length); // '$'
-    this.#writeText(value);
+    this.#writeText(value.toString());
     this.#endLine();
   }
 

@@ -67,7 +67,7 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
     if (!keyExists) checkRoomForKeys(keyspace, 1);
     setString(keyspace, key, args.text(1), options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
   }
-  if (oldValue !== undefined) reply.bulk(oldValue.toString());
+  if (oldValue !== undefined) reply.bulk(oldValue);
   else if (isSkipped || options.returnsOldValue) reply.null();
   else reply.simple('OK');
 }
@@ -109,7 +109,7 @@ export function getEx(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const expireAtMs = parseExpiry(keyspace, options, 'getex');
   if (options.expiry === 'PERSIST') persist(keyspace, entry);
   else if (expireAtMs !== noExpiry) expireAt(keyspace, entry, expireAtMs);
-  reply.bulk(value.toString());
+  reply.bulk(value);
 }
 
 /** Returns the expiry time, or `noExpiry`. */

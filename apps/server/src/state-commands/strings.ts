@@ -44,7 +44,7 @@ export const stringCommands: readonly StateCommand[] = [
     execute(keyspace, args, reply) {
       const value = stringOf(keyspace.find(args.text(0)));
       if (value === undefined) reply.null();
-      else reply.bulk(value.toString());
+      else reply.bulk(value);
     },
   },
   setStringCommand,
@@ -84,7 +84,7 @@ export const stringCommands: readonly StateCommand[] = [
       if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
       setString(keyspace, key, args.text(1));
       if (oldValue === undefined) reply.null();
-      else reply.bulk(oldValue.toString());
+      else reply.bulk(oldValue);
     },
   },
   {
@@ -130,7 +130,7 @@ export const stringCommands: readonly StateCommand[] = [
       reply.array(args.count);
       for (let i = 0; i < args.count; i++) {
         const value = keyspace.find(args.text(i))?.value;
-        if (isString(value)) reply.bulk(value.toString());
+        if (isString(value)) reply.bulk(value);
         else reply.null();
       }
     },
@@ -219,7 +219,7 @@ export const stringCommands: readonly StateCommand[] = [
       if (entry === undefined || value === undefined) return reply.null();
       keyspace.remove(entry);
       keyspace.notify('generic', 'del', entry.key);
-      reply.bulk(value.toString());
+      reply.bulk(value);
     },
   },
   {

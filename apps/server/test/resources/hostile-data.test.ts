@@ -156,3 +156,15 @@ test.each([
 test('a local ZMSCORE is not exempt from the work limit', () => {
   expect(isFastCommandById[stateCommandNamed('zmscore').id]).toBe(false);
 });
+
+test('a local MGET does not join the pages of strings that its reply has no room for', async () => {
+  const server = await ServerUnderTest.start({ outputBytesMax: 35_000 });
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  await client.call('SETRANGE', 'k', 9_999, 'a');
+  let joinCount = 0;
+  onTestFinished(observe(PagedString.prototype, 'toString', () => joinCount++));
+  client.send(`MGET${' k'.repeat(1_000)}\r\n`);
+  await client.waitForClose();
+  expect(joinCount).toBe(3);
+});

@@ -4,7 +4,7 @@
  * only measured. Costs are in *steps*, the server's deterministic units of work.
  */
 import type { Args } from '../../args.ts';
-import { nullReplySink, type ReplySink } from '../../resp/reply-sink.ts';
+import { type LazyString, nullReplySink, type ReplySink } from '../../resp/reply-sink.ts';
 import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
 import { wrongType } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
@@ -131,7 +131,7 @@ function measure(bytes: number): void {
 }
 
 const measureHeader = (): void => measure(framingBytes);
-const measureText = ({ length }: string): void => measure(framingBytes + length);
+const measureText = ({ length }: LazyString): void => measure(framingBytes + length);
 const measuringSink: ReplySink = {
   ...nullReplySink,
   simple: measureText,
