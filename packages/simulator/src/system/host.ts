@@ -80,6 +80,8 @@ export class HostProcess extends ProcessClock {
   override kill(): void {
     super.kill();
     this.host.processes.delete(this);
+    // A blocked process has reserved bandwidth for a time that it will not live to see.
+    if (this.blockedMs > 0) this.host.network.cancelReservations(this.host);
     this.files.closeAll();
     for (const object of this.kernelObjects) object.release(!this.host.isPoweredOn);
     this.kernelObjects.clear();

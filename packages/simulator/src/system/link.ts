@@ -17,6 +17,10 @@ export class Bandwidth {
     this.#busyUntilMs = Math.max(this.#busyUntilMs, atMs) + (1_000 * bytes) / this.bytesPerSecond;
     return this.#busyUntilMs;
   }
+
+  cancelReservations(): void {
+    this.#busyUntilMs = 0;
+  }
 }
 
 /** One direction between two hosts. Each fault lasts until the simulated time in its field. */

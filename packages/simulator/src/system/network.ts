@@ -62,6 +62,13 @@ export class SimNetwork implements TcpNetwork {
     }
   }
 
+  /** Frees the links from a host for its next write. */
+  cancelReservations(from: NetworkHost): void {
+    const links = this.#links.get(from);
+    links?.shared.cancelReservations();
+    for (const { bandwidth } of links?.to.values() ?? []) bandwidth.cancelReservations();
+  }
+
   nextEphemeralPort(): number {
     this.#lastPort = this.#lastPort === 60_999 ? 32_768 : this.#lastPort + 1;
     return this.#lastPort;
