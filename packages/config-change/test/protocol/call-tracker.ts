@@ -1,7 +1,12 @@
 /** Tracks the `change` calls in a `TestCluster`, and checks their outcomes. */
 import { defaultLimits, type Membership, type ReplicaId } from '@rsl/core';
 import type { MembersEdit } from '../../src/api.ts';
-import { applyEdit, matchesTarget, isRefusal } from '../../src/protocol/change-rules.ts';
+import {
+  applyEdit,
+  changesOnlyStoreIdOf,
+  matchesTarget,
+  isRefusal,
+} from '../../src/protocol/change-rules.ts';
 import type { ChangeSubmission, ChangeNotification, ChangeRequestId } from '../../src/messages.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import type { ChainNode } from './chain-node.ts';
@@ -50,14 +55,23 @@ export class CallTracker {
     if (isHandedOver) checkHandedOver(id, notification.membership, nodes, checker);
   }
 
-  /** A refused change must never take effect. */
+  /**
+   * A refused change must never take effect, unless someone else has made the same change: another
+   * caller, or a leader with `renewsLostStores`.
+   */
   checkRefusals({ configurations }: SafetyChecker): void {
-    for (const [requestId, { current, target }] of this.targets) {
+    const applied = [...this.targets].filter(([, { current, target }]) => {
       const actual = configurations.get(target.number);
-      const isApplied = actual !== undefined && matchesTarget(actual, target, current);
-      const isFalseRefusal = isApplied && this.outcome(requestId)?.kind === 'refused';
+      return actual !== undefined && matchesTarget(actual, target, current);
+    });
+    for (const [requestId, { current, target }] of applied) {
+      const hasCaller = applied.some(
+        ([id, call]) =>
+          call.target.number === target.number && this.outcome(id)?.kind !== 'refused',
+      );
+      const isRenewal = current.members.some(({ id }) => changesOnlyStoreIdOf(id, target, current));
       check(
-        !isFalseRefusal,
+        hasCaller || isRenewal,
         () => `call ${requestId} was refused, but took effect as configuration ${target.number}`,
       );
     }
