@@ -1,6 +1,6 @@
 /**
  * Measures branch coverage, with contracts removed so that they do not count as branches. By
- * default, it checks that the unit tests cover 95% of the protocol. With `--simulation`, it reports
+ * default, it checks that the protocol's own tests cover 95% of it. With `--simulation`, it reports
  * what simulation alone covers of the rest of a node. Prints a line of JSON for each part.
  */
 import { spawnSync } from 'node:child_process';
@@ -10,14 +10,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const protocol = {
-  tests: 'packages/core/src/paxos',
+  tests: ['packages/core/src/paxos', 'packages/core/test/paxos'],
   parts: ['packages/core/src/paxos'],
   files: '{*,election/*,learning/*,reads/*}.ts',
   env: { RSL_BUILD: 'production', NODE_ENV: 'production' },
   branchesMin: 95,
 };
 const simulation = {
-  tests: 'tools/simulate/integration/coverage.long.test.ts',
+  tests: ['tools/simulate/integration/coverage.long.test.ts'],
   parts: ['node', 'peering', 'transport-tcp', 'log-file', 'snapshot'].map(
     (name) => `packages/${name}/src`,
   ),
@@ -34,7 +34,7 @@ const { status } = spawnSync(
   [
     'node_modules/vitest/vitest.mjs',
     'run',
-    tests,
+    ...tests,
     '--coverage.enabled',
     ...parts.map((part) => `--coverage.include=${part}/${files}`),
     `--coverage.reportsDirectory=${folder}`,

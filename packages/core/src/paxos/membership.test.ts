@@ -1,6 +1,13 @@
 /** Tests member lookup and roles. */
 import { expect, test } from 'vitest';
-import { memberOf, emptyMembership, votersOf } from './membership.ts';
+import {
+  emptyMembership,
+  mayPeersReplaceState,
+  memberOf,
+  noGroup,
+  sameInitialState,
+  votersOf,
+} from './membership.ts';
 import { group, member, storeOf } from '../../test/paxos/fixture.ts';
 
 test('finds a member only if both its ID and its store match', () => {
@@ -14,4 +21,21 @@ test('does not count observers as voters', () => {
   const members = [member(1), member(2, 'observer'), member(3)];
   expect(votersOf(group(3, { members })).map((m) => m.id)).toEqual([1, 3]);
   expect(votersOf(emptyMembership)).toEqual([]);
+});
+
+test('initial states are the same if their slots and digests are, wherever they came from', () => {
+  const state = { slot: 5, digest: 'a' };
+  expect(sameInitialState(state, { ...state, from: noGroup })).toBe(true);
+  expect(sameInitialState(undefined, undefined)).toBe(true);
+  for (const other of [{ ...state, slot: 6 }, { ...state, digest: 'b' }, undefined])
+    expect(sameInitialState(state, other)).toBe(false);
+});
+
+test.each([
+  { who: 'an initial member', size: 3, number: 1, id: 1, may: false },
+  { who: 'a member of a later configuration', size: 3, number: 2, id: 1, may: true },
+  { who: 'the only member', size: 1, number: 2, id: 1, may: false },
+  { who: 'a newcomer', size: 3, number: 1, id: 4, may: true },
+])('whether peers may replace the state of $who is $may', ({ id, may, number, size }) => {
+  expect(mayPeersReplaceState(group(size, { number }), storeOf(id))).toBe(may);
 });

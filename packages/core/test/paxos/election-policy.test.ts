@@ -85,6 +85,22 @@ test('an unstable member with the highest priority soon stops getting the leader
   expect(leadersOf(harness)).toEqual([3]);
 });
 
+test.each([
+  ['the leader', 3, 1],
+  ['the preferred member', 2, 6],
+])("an operator's choice beats priorities until that of %s changes", (_, id, priority) => {
+  const harness = setUp();
+  setPolicy(harness, 2, { priority: 5 });
+  harness.wait(5_000);
+  expect(leadersOf(harness)).toEqual([2]);
+  harness.step(3, { kind: 'transfer', to: 3 });
+  harness.wait(10_000);
+  expect(leadersOf(harness)).toEqual([3]);
+  setPolicy(harness, id, { priority });
+  harness.wait(10_000);
+  expect(leadersOf(harness)).toEqual([2]);
+});
+
 test('a replica that is catching up waits longer before it campaigns', () => {
   const harness = setUp();
   harness.replica(2).autoExecute = false;
