@@ -2,7 +2,7 @@
 import type { RdmaSettings } from '../src/options.ts';
 import { defaultLimits, type Limits, type PeerAddress } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Endpoint } from '@rsl/core/protocol';
+import type { Endpoint, Lane } from '@rsl/core/protocol';
 import { type RdmaOptions, type RdmaTransport, rdma } from '../src/index.ts';
 import { createPortContext, type LogLine } from './context.ts';
 import { until } from './until.ts';
@@ -79,9 +79,9 @@ export class TestPeer {
     return this.sendFrame(to, new Uint8Array(bytes));
   }
 
-  sendFrame(to: number, frame: Uint8Array): boolean {
+  sendFrame(to: number, frame: Uint8Array, lane: Lane = 'bulk'): boolean {
     this.#drained.delete(to);
-    return this.#endpoint.send(to, 'bulk', [frame]);
+    return this.#endpoint.send(to, lane, [frame]);
   }
 
   hasDrained(to: number): boolean {

@@ -95,11 +95,7 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
     ],
   ],
   'record headers are not checked': [
-    [
-      'format.h',
-      'position == at && headerChecksum == decidedChecksumOf(*this, id)',
-      'position == at',
-    ],
+    ['format.h', 'position == at && headerChecksum == checksumOf(*this, id)', 'position == at'],
   ],
   'a record from an earlier lap is accepted': [
     ['format.h', 'position == at && headerChecksum', 'headerChecksum'],

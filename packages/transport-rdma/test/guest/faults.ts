@@ -68,12 +68,14 @@ export async function testStalledReceiver(device: Device): Promise<string> {
   const stallMs = 300;
   const pair = await Pair.start(device, { credits, ...withoutPings });
   const { local, remote } = pair;
-  // A message from the receiver returns all outstanding credits to the sender.
-  await remote.request({ kind: 'flood', frames: 1, bytes: 1 });
+  // A message from the receiver returns all outstanding credits of its lane to the sender.
+  await remote.request({ kind: 'send-vote' });
   await until('the frame has arrived', () => local.frames === 1);
   await remote.stop();
   const before = local.counter('messagesOut');
-  for (let i = 0; i < frames; i++) assert.ok(local.send(2, 4_000), 'the send queue has space');
+  // The bulk lane is paced, so it would stop before the credits run out.
+  for (let i = 0; i < frames; i++)
+    assert.ok(local.sendFrame(2, new Uint8Array(4_000), 'votes'), 'the send queue has space');
   await until('the sender is out of credits', () => local.counter('stalls') > 0);
   await delay(stallMs);
   const sent = local.counter('messagesOut') - before;
@@ -130,7 +132,7 @@ export async function testLockedMemory({ host }: Device): Promise<string> {
   const peer = await PeerProcess.start(options, memlockLimitPrefix(8 * MiB));
   await peer.kill();
   const expectedError =
-    /RSL_DEVICE_UNAVAILABLE: .*the limit is 1048576; raise the limit \(ulimit -l/;
+    /RSL_DEVICE_UNAVAILABLE: .*the limit is 1048576; raise the locked memory limit \(ulimit -l/;
   await assert.rejects(PeerProcess.start(options, memlockLimitPrefix(MiB)), expectedError);
   return 'opens with a limit of 8 MiB; with 1 MiB, the error states the limit and how to raise it';
 }

@@ -14,7 +14,7 @@ import {
 } from './faults.ts';
 import { testConformance } from './conformance.ts';
 import { testPartition } from './partition.ts';
-import { runPeerProcess, peerRole } from './peer-process.ts';
+import { killPeerProcesses, runPeerProcess, peerRole } from './peer-process.ts';
 import { testBench, testProbe } from './programs.ts';
 import { testDeviceRemoval } from './device-removal.ts';
 import { testReplicas } from './replicas.ts';
@@ -72,5 +72,6 @@ async function runTest(name: string, device: Device): Promise<void> {
     const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
     console.log(`FAILED ${name}: ${details} (${elapsed()})`);
     process.exitCode = 1;
+    killPeerProcesses();
   }
 }

@@ -10,9 +10,7 @@ import { until } from '../until.ts';
 export const peerRole = 'as-peer';
 
 /** The child answers every request with a report. */
-type PeerRequest =
-  | { readonly kind: 'report' }
-  | { readonly kind: 'flood'; readonly frames: number; readonly bytes: number };
+type PeerRequest = { readonly kind: 'report' | 'send-vote' };
 
 /** The child's address, and what it has observed of replica 1. */
 export interface PeerReport {
@@ -21,6 +19,13 @@ export interface PeerReport {
   readonly upCount: number;
   readonly isUp: boolean;
   readonly lastDownReason: string;
+}
+
+const children = new Set<ChildProcess>();
+
+/** A child that a failed test has left stopped would block the removal of the device forever. */
+export function killPeerProcesses(): void {
+  for (const child of children) child.kill('SIGKILL');
 }
 
 export class PeerProcess {
@@ -39,6 +44,7 @@ export class PeerProcess {
     const child = spawn(command[0] ?? node, command.slice(1), {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
+    children.add(child);
     const report = await receiveReport(child);
     if (typeof report === 'string') throw new Error(report);
     return new PeerProcess(child, report);
@@ -109,7 +115,7 @@ export async function runPeerProcess(options: TestOptions): Promise<void> {
     await sendToParent(state);
   };
   const handleRequest = async (request: PeerRequest): Promise<void> => {
-    if (request.kind === 'flood') await peer.flood(1, request.frames, request.bytes);
+    if (request.kind === 'send-vote') peer.sendFrame(1, new Uint8Array(1), 'votes');
     await sendReport();
   };
   process.on('message', (request: PeerRequest) => void handleRequest(request));
