@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { defaultLimits } from '@rsl/core';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { ClusterCertificates } from '../cluster/certificates.ts';
@@ -38,6 +39,7 @@ const slow = {
   queueMs: parseIntegerOption('queue-ms', values['queue-ms'], 1),
 };
 const snapshotEverySlots = 100;
+const largeBytes = 400_000;
 
 interface Member {
   readonly index: number;
@@ -71,7 +73,9 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   async snapshot(group) {
     const { follower, leader, network } = group;
     await follower.server.stop();
-    await writeLarge(group, leader, 6);
+    // Overflow the cache, from which the leader resends values even after it has truncated its log.
+    for (let bytes = 0; bytes <= defaultLimits.cacheBytesMax; bytes += 6 * largeBytes)
+      await writeLarge(group, leader, 6);
     const client = await group.connect(leader);
     for (let i = 0; i < 4 * snapshotEverySlots; i += 1) await client.incr('slots');
     network.limitRate(follower.index, 'to', slow);
@@ -88,7 +92,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 async function writeLarge(group: Group, through: Member, count: number): Promise<void> {
   const client = await group.connect(through);
-  for (let i = 0; i < count; i += 1) await client.set(`large:${i}`, randomBytes(400_000));
+  for (let i = 0; i < count; i += 1) await client.set(`large:${i}`, randomBytes(largeBytes));
 }
 
 async function waitForFollower({ connect, follower, leader }: Group): Promise<void> {
