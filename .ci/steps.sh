@@ -8,10 +8,30 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # A test that lacks a prerequisite fails instead of skipping.
 export RSL_REQUIRE_ALL=1 NO_COLOR=1 TURBO_TELEMETRY_DISABLED=1
 
-passed=0 failed=0 skipped=0
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-touch "$work/failures"
+results=$work
+touch "$results"/{table,failures}
+
+# keep_results <folder> [--resume]
+# Keeps the results in a folder. `--resume` continues an interrupted run of the same code.
+# A step that has ended is not run again, so its failure stands.
+keep_results() {
+  local code
+  results=$1
+  code=$({ git rev-parse HEAD && git status --porcelain && git diff HEAD; } | sha256sum)
+  if [ "$#" = 1 ]; then
+    mkdir -p "$results"
+    truncate --size 0 "$results"/{table,failures}
+    echo "$code" >"$results/code"
+  elif [ "${*:2}" != --resume ]; then
+    echo "Unknown arguments: ${*:2}. The only option is --resume." >&2
+    exit 2
+  elif [ "$(cat "$results/code" 2>/dev/null)" != "$code" ]; then
+    echo "$results holds no run of the code as it is now. Start a new run, without --resume." >&2
+    exit 2
+  fi
+}
 
 # Puts the pinned pnpm on the PATH once, so that each `npm run` need not look for it.
 use_pinned_pnpm() {
@@ -24,6 +44,7 @@ use_pinned_pnpm() {
 step() {
   local name=$1 start=$SECONDS code=0 result=ok p=0 f=0 s=0
   shift
+  if grep -qxF "$name" <(cut -f 1 "$results/table"); then return; fi
   printf '\n=== %s: %s\n' "$name" "$*"
   "$@" 2>&1 </dev/null | tee "$work/output" || code=$?
   if [ "$code" = 3 ] && [ -n "${is_benchmark-}" ]; then code=0 result='ok, missed a speed target'; fi
@@ -40,8 +61,8 @@ step() {
     result="FAILED (exit code $code)"
     remember_failure "$name"
   fi
-  passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
-  row "$name" $((SECONDS - start)) "$p" "$f" "$s" "$result" >>"$work/table"
+  printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$name" $((SECONDS - start)) "$p" "$f" "$s" "$result" \
+    >>"$results/table"
   printf '=== %s: %s after %s s\n' "$name" "$result" $((SECONDS - start))
 }
 
@@ -57,15 +78,19 @@ remember_failure() {
     printf '\n!!! %s\n' "$1"
     grep -aE -A 14 '^ *FAIL ' "$work/output" | head -n 60 || true
     tail -n 15 "$work/output"
-  } | cut -c 1-300 >>"$work/failures"
+  } | cut -c 1-300 >>"$results/failures"
 }
 
 finish() {
-  cat "$work/failures"
+  local seconds=0 passed=0 failed=0 skipped=0 name t p f s result
+  cat "$results/failures"
   echo
   row step seconds passed failed skipped result
-  cat "$work/table"
-  row total "$SECONDS" "$passed" "$failed" "$skipped" ''
+  while IFS=$'\t' read -r name t p f s result; do
+    row "$name" "$t" "$p" "$f" "$s" "$result"
+    seconds=$((seconds + t)) passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+  done <"$results/table"
+  row total "$seconds" "$passed" "$failed" "$skipped" ''
   echo
   echo "$passed passed, $failed failed, $skipped skipped"
   [ "$failed" = 0 ] && [ "$passed" != 0 ]

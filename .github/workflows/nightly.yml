@@ -13,7 +13,7 @@ jobs:
   full:
     name: test:full
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 360
     # The tests mount file systems, create network namespaces and boot Debian's kernel.
     container:
       image: node:24-bookworm

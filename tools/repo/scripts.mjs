@@ -25,7 +25,6 @@ const buildServer = {
   command: turbo('build:production', '--filter=@rsl/server'),
 };
 
-const stryker = 'tools/stryker/node_modules/.bin/stryker';
 const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e', 'tools/cluster');
 
 /** `npm run check -- <name>`: each check's description and steps. */
@@ -73,7 +72,7 @@ const checks = {
     steps: (args) => [buildAll, onBuild('tools/repo/api-reports/main.ts', ...args)],
   },
   coverage: {
-    description: 'unit tests cover 95% of core/src/paxos; --simulation reports on the simulator',
+    description: 'its own tests cover 95% of core/src/paxos; --simulation reports on the simulator',
     steps: (args) => [buildCode, node('tools/repo/coverage/main.mjs', ...args)],
   },
   'nvm-model': {
@@ -123,6 +122,12 @@ function bench(args) {
   return [buildCode, node('apps/bench/dist/production/main.js', ...args, ...cRaft)];
 }
 
+function stryker(args) {
+  const config = `tools/stryker/${args.includes('--sample') ? 'sample' : 'stryker'}.config.mjs`;
+  const otherArgs = args.filter((arg) => arg !== '--sample');
+  return [exec('tools/stryker/node_modules/.bin/stryker', 'run', config, ...otherArgs)];
+}
+
 function release(args) {
   // In `npm run release --dry-run`, which lacks the `--`, npm takes the flag for itself.
   const dryRun = process.env.npm_config_dry_run === 'true' ? ['--dry-run'] : [];
@@ -146,7 +151,7 @@ const scripts = {
   ],
   explore: (args) => [onSources('tools/explorer/main.ts', ...args)],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
-  stryker: (args) => [exec(stryker, 'run', 'tools/stryker/stryker.config.mjs', ...args)],
+  stryker,
   fuzz: (args) => [onSources('tools/fuzz/main.ts', ...args)],
   bench,
   fixtures: (args) => [

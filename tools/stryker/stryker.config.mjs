@@ -1,13 +1,14 @@
 /** `npm run stryker`: mutates the pure protocol code; see docs/internals/mutants.md. */
 import { fileURLToPath } from 'node:url';
 
+export const folders = [
+  'packages/core/src/paxos',
+  'packages/config-change/src/protocol',
+  'packages/snapshot/src/protocol',
+];
+
 export default {
-  mutate: [
-    'packages/core/src/paxos/**/*.ts',
-    'packages/{config-change,snapshot}/src/protocol/**/*.ts',
-    '!**/*.test.ts',
-    '!**/contracts/**',
-  ],
+  mutate: [...folders.map((folder) => `${folder}/**/*.ts`), '!**/*.test.ts', '!**/contracts/**'],
   plugins: ['@stryker-mutator/vitest-runner', './ignore-contracts.mjs'].map((name) =>
     fileURLToPath(import.meta.resolve(name)),
   ),
