@@ -3,7 +3,7 @@ import { defaultLimits, type Membership, type ReplicaId } from '@rsl/core';
 import type { MembersEdit } from '../../src/api.ts';
 import {
   applyEdit,
-  changesOnlyStoreIdOf,
+  isEquivalentMembership,
   matchesTarget,
   isRefusal,
 } from '../../src/protocol/change-rules.ts';
@@ -57,21 +57,23 @@ export class CallTracker {
 
   /**
    * A refused change must never take effect, unless someone else has made the same change: another
-   * caller, or a leader with `renewsLostStores`.
+   * caller, or a leader by itself. `automatic` lists the targets that leaders have proposed so.
    */
-  checkRefusals({ configurations }: SafetyChecker): void {
+  checkRefusals({ configurations }: SafetyChecker, automatic: readonly Membership[]): void {
     const applied = [...this.targets].filter(([, { current, target }]) => {
       const actual = configurations.get(target.number);
       return actual !== undefined && matchesTarget(actual, target, current);
     });
-    for (const [requestId, { current, target }] of applied) {
+    for (const [requestId, { target }] of applied) {
       const hasCaller = applied.some(
         ([id, call]) =>
           call.target.number === target.number && this.outcome(id)?.kind !== 'refused',
       );
-      const isRenewal = current.members.some(({ id }) => changesOnlyStoreIdOf(id, target, current));
+      const isAutomatic = automatic.some(
+        (other) => other.number === target.number && isEquivalentMembership(other, target),
+      );
       check(
-        hasCaller || isRenewal,
+        hasCaller || isAutomatic,
         () => `call ${requestId} was refused, but took effect as configuration ${target.number}`,
       );
     }

@@ -1,6 +1,7 @@
 /** Property test of reconfiguration under crashes, partitions, packet loss and lost stores. */
 import fc from 'fast-check';
-import { test } from 'vitest';
+import { test, vi } from 'vitest';
+import { MembershipChange } from '../../src/protocol/membership-change.ts';
 import { Scenario, type ScenarioAction } from './scenario.ts';
 import { check } from './safety-checker.ts';
 
@@ -36,9 +37,11 @@ const multiplier = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 test(
   'under any faults, all replicas execute the same values, and the final members make progress',
   () => {
+    const proposals = vi.spyOn(MembershipChange.prototype, 'createStopValue');
     // Checked at every step: one value per slot, one configuration per number, no proposal past a
     // stop, no voter advancing before its stop, and no message revealing state that is not durable.
     const runScenario = (actions: readonly ScenarioAction[]): void => {
+      proposals.mockClear();
       const scenario = new Scenario();
       for (const action of actions) scenario.apply(action);
       scenario.heal();
@@ -51,7 +54,9 @@ test(
       check(cluster.checker.highestSlot > highestSlot, () => 'the group makes no progress');
       const blocked = cluster.running.filter(({ reads }) => reads.size > 0).map((node) => node.id);
       check(blocked.length === 0, () => `reads on replicas ${blocked.join()} never completed`);
-      cluster.calls.checkRefusals(cluster.checker);
+      const changes = proposals.mock.contexts as MembershipChange[];
+      const automatic = changes.flatMap(({ isAutomatic, target }) => (isAutomatic ? [target] : []));
+      cluster.calls.checkRefusals(cluster.checker, automatic);
     };
     const actionLists = fc.array(actionArbitrary, { minLength: 5, maxLength: 30 });
     fc.assert(fc.property(actionLists, runScenario), { seed: 15, numRuns: 40 * multiplier });
