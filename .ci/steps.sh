@@ -10,6 +10,8 @@ export RSL_REQUIRE_ALL=1 NO_COLOR=1 TURBO_TELEMETRY_DISABLED=1
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+# A step may handle Ctrl-C itself. It must not then count as failed, nor must the next one start.
+trap 'exit 130' INT
 results=$work
 touch "$results"/{table,failures}
 
@@ -19,7 +21,11 @@ touch "$results"/{table,failures}
 keep_results() {
   local code
   results=$1
-  code=$({ git rev-parse HEAD && git status --porcelain && git diff HEAD; } | sha256sum)
+  code=$({
+    git rev-parse HEAD
+    git diff HEAD
+    git ls-files -z --others --exclude-standard | xargs -0r sha256sum
+  } | sha256sum)
   if [ "$#" = 1 ]; then
     mkdir -p "$results"
     truncate --size 0 "$results"/{table,failures}

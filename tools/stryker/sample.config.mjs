@@ -1,6 +1,6 @@
 /**
  * `npm run stryker -- --sample`: mutates one line in 40, because all mutants together take
- * hours. Each day starts one line later, so the nightly runs visit every line in turn.
+ * hours. Each day starts one line later, so the nightly runs test different mutants.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
