@@ -78,5 +78,6 @@ export const versionMutants: readonly Mutant[] = [
     find: 'isNew || isPromoted ?',
     replace: 'isNew ?',
     killer: 'packages/config-change/test/compatibility.test.ts',
+    unexplored: 'all replicas in the model have the same features',
   },
 ];
