@@ -81,7 +81,9 @@ function checkScript(page: string, [script = '', ...words]: readonly string[]): 
   if (entry.startsWith('apps/bench/')) return checkArguments(bench, args);
   // A tool parses its arguments as it loads, so the names are looked up in its source instead.
   const source = allFiles(dirname(entry)).map(read).join('\n');
-  const names = args.filter((arg, i) => arg.startsWith('--') || (script === 'e2e' && i === 0));
+  const names = args
+    .filter((arg, i) => arg.startsWith('--') || (script === 'e2e' && i === 0))
+    .filter((arg) => command.includes(arg)); // The script itself has understood the others.
   for (const name of names) {
     const key = name.replace(/^--|=.*/g, '');
     if (new RegExp(`[ ']${key}'?:|'--${key}'`).test(source)) continue;
