@@ -10,7 +10,7 @@ export RSL_REQUIRE_ALL=1 NO_COLOR=1 TURBO_TELEMETRY_DISABLED=1
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# A step may handle Ctrl-C itself. It must not then count as failed, nor must the next one start.
+# Ctrl-C ends the run without a result for the current step, even if that step handles the signal.
 trap 'exit 130' INT
 results=$work
 touch "$results"/{table,failures}
@@ -19,9 +19,9 @@ touch "$results"/{table,failures}
 # Keeps the results in a folder. `--resume` continues an interrupted run of the same code.
 # A step that has ended is not run again, so its failure stands.
 keep_results() {
-  local code
+  local hash
   results=$1
-  code=$({
+  hash=$({
     git rev-parse HEAD
     git diff HEAD
     git ls-files -z --others --exclude-standard | xargs -0r sha256sum
@@ -29,11 +29,11 @@ keep_results() {
   if [ "$#" = 1 ]; then
     mkdir -p "$results"
     truncate --size 0 "$results"/{table,failures}
-    echo "$code" >"$results/code"
+    echo "$hash" >"$results/hash"
   elif [ "${*:2}" != --resume ]; then
     echo "Unknown arguments: ${*:2}. The only option is --resume." >&2
     exit 2
-  elif [ "$(cat "$results/code" 2>/dev/null)" != "$code" ]; then
+  elif [ "$(cat "$results/hash" 2>/dev/null)" != "$hash" ]; then
     echo "$results holds no run of the code as it is now. Start a new run, without --resume." >&2
     exit 2
   fi

@@ -57,7 +57,7 @@ export class CallTracker {
 
   /**
    * A refused change must never take effect, unless someone else has made the same change: another
-   * caller, or a leader by itself. `automatic` lists the targets that leaders have proposed so.
+   * caller, or a leader. `automatic` lists the changes that leaders proposed without a caller.
    */
   checkRefusals({ configurations }: SafetyChecker, automatic: readonly Membership[]): void {
     const applied = [...this.targets].filter(([, { current, target }]) => {

@@ -35,7 +35,7 @@ test.each([
   { who: 'an initial member', size: 3, number: 1, id: 1, may: false },
   { who: 'a member of a later configuration', size: 3, number: 2, id: 1, may: true },
   { who: 'the only member', size: 1, number: 2, id: 1, may: false },
-  { who: 'a newcomer', size: 3, number: 1, id: 4, may: true },
+  { who: 'a non-member', size: 3, number: 1, id: 4, may: true },
 ])('whether peers may replace the state of $who is $may', ({ id, may, number, size }) => {
   expect(mayPeersReplaceState(group(size, { number }), storeOf(id))).toBe(may);
 });

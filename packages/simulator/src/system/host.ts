@@ -80,7 +80,7 @@ export class HostProcess extends ProcessClock {
   override kill(): void {
     super.kill();
     this.host.processes.delete(this);
-    // A blocked process has reserved bandwidth for a time that it will not live to see.
+    // A blocked process reserves bandwidth for when it resumes, which it now never will.
     if (this.blockedMs > 0) this.host.network.cancelReservations(this.host);
     this.files.closeAll();
     for (const object of this.kernelObjects) object.release(!this.host.isPoweredOn);

@@ -62,7 +62,7 @@ export class SimNetwork implements TcpNetwork {
     }
   }
 
-  /** Frees the links from a host for its next write. */
+  /** Lets the host's next write start at once, whatever bandwidth it has reserved. */
   cancelReservations(from: NetworkHost): void {
     const links = this.#links.get(from);
     links?.shared.cancelReservations();
