@@ -8,8 +8,18 @@ export interface NetworkHost {
 
 /** A rate limit that several connections share. */
 export class Bandwidth {
-  bytesPerSecond = Infinity;
+  #bytesPerSecond = Infinity;
   #busyUntilMs = 0;
+
+  get bytesPerSecond(): number {
+    return this.#bytesPerSecond;
+  }
+
+  /** A higher rate cancels the reservations, or a slowdown could outlast its fault by minutes. */
+  set bytesPerSecond(bytesPerSecond: number) {
+    if (bytesPerSecond > this.#bytesPerSecond) this.cancelReservations();
+    this.#bytesPerSecond = bytesPerSecond;
+  }
 
   /** Returns the time at which `bytes` have been sent, if they start no earlier than `atMs`. */
   reserve(atMs: number, bytes: number): number {

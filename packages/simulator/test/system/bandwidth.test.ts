@@ -2,7 +2,18 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { expect, test } from 'vitest';
+import { Bandwidth } from '../../src/system/link.ts';
 import { createHosts } from './fixture.ts';
+
+test('bytes that were sent at a low rate do not delay others once the rate has risen', () => {
+  const bandwidth = new Bandwidth();
+  bandwidth.bytesPerSecond = 1_000;
+  expect(bandwidth.reserve(0, 60_000)).toBe(60_000);
+  bandwidth.bytesPerSecond = 1_000;
+  expect(bandwidth.reserve(0, 1_000)).toBe(61_000);
+  bandwidth.bytesPerSecond = 1e6;
+  expect(bandwidth.reserve(500, 1_000)).toBe(501);
+});
 
 test('a write of a process that died while it hung does not delay the next process', async () => {
   const { finish, host, network, otherHost, run } = createHosts();
