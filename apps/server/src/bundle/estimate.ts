@@ -17,8 +17,8 @@ const hasFlagById = (flag: string): readonly boolean[] =>
 
 /** Whether each command may increase memory use (Redis's `denyoom` flag), by command ID. */
 const canGrowById = hasFlagById('denyoom');
-/** Redis calls these fast, but they format or search far longer than they read their arguments. */
-const slowCommandNames = ['zmscore', 'zcount', 'zlexcount', 'bitfield_ro'];
+/** Redis calls these fast, but their work can be far greater than the size of their arguments. */
+const slowCommandNames = ['mget', 'hmget', 'zmscore', 'zcount', 'zlexcount', 'bitfield_ro'];
 /** Whether each command has Redis's `fast` flag and is really fast, by command ID. */
 export const isFastCommandById = hasFlagById('fast').map(
   (isFast, id) => isFast && !slowCommandNames.includes(stateCommandById[id]?.name ?? ''),

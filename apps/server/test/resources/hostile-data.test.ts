@@ -168,3 +168,15 @@ test('a local MGET does not join the pages of strings that its reply has no room
   await client.waitForClose();
   expect(joinCount).toBe(3);
 });
+
+test.each([
+  { write: ['SET', 'k'], read: ['MGET'] },
+  { write: ['HSET', 'h', 'k'], read: ['HMGET', 'h'] },
+])('a local $read.0 with too large a reply is refused before it starts', async (words) => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  await client.call(...words.write, 'v'.repeat(100_000));
+  const reply = await client.call(...words.read, ...Array<string>(1_000).fill('k'));
+  expect(JSON.stringify(reply)).toContain('too much work');
+});
