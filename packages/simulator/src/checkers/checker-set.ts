@@ -1,8 +1,9 @@
 /** Passes every executed batch, durable record and sent frame of one group to the checkers. */
 import type { Slot } from '@rsl/core';
-import type { LogRecord } from '@rsl/core/protocol';
+import { type LogRecord, zeroBallot } from '@rsl/core/protocol';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
+import { check } from './check.ts';
 import { DecisionChecker } from './decisions.ts';
 import { EffectChecker } from './effects.ts';
 import { type CommandPosition, OutcomeChecker } from './outcomes.ts';
@@ -123,7 +124,23 @@ export class CheckerSet {
     if (record.kind === 'vote') this.decisions.checkIsVoter(id, store, record.vote.ballot);
     if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
-    if (record.kind === 'configuration') this.decisions.onGroupStored(id, store);
+    if (record.kind !== 'configuration') return;
+    this.decisions.onGroupStored(id, store);
+    this.#checkVoterReachedStop(process, record.membership.number);
     if (isNewConfiguration) this.onNewConfiguration(process);
+  }
+
+  /**
+   * Checks R2 when a replica stores configuration `number`. Breaking the rule does visible harm
+   * only if the replicas that know the stop are then lost, which few seeds would reach.
+   */
+  #checkVoterReachedStop({ id, log }: SimProcess, number: number): void {
+    const votedIn = log.promise.configuration;
+    if (votedIn === zeroBallot.configuration || votedIn >= number || log.wasDamaged) return;
+    const next = this.decisions.configurations.find((other) => other.number === votedIn + 1);
+    const stopSlot = (next?.firstSlot ?? 1) - 1;
+    check(Math.max(log.decidedThrough, this.snapshots.highestSlotOf(id)) >= stopSlot, () => {
+      return `voter ${id} left configuration ${votedIn} before its stop in slot ${stopSlot} (R2)`;
+    });
   }
 }

@@ -40,6 +40,7 @@ export class SnapshotChecker {
   readonly #savedChecksums = new Map<string, number>();
   /** The checksums of the states that replicas saved after a fault had made them diverge. */
   readonly #divergedChecksums = new Set<number>();
+  readonly #highestSlots = new Map<number, Slot>();
   readonly #checkMeta: CheckMeta;
 
   constructor(checkMeta: CheckMeta = () => {}) {
@@ -51,12 +52,18 @@ export class SnapshotChecker {
     process.data.onSnapshotUnlinking = (path, to) =>
       runGuarded(() => {
         const slot = slotOfSnapshot(path);
-        if (slot !== undefined) this.#onRemoving(process, slot, to !== undefined);
-        else if (to !== undefined && slotOfSnapshot(to) !== undefined) {
-          this.counts[path.includes('/copy-') ? 'fetches' : 'saves'] += 1;
-          process.data.isSnapshotLossExpected = false;
-        }
+        if (slot !== undefined) return this.#onRemoving(process, slot, to !== undefined);
+        const newSlot = to === undefined ? undefined : slotOfSnapshot(to);
+        if (newSlot === undefined) return;
+        this.counts[path.includes('/copy-') ? 'fetches' : 'saves'] += 1;
+        this.#highestSlots.set(process.id, Math.max(newSlot, this.highestSlotOf(process.id)));
+        process.data.isSnapshotLossExpected = false;
       });
+  }
+
+  /** The highest slot of any snapshot that the replica has ever saved or fetched. */
+  highestSlotOf(id: number): Slot {
+    return this.#highestSlots.get(id) ?? 0;
   }
 
   /** Returns the checksums of the saved states whose last batch was in `slot`. */

@@ -83,6 +83,10 @@ export class ObservedLog {
     return this.#contents.lastSlot;
   }
 
+  get promise(): Ballot {
+    return this.#contents.promise;
+  }
+
   get decidedThrough(): Slot {
     return this.#contents.decidedThrough;
   }
