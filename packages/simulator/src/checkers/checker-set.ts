@@ -1,6 +1,6 @@
 /** Passes every executed batch, durable record and sent frame of one group to the checkers. */
-import type { Slot } from '@rsl/core';
-import { type LogRecord, zeroBallot } from '@rsl/core/protocol';
+import type { Membership, Slot } from '@rsl/core';
+import type { LogRecord } from '@rsl/core/protocol';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
 import { check } from './check.ts';
@@ -126,21 +126,20 @@ export class CheckerSet {
     this.decisions.onPersisted(id, record);
     if (record.kind !== 'configuration') return;
     this.decisions.onGroupStored(id, store);
-    this.#checkVoterReachedStop(process, record.membership.number);
+    this.#checkVoterReachedStop(process, record.membership);
     if (isNewConfiguration) this.onNewConfiguration(process);
   }
 
   /**
-   * Checks R2 when a replica stores configuration `number`. Breaking the rule does visible harm
-   * only if the replicas that know the stop are then lost, which few seeds would reach.
+   * Checks R2 when a replica stores a configuration. Breaking the rule does visible harm only if
+   * the replicas that know the stop are then lost, which few seeds would reach. A voter that has
+   * just restarted is exempt, because its bootstrapper may skip ahead.
    */
-  #checkVoterReachedStop({ id, log }: SimProcess, number: number): void {
-    const votedIn = log.promise.configuration;
-    if (votedIn === zeroBallot.configuration || votedIn >= number || log.wasDamaged) return;
-    const next = this.decisions.configurations.find((other) => other.number === votedIn + 1);
-    const stopSlot = (next?.firstSlot ?? 1) - 1;
-    check(Math.max(log.decidedThrough, this.snapshots.highestSlotOf(id)) >= stopSlot, () => {
-      return `voter ${id} left configuration ${votedIn} before its stop in slot ${stopSlot} (R2)`;
+  #checkVoterReachedStop({ id, log }: SimProcess, { firstSlot, number }: Membership): void {
+    if (!log.isVoting) return;
+    const reached = Math.max(log.decidedThrough, this.snapshots.highestSlotOf(id));
+    check(reached >= firstSlot - 1, () => {
+      return `voter ${id} entered configuration ${number} before reaching slot ${firstSlot - 1}`;
     });
   }
 }

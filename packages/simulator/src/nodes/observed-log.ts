@@ -60,6 +60,8 @@ export class ObservedLog {
   store: StoreId | undefined;
   firstSlot: Slot = 1;
   position = 0;
+  /** True if the replica has promised or voted since it last started or changed configuration. */
+  isVoting = false;
   #contents = new LogContents();
   /** The appends that were not confirmed. After a crash or a failure, the log may have them. */
   #unconfirmed: (readonly LogRecord[])[] = [];
@@ -81,10 +83,6 @@ export class ObservedLog {
 
   get lastSlot(): Slot {
     return this.#contents.lastSlot;
-  }
-
-  get promise(): Ballot {
-    return this.#contents.promise;
   }
 
   get decidedThrough(): Slot {
@@ -181,6 +179,8 @@ export class ObservedLog {
         for (const record of records) {
           this.#contents.apply(record);
           on.persisted(record);
+          if (record.kind === 'promise' || record.kind === 'vote') this.isVoting = true;
+          else if (record.kind === 'configuration') this.isVoting = false;
         }
       }
       done(error);
@@ -202,6 +202,7 @@ export class ObservedLog {
     if (!on.isAlive()) return store;
     this.#isChangingStore = false;
     this.store = store;
+    this.isVoting = false;
     this.#contents.forgetVotes();
     return store;
   }
@@ -216,6 +217,7 @@ export class ObservedLog {
       visit(value === undefined ? record : withValue(record, value));
     });
     if (!on.isAlive()) return info;
+    this.isVoting = false;
     const isNewStore = this.#isChangingStore && info.store !== this.store;
     if (isNewStore) this.#contents.forgetVotes();
     // A log may discard what it cannot read, if a snapshot covers it.
