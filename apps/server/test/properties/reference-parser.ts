@@ -39,7 +39,7 @@ function parseHeader(
 ): { value: number; next: number } | 'incomplete' | 'non-canonical' {
   const end = text.indexOf('\r\n', offset);
   if (end < 0) {
-    return /^[*$](-?[0-9]*\r?)?$/.test(text.slice(offset)) ? 'incomplete' : 'non-canonical';
+    return /^[*$]-?[0-9]{0,9}\r?$/.test(text.slice(offset)) ? 'incomplete' : 'non-canonical';
   }
   const digits = text.slice(offset + 1, end);
   if (!/^(0|-?[1-9][0-9]{0,8})$/.test(digits)) return 'non-canonical';
@@ -93,7 +93,8 @@ function parseQuoted(line: string, next: number): Step {
     rest = rest.replace(/^[ \t\r\v\f]+/, '');
     if (rest === '') return { words, next };
     const double = /^"((?:[^"\\]|\\[^])*)"(?=$|[ \t\r\v\f])/.exec(rest);
-    const single = /^'((?:[^'\\]|\\[^])*)'(?=$|[ \t\r\v\f])/.exec(rest);
+    // As in Redis, a backslash in single quotes escapes a quote, but not another backslash.
+    const single = /^'((?:[^'\\]|\\'|\\(?!'))*)'(?=$|[ \t\r\v\f])/.exec(rest);
     const plain = /^[^ \t\r\v\f"']+(?=$|[ \t\r\v\f])/.exec(rest);
     const match = double ?? single ?? plain;
     if (match === null) return 'unspecified';
