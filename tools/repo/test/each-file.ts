@@ -1,10 +1,21 @@
 /** Vitest runs this before each test file. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { configureGlobal } from 'fast-check';
-import { vi } from 'vitest';
+import { afterEach, vi } from 'vitest';
 
 // Test files share a worker process. Each file still gets its own instances of the test helpers,
 // which hold state and register hooks when they load.
 vi.resetModules();
+
+// The rings of a replica with a worker are shared memory, which does not make V8 collect garbage
+// any sooner. A process that starts thousands of such replicas could use up the machine's memory.
+const bufferBytesMax = 2 ** 30;
+afterEach(() => {
+  if (process.memoryUsage().arrayBuffers <= bufferBytesMax) return;
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+});
 
 // Property tests use the same cases on every run, so that a failure points at the change under
 // test. RSL_PROPERTY_SEED sets another seed, or `fresh` for a random one.
