@@ -146,8 +146,8 @@ export class BundleExecutor {
   }
 
   /**
-   * Executes only the next command or transaction of a read-only bundle. Commands with Redis's
-   * `fast` flag skip the cost check. The caller limits the size of `reply`.
+   * Executes only the next command or transaction of a read-only bundle. The commands in
+   * `isFastCommandById` skip the cost check. The caller limits the size of `reply`.
    */
   executeOneRead(cursor: Cursor, reply: ReplySink, read: UnloggedRead): void {
     this.#budget.begin(read.workMeter, /* bundleBytes */ 0, /* cheapSteps */ 0);

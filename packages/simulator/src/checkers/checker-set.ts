@@ -131,9 +131,9 @@ export class CheckerSet {
   }
 
   /**
-   * Checks R2 when a replica stores a configuration. Breaking the rule does visible harm only if
-   * the replicas that know the stop are then lost, which few seeds would reach. A voter that has
-   * just restarted is exempt, because its bootstrapper may skip ahead.
+   * Checks that a voter stays in its configuration until the stop (R2). Leaving early does visible
+   * harm only if the replicas that know the stop are then lost, which happens in few seeds. A voter
+   * that has just restarted is exempt, because its bootstrapper may skip ahead.
    */
   #checkVoterReachedStop({ id, log }: SimProcess, { firstSlot, number }: Membership): void {
     if (!log.isVoting) return;
