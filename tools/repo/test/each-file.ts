@@ -8,6 +8,10 @@ import { afterEach, vi } from 'vitest';
 // which hold state and register hooks when they load.
 vi.resetModules();
 
+// Vitest resets stubs only before a test, so those of the previous file's last test would still
+// apply while this file loads and runs `beforeAll`.
+vi.unstubAllEnvs().unstubAllGlobals().useRealTimers();
+
 // The rings of a replica with a worker are shared memory, which does not make V8 collect garbage
 // any sooner. A process that starts thousands of such replicas could use up the machine's memory.
 const bufferBytesMax = 2 ** 30;
