@@ -15,7 +15,6 @@ import { customerBytes } from './customers.ts';
 import type { DimensionResult, Settings } from './dimension.ts';
 import type { ShopClient, ShopNode, ShopSetup } from './processes.ts';
 
-const commandsPerSecond = 5_000;
 const callsPerBurst = 50;
 const warmUpMs = 1_000;
 const newId = 4;
@@ -27,13 +26,16 @@ const defaultHeapStateMbMax = 100;
 type Row = Awaited<ReturnType<typeof measureState>>['row'];
 
 export async function compareStates({ small, stateMb }: Settings): Promise<DimensionResult> {
+  // The load does not wait for replies, so a trial run must stay far below what a slow machine,
+  // or the development build, can execute.
+  const commandsPerSecond = small ? 100 : 5_000;
   const rows: Row[] = [];
   const problems: string[] = [];
   for (const mb of stateMb ?? (small ? [1] : [10, 100, 1_000])) {
     const result = await withTempDir(undefined, async (directory) => {
       const group = new ShopGroup(directory, await findFreeAddresses(newId), mb);
       try {
-        return await measureState(group, Math.round((1e6 * mb) / customerBytes));
+        return await measureState(group, Math.round((1e6 * mb) / customerBytes), commandsPerSecond);
       } finally {
         await group.kill();
       }
@@ -62,7 +64,7 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
   return { rows, problems, columns, conditions };
 }
 
-async function measureState(group: ShopGroup, customerCount: number) {
+async function measureState(group: ShopGroup, customerCount: number, commandsPerSecond: number) {
   const { client, nodes } = group;
   await nodes[0]?.rpc.createGroup();
   await client.rpc.addCustomers(customerCount);
@@ -73,8 +75,10 @@ async function measureState(group: ShopGroup, customerCount: number) {
   });
   const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   // A new member prefers a follower's snapshot, which may otherwise hold only part of the state.
-  const follower = nodes.find((node) => node !== leader);
-  const [save] = await Promise.all([leader.rpc.save(), follower?.rpc.save()]);
+  const follower = nodes.find((node) => node !== leader) as ChildRpc<ShopNode>;
+  await follower.rpc.counts();
+  const [save, followerSave] = await Promise.all([leader.rpc.save(), follower.rpc.save()]);
+  const savedBytes = Math.min(save.bytes, followerSave.bytes);
   const [, catchUpSeconds] = await timed(async () => {
     const { rpc } = group.startNode(newId);
     await leader.rpc.add({ [newId]: group.members[newId] as string });
@@ -104,8 +108,8 @@ async function measureState(group: ShopGroup, customerCount: number) {
     elections,
   };
   const problems = await group.findStateMismatches(customerCount, load.completed);
-  if (copiedBytes < 0.99 * save.bytes)
-    problems.push(`the new member copied ${copiedBytes} bytes instead of about ${save.bytes}`);
+  if (copiedBytes < 0.99 * savedBytes)
+    problems.push(`the new member copied ${copiedBytes} bytes instead of about ${savedBytes}`);
   if (elections > 0) problems.push(`the group held ${elections} elections`);
   if (load.errors > 0) problems.push(`${load.errors} commands failed: ${load.firstError}`);
   return { row, problems };
