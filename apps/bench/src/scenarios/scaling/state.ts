@@ -26,8 +26,8 @@ const defaultHeapStateMbMax = 100;
 type Row = Awaited<ReturnType<typeof measureState>>['row'];
 
 export async function compareStates({ small, stateMb }: Settings): Promise<DimensionResult> {
-  // The load does not wait for replies, so a trial run must stay far below what a slow machine,
-  // or the development build, can execute.
+  // The load does not wait for replies, so with `--small` it must stay far below what a slow
+  // machine, or the development build, can execute.
   const commandsPerSecond = small ? 100 : 5_000;
   const rows: Row[] = [];
   const problems: string[] = [];
@@ -76,8 +76,9 @@ async function measureState(group: ShopGroup, customerCount: number, commandsPer
   const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   // A new member prefers a follower's snapshot, which may otherwise hold only part of the state.
   const follower = nodes.find((node) => node !== leader) as ChildRpc<ShopNode>;
-  await follower.rpc.counts();
+  await follower.rpc.counts(); // Waits until the follower has every customer.
   const [save, followerSave] = await Promise.all([leader.rpc.save(), follower.rpc.save()]);
+  // The two snapshots are of different slots, and the new member may copy either.
   const savedBytes = Math.min(save.bytes, followerSave.bytes);
   const [, catchUpSeconds] = await timed(async () => {
     const { rpc } = group.startNode(newId);
