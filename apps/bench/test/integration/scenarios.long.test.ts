@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Verdict } from '../../src/verdict.ts';
+import { exitCodeOf, type Verdict } from '../../src/verdict.ts';
 import { parseLastJsonLine, runBench } from './program.ts';
 
 test('a scenario prints its report, and its exit code matches its verdict', async () => {
@@ -23,13 +23,13 @@ test('scaling measures states, replicas and connections, and draws their charts'
   const { code, stdout } = await runBench('scaling', ...names, '--small', '--charts', charts);
   const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
   expect(report).toMatchObject({
-    state: [{ snapshotMb: 1 }],
+    state: [{ snapshotMb: 1, maxMs: expect.any(Number) }],
     replicas: [{ title: '3' }, { title: '5' }, { title: '7' }],
     connections: [{ title: '1' }, { title: '10' }],
   });
   // A busy machine may cause an election, but no other problem.
   expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);
-  expect(code).toBe(report.isCorrect ? 0 : 1);
+  expect(code).toBe(exitCodeOf(report));
   for (const name of names)
     expect(readFileSync(join(charts, `scaling-${name}.svg`), 'utf8')).toMatch(/^<svg (?!.*NaN)/s);
 }, 300_000);

@@ -14,6 +14,8 @@ export interface DimensionResult {
   readonly rows: readonly object[];
   /** Failed commands, wrong states and elections. */
   readonly problems: readonly string[];
+  /** False if a speed target was missed. Undefined if the dimension has none. */
+  readonly isFast?: boolean;
   readonly columns: readonly ChartColumn[];
   /** Describes the load, for the chart. */
   readonly conditions: string;

@@ -20,11 +20,13 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
   const machine = describeMachine();
   const results: Record<string, readonly object[]> = {};
   const problems: string[] = [];
+  let isFast = true;
   for (const [name, measure] of selectByName(dimensions, names)) {
     console.log(`Measuring ${name}...`);
     const result = await measure(settings);
     results[name] = result.rows;
     problems.push(...result.problems);
+    if (result.isFast === false) isFast = false;
     if (settings.charts === undefined) continue;
     const conditions = `${result.conditions} Node ${machine.node}, ${machine.processors}.`;
     mkdirSync(settings.charts, { recursive: true });
@@ -32,8 +34,7 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
     writeFileSync(path, drawBarChart(result.columns, conditions));
   }
   for (const problem of problems) console.error(`error: ${problem}`);
-  // This scenario has no speed target.
-  const verdict = { isCorrect: problems.length === 0, isFast: true };
+  const verdict = { isCorrect: problems.length === 0, isFast };
   console.log(JSON.stringify({ ...results, problems, ...verdict, machine }));
   return verdict;
 }

@@ -75,7 +75,10 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
 }
 
 export function clientFunctions({ members }: ShopSetup) {
-  const { commands } = connect({ machine: shop, addresses: Object.values(members) });
+  // The load continues while the nodes collect garbage. Its calls wait instead of failing, so that
+  // the latencies include the slowest ones, and the expected state is known exactly.
+  const limits = { pendingCommandsMax: 2 ** 20, pendingBytesMax: 2 ** 28 };
+  const { commands } = connect({ machine: shop, addresses: Object.values(members), limits });
   const stats = new LoadStats();
   const pending = new Set<Promise<unknown>>();
   let stopSending = (): void => {};
@@ -88,7 +91,7 @@ export function clientFunctions({ members }: ShopSetup) {
       const schedule = startFixedRate(perSecond / callsPerBurst, (bursts, dueMs) => {
         for (let i = 0; i < bursts * callsPerBurst; i += 1) {
           const call: Promise<unknown> = commands
-            .purchase()
+            .purchase(undefined, patient)
             .then(
               () => stats.recordSuccess(dueMs),
               (error: unknown) => stats.recordError(String(error)),

@@ -18,6 +18,8 @@ import type { ShopClient, ShopNode, ShopSetup } from './processes.ts';
 const callsPerBurst = 50;
 const warmUpMs = 1_000;
 const newId = 4;
+/** The speed target: the default timeout of a call. */
+const latencyMsMax = 10_000;
 /** Live objects may take only 40% of the heap, and they are larger than their snapshot. */
 const heapPerStateByte = 6;
 /** A state up to this size gets Node's default heap limit. */
@@ -61,7 +63,12 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
     bars('Longest pause', 'pauseMs', 'ms'),
   ];
   const conditions = `A SnapshotMap under ${formatNumber(commandsPerSecond)} commands/s.`;
-  return { rows, problems, columns, conditions };
+  const slowRows = rows.filter(({ maxMs }) => maxMs > latencyMsMax);
+  for (const { maxMs, snapshotMb } of slowRows) {
+    const target = `the default timeout is ${latencyMsMax} ms`;
+    console.error(`Speed target missed: at ${snapshotMb} MB, a call took ${maxMs} ms; ${target}.`);
+  }
+  return { rows, problems, isFast: slowRows.length === 0, columns, conditions };
 }
 
 async function measureState(group: ShopGroup, customerCount: number, commandsPerSecond: number) {
@@ -96,6 +103,7 @@ async function measureState(group: ShopGroup, customerCount: number, commandsPer
   terms.push(...(await group.callAll((rpc) => rpc.terms())).flat());
   // The leader starts one term in each configuration. Any other term comes from an election.
   const elections = terms.length - new Set(await leader.rpc.terms()).size;
+  const { maxUs, p99Us } = computeStats(load);
   const row = {
     snapshotMb: roundTo(save.bytes / 1e6, 1),
     heapMb: Math.round((await leader.rpc.heapBytes()) / 1e6),
@@ -105,7 +113,8 @@ async function measureState(group: ShopGroup, customerCount: number, commandsPer
     fillPauseMs,
     pauseMs: Math.max(...pausesMs),
     newMemberPauseMs: Math.max(...newPausesMs),
-    p99Ms: Math.round(computeStats(load).p99Us / 1_000),
+    p99Ms: Math.round(p99Us / 1_000),
+    maxMs: Math.round(maxUs / 1_000),
     elections,
   };
   const problems = await group.findStateMismatches(customerCount, load.completed);
