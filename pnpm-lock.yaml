@@ -421,6 +421,9 @@ importers:
       '@rsl/peering':
         specifier: workspace:*
         version: link:../../packages/peering
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
@@ -580,6 +583,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16
@@ -601,6 +607,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
@@ -623,6 +632,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
@@ -675,6 +687,9 @@ importers:
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../certificates
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -691,6 +706,8 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+
+  packages/platform: {}
 
   packages/simulator:
     dependencies:
@@ -725,6 +742,9 @@ importers:
       '@rsl/machine':
         specifier: workspace:*
         version: link:../machine
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
 
   packages/snapshot:
     devDependencies:
@@ -734,6 +754,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
@@ -747,6 +770,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
 
   packages/testing:
     devDependencies:

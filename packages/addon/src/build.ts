@@ -3,7 +3,11 @@ import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compile } from './compile.ts';
-import { type NativePackage, resolveNativePackage } from './native-package.ts';
+import {
+  describeUnsupportedSystem,
+  type NativePackage,
+  resolveNativePackage,
+} from './native-package.ts';
 
 export { type CompileOptions, compile } from './compile.ts';
 export { type NativePackage, readNativePackage } from './native-package.ts';
@@ -14,6 +18,7 @@ export { type NativePackage, readNativePackage } from './native-package.ts';
  */
 export function runBuildCommand(name: string, moduleUrl: string): void {
   try {
+    if (process.platform !== 'linux') throw new Error(describeUnsupportedSystem(name));
     const addon = resolveNativePackage(name, moduleUrl);
     buildAddon(addon);
     console.log(`built ${addon.file}`);

@@ -7,7 +7,12 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { RslError } from '@rsl/core';
-import { type NativePackage, resolveNativePackage, buildTarget } from './native-package.ts';
+import {
+  buildTarget,
+  describeUnsupportedSystem,
+  type NativePackage,
+  resolveNativePackage,
+} from './native-package.ts';
 
 /**
  * Loads the addon of the package `name`, and casts its exports to `Exports` without a check.
@@ -16,6 +21,7 @@ import { type NativePackage, resolveNativePackage, buildTarget } from './native-
  * @throws RSL_DEVICE_UNAVAILABLE, with build instructions, if the addon is missing or unloadable.
  */
 export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
+  checkIsLinux(name);
   const nativePackage = resolveNativePackage(name, moduleUrl);
   if (!existsSync(nativePackage.file)) {
     const problem = `${name} has no native addon for ${buildTarget}`;
@@ -32,8 +38,13 @@ export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
   }
 }
 
+/** Throws RSL_DEVICE_UNAVAILABLE on a system for which the package `name` cannot have an addon. */
+export function checkIsLinux(name: string): void {
+  if (process.platform === 'linux') return;
+  throw new RslError('RSL_DEVICE_UNAVAILABLE', describeUnsupportedSystem(name));
+}
+
 function formatAdvice({ buildCommandLine, debianPackages }: NativePackage): string {
-  if (process.platform !== 'linux') return 'only Linux is supported';
   const install = `apt-get install ${debianPackages.join(' ')}`;
   return `build it with "${buildCommandLine}", which needs a C++ compiler (Debian: ${install})`;
 }

@@ -13,15 +13,10 @@ import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planStoreIdChange } from './write/store-id-change.ts';
 import { toStorageError } from './format/directory.ts';
+import { describeSync } from './format/file-system.ts';
 import { buildWriteGroup } from './format/record.ts';
 import { findIntactValues } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
-
-const modeDescriptions = {
-  thread: 'file, O_DSYNC, writer thread',
-  inline: 'file, O_DSYNC, calling thread',
-  none: 'file, not synced',
-} as const;
 
 const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
@@ -139,7 +134,7 @@ export class FileLogStore implements LogStore {
       lostTail,
       position,
       copyStatus: this.#copyStatus,
-      mode: modeDescriptions[options.sync],
+      mode: `file, ${describeSync(options.sync)}`,
     };
   }
 

@@ -201,7 +201,9 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
 
   Napi::Value pmemUnavailableReason(const Napi::CallbackInfo& info) {
     const int code = mapping().pmemErrno();
-    return Napi::String::New(info.Env(), code == 0 ? "" : std::strerror(code));
+    // Without an instruction that flushes the cache, MAP_SYNC is not tried.
+    const char* reason = code == 0 ? "this processor has no supported flush" : std::strerror(code);
+    return Napi::String::New(info.Env(), reason);
   }
 
   std::unique_ptr<rsl::Mapping> mapping_;

@@ -50,7 +50,7 @@ export interface NativeLog {
   close(): void;
   /** The CPU's cache-line flush instruction, or empty if the file is not on persistent memory. */
   readonly flushInstruction: '' | 'clflush' | 'clflushopt' | 'clwb';
-  /** The system's error text if mapping the file as persistent memory failed, otherwise empty. */
+  /** Why the file is not mapped as persistent memory. Meaningless if it is. */
   readonly pmemUnavailableReason: string;
 }
 

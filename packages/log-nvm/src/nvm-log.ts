@@ -1,6 +1,7 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
 import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { checkIsLinux } from '@rsl/addon';
 import { type Factory, InvalidOptionError } from '@rsl/core';
 import { coreModuleUrl, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
@@ -27,7 +28,10 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
   }
   return {
     coreModuleUrl, // Lets the replica detect that `@rsl/core` is installed twice.
-    open: (context) => NvmLogStore.open(path, resolved, context),
+    async open(context) {
+      checkIsLinux('@rsl/log-nvm'); // Before a large file is created.
+      return NvmLogStore.open(path, resolved, context);
+    },
     location: resolve(path),
     remote: {
       module: resolveWorkerModule('./remote.js', import.meta.url).href,

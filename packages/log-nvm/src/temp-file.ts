@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { type FileId, statFileId } from '@rsl/storage';
+import { syncDirectorySync } from '@rsl/platform';
 import { metadataBytesMax } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
@@ -33,7 +34,7 @@ export async function createViaTempFile(
     }
   } finally {
     fs.rmSync(temp, { force: true });
-    if (fs.existsSync(file)) syncParentDirectory(file);
+    if (fs.existsSync(file)) syncDirectorySync(path.dirname(file));
   }
 }
 
@@ -70,15 +71,6 @@ export function fileIdOfPath(file: string): FileId {
   const fd = fs.openSync(file, 'r');
   try {
     return statFileId(fd);
-  } finally {
-    fs.closeSync(fd);
-  }
-}
-
-function syncParentDirectory(file: string): void {
-  const fd = fs.openSync(path.dirname(file), 'r');
-  try {
-    fs.fsyncSync(fd);
   } finally {
     fs.closeSync(fd);
   }

@@ -141,6 +141,7 @@ export class SimGroup {
     const random = this.#random.fork(`process ${id}`);
     const storage = randomStorageOptions(this.#random.fork('storage'), id, isSoak);
     const host = new Host(network, unusedIpOf(network), random, random.pick(initialRates));
+    if (random.fork('platform').chance(25)) host.platform = 'freebsd';
     network.ipsByName.set(nameOf(id), host.ip);
     const process: SimProcess = new SimProcess({
       id,

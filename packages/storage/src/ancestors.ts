@@ -25,9 +25,10 @@ function parentsOf(absolute: string): string[] {
   return parent === absolute ? [] : [parent, ...parentsOf(parent)];
 }
 
-/** An ancestor may be unreadable for this user, or on a file system that has nothing to sync. */
+/** An ancestor may be closed to this user, or on a file system that has nothing to sync. */
 const unsyncableCodes = new Set([
   'EACCES',
+  'EBUSY',
   'EINVAL',
   'ENOTSUP',
   'EPERM',

@@ -1,10 +1,10 @@
-/** Tests that taking a lock has no effect on the rest of the process. */
+/** Tests the lock on each system, and that taking it has no effect on the rest of the process. */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { lockDirectory } from './directory-lock.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { findLockHolder, lockDirectory } from './directory-lock.ts';
 
 test('Node still resolves symbolic links after a lock is taken, as `import` needs', async () => {
   const directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'rsl-lock-')));
@@ -23,4 +23,41 @@ test('Node still resolves symbolic links after a lock is taken, as `import` need
   await lock.release();
 
   expect(resolved).toBe(join(directory, 'target', 'second.js'));
+});
+
+test.each([
+  ['linux', 't'],
+  ['darwin', 't'],
+  ['darwin', 't'.repeat(120)],
+] as const)('on %s, locks a path that is too long for a socket address', async (name, temp) => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'rsl-'));
+  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const [directory, sibling] = ['a', 'b'].map((last) => join(root, 'é '.repeat(60), last)) as [
+    string,
+    string,
+  ];
+  for (const path of [directory, sibling, join(root, temp)])
+    fs.mkdirSync(path, { recursive: true });
+  vi.spyOn(os, 'platform').mockReturnValue(name);
+  vi.spyOn(os, 'tmpdir').mockReturnValue(join(root, temp));
+
+  const lock = await lockDirectory(directory);
+  await expect(lockDirectory(directory)).rejects.toThrow(`is used by process ${process.pid}`);
+  expect(await findLockHolder(directory)).toBe(`process ${process.pid}`);
+  await (await lockDirectory(sibling)).release();
+  await lock.release();
+  expect(await findLockHolder(directory)).toBeUndefined();
+  await (await lockDirectory(directory)).release();
+  expect(fs.readdirSync(join(root, temp))).toEqual([]);
+});
+
+test('on macOS, a locked file counts even if the socket refuses connections', async () => {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'rsl-lock-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  vi.spyOn(os, 'platform').mockReturnValue('darwin');
+  await (await lockDirectory(directory)).release();
+  vi.spyOn(fs, 'openSync').mockImplementationOnce(() => {
+    throw Object.assign(new Error('locked'), { code: 'EAGAIN' });
+  });
+  await expect(lockDirectory(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
 });

@@ -1,7 +1,7 @@
 /**
- * An exclusive lock on a directory, without a native addon. Node has no file locks, so the lock is
- * a listening unix socket. The kernel refuses connections to it as soon as the holder exits, even
- * after kill -9, but still accepts them into the backlog while the holder is stopped or busy.
+ * An exclusive lock on a directory, without a native addon. Node cannot lock a file on Linux, so
+ * the lock is a listening unix socket. The kernel refuses connections to it as soon as the holder
+ * exits, even after kill -9, but still accepts them while the holder is stopped or busy.
  *
  *   1. Listen on a socket with a random name in the directory.
  *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If the
@@ -13,15 +13,19 @@
  *
  * If connecting fails with an unexpected error, the directory counts as locked. The lock works
  * across containers, but not across machines that share a directory.
+ *
+ * On macOS and Windows, opening a file can lock it, so the holder first locks `lock.file`. Windows
+ * has no socket to add. macOS needs both: it refuses connections to a stopped holder whose backlog
+ * is full, and another runtime may be unable to lock the file.
  */
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { RslError } from '@rsl/core';
+import { hasUnixSockets, lockFile, withSocketAddress } from '@rsl/platform';
 
-/** A socket address holds 108 bytes on Linux and 104 on macOS, including the final NUL. */
-const addressBytesMax = 103;
+const lockFileName = 'lock.file';
 const attemptsMax = 100;
 const lockPattern = /^lock\.([1-9][0-9]{0,14})$/;
 const tempPattern = /^lock\.[0-9a-f]{16}\.new$/;
@@ -33,21 +37,30 @@ export interface DirectoryLock {
 
 /** Locks `directory`. Rejects with `RSL_STORAGE_LOCKED` if it is already locked. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const fd = fs.openSync(directory, fs.constants.O_RDONLY);
+  const fd = lockFile(path.join(directory, lockFileName), 'create');
+  if (fd === 'held') throw lockedError(directory, await probeSockets(directory));
+  let isFileLocked = fd !== undefined;
+  const unlockFile = (): void => {
+    if (isFileLocked) fs.closeSync(fd as number);
+    isFileLocked = false;
+  };
+  if (isFileLocked && !hasUnixSockets()) return { release: async () => unlockFile() };
   try {
-    return await acquireLock(directory, fd);
+    const server = await lockWithSocket(directory);
+    // `lock.<n>` stays, so the next holder uses n + 1 and no number is reused.
+    return { release: () => closeServer(server).then(unlockFile) };
   } catch (error) {
-    fs.closeSync(fd);
+    unlockFile();
     throw error;
   }
 }
 
-async function acquireLock(directory: string, fd: number): Promise<DirectoryLock> {
+async function lockWithSocket(directory: string): Promise<net.Server> {
   const tempName = `lock.${crypto.randomBytes(8).toString('hex')}.new`;
-  const server = await listen(directory, socketPath(directory, fd, tempName));
+  const server = await withSocketAddress(directory, tempName, (at) => listen(directory, at));
   try {
-    removeStaleLocks(directory, await claimNumber(directory, fd, tempName));
-    return { release: () => release(server, fd) };
+    removeStaleLocks(directory, await claimNumber(directory, tempName));
+    return server;
   } catch (error) {
     await closeServer(server);
     removeSocket(path.join(directory, tempName));
@@ -55,10 +68,11 @@ async function acquireLock(directory: string, fd: number): Promise<DirectoryLock
   }
 }
 
-async function claimNumber(directory: string, fd: number, tempName: string): Promise<number> {
+async function claimNumber(directory: string, tempName: string): Promise<number> {
   for (let attempts = 0; attempts < attemptsMax; attempts++) {
     const highest = highestLockNumber(directory);
-    if (highest > 0) await rejectIfHeld(directory, socketPath(directory, fd, `lock.${highest}`));
+    const holder = await probeSockets(directory, highest);
+    if (holder.description !== undefined) throw lockedError(directory, holder);
     const ownNumber = highest + 1;
     if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
       continue;
@@ -89,33 +103,37 @@ function tryLink(from: string, to: string): boolean {
   }
 }
 
-async function rejectIfHeld(directory: string, address: string): Promise<void> {
-  const { description, cause } = await probeHolder(address);
-  if (description === undefined) return;
-  throw new RslError(
-    'RSL_STORAGE_LOCKED',
-    `${directory} is used by ${description}; stop that process, or use another directory`,
-    { cause },
-  );
+/** The process that holds a lock. There is no description if that process is dead or unknown. */
+interface Holder {
+  readonly description?: string;
+  readonly cause?: unknown;
+}
+
+const anotherProcess = 'another process';
+
+function lockedError(directory: string, { cause, description = anotherProcess }: Holder): RslError {
+  const advice = 'stop that process, or use another directory';
+  const message = `${directory} is used by ${description}; ${advice}`;
+  return new RslError('RSL_STORAGE_LOCKED', message, { cause });
 }
 
 /** Describes the process that holds the lock, if any, without modifying the directory. */
 export async function findLockHolder(directory: string): Promise<string | undefined> {
-  const highest = highestLockNumber(directory);
-  if (highest === 0) return undefined;
-  const fd = fs.openSync(directory, fs.constants.O_RDONLY);
-  try {
-    return (await probeHolder(socketPath(directory, fd, `lock.${highest}`))).description;
-  } finally {
-    fs.closeSync(fd);
-  }
+  const { description } = await probeSockets(directory);
+  if (description !== undefined || hasUnixSockets()) return description;
+  const fd = lockFile(path.join(directory, lockFileName), 'existing');
+  if (typeof fd === 'number') fs.closeSync(fd);
+  return fd === 'held' ? anotherProcess : undefined;
 }
 
-/**
- * Connects to a lock socket and describes the process that holds the lock. There is no description
- * if that process is dead or its socket has been deleted.
- */
-function probeHolder(address: string): Promise<{ description?: string; cause?: unknown }> {
+async function probeSockets(
+  directory: string,
+  highest = highestLockNumber(directory),
+): Promise<Holder> {
+  return highest === 0 ? {} : withSocketAddress(directory, `lock.${highest}`, probeHolder);
+}
+
+function probeHolder(address: string): Promise<Holder> {
   return new Promise((resolve) => {
     let reply = '';
     const socket = net.connect(address);
@@ -129,7 +147,7 @@ function probeHolder(address: string): Promise<{ description?: string; cause?: u
     });
     socket.on('close', (failed) => {
       if (failed) return;
-      resolve({ description: /^[0-9]+$/.test(reply) ? `process ${reply}` : 'another process' });
+      resolve({ description: /^[0-9]+$/.test(reply) ? `process ${reply}` : anotherProcess });
     });
   });
 }
@@ -156,13 +174,6 @@ function listen(directory: string, address: string): Promise<net.Server> {
   });
 }
 
-/** Returns the address of socket `name`. Uses /proc/self/fd if the full path is too long. */
-function socketPath(directory: string, fd: number, name: string): string {
-  const fullPath = path.join(directory, name);
-  if (Buffer.byteLength(fullPath) <= addressBytesMax) return fullPath;
-  return path.join(`/proc/self/fd/${fd}`, name);
-}
-
 /** Deletes every `lock.<n>` below `ownNumber`, and every temporary socket name. */
 function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
@@ -182,12 +193,6 @@ function removeSocket(file: string): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
-}
-
-/** Releases the lock. `lock.<n>` stays, so the next holder uses n + 1 and no number is reused. */
-async function release(server: net.Server, fd: number): Promise<void> {
-  await closeServer(server);
-  fs.closeSync(fd);
 }
 
 const closeServer = (server: net.Server): Promise<void> =>

@@ -1,6 +1,7 @@
 /** Detects a log file that was copied or restored from a backup, and so may lack recent votes. */
 import fs from 'node:fs';
 import type { Logger } from '@rsl/core';
+import { hasStableBirthTimes } from '@rsl/platform';
 
 /** Identifies a physical file. A field is 0 if it is unknown. */
 export interface FileId {
@@ -25,7 +26,8 @@ export const unknownFileId: FileId = { device: 0n, inode: 0n, birthNs: 0n };
  */
 export function statFileId(fd: number): FileId {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
-  return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };
+  const isBirthKnown = birthtimeNs !== ctimeNs && hasStableBirthTimes();
+  return { device: dev, inode: ino, birthNs: isBirthKnown ? birthtimeNs : 0n };
 }
 
 /** Determines whether a file was copied. Ignores any field that is unknown in either ID. */

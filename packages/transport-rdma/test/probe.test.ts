@@ -73,7 +73,8 @@ function runCommandWith(property: 'arch' | 'platform', value: string): unknown {
 test('reports a missing addon and how to build it, or an unsupported platform', () => {
   const message = expect.stringContaining('has no native addon for linux-mips; build it with');
   expect(runCommandWith('arch', 'mips')).toEqual({ ok: false, code: 'no-addon', message });
-  const unsupported = { ok: false, code: 'unsupported-platform' };
+  const needsLinux = expect.stringContaining('needs Linux, but this system is darwin');
+  const unsupported = { ok: false, code: 'unsupported-platform', message: needsLinux };
   expect(runCommandWith('platform', 'darwin')).toMatchObject(unsupported);
 });
 

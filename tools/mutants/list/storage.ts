@@ -166,8 +166,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S7: ignores the directory lock',
     file: 'packages/storage/src/directory-lock.ts',
-    find: 'if (highest > 0) await rejectIfHeld(',
-    replace: 'if (highest < 0) await rejectIfHeld(',
+    find: 'if (holder.description !== undefined) throw lockedError(directory, holder);',
+    replace: '',
     killer: 'packages/log-file/test/mutant-scenarios.test.ts',
   },
   {

@@ -10,6 +10,7 @@ const privatePackages = [
   '@rsl/bytes',
   '@rsl/contracts',
   '@rsl/certificates',
+  '@rsl/platform',
   '@rsl/storage',
   '@rsl/peering',
 ];

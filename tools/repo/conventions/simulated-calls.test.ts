@@ -5,7 +5,7 @@ import { listReplacements } from '../../../packages/simulator/src/system/system-
 import * as source from './source-files.ts';
 
 const simulatedCode = [
-  /^packages\/(node|peering|storage|log-file|snapshot|config-change)\/src\//,
+  /^packages\/(node|peering|platform|storage|log-file|snapshot|config-change)\/src\//,
   /^packages\/transport-tcp\/src\/(?!tls\/)/,
   /^packages\/core\/src\/migration\//,
 ];

@@ -27,7 +27,8 @@ const initialClients = [
   { name: 'admin', role: 'admin' },
   { name: 'app', role: 'read-write' },
 ] as const;
-const reloadAdvice = 'send SIGHUP to every server, and reload or restart the clients';
+const reloadAdvice =
+  'send SIGHUP to every server (on Windows, restart it), and reload or restart the clients';
 
 export async function init({ days, dir, group, host, members }: InitOptions): Promise<void> {
   const directory = new CertificateDirectory(dir);

@@ -1,6 +1,7 @@
 /** Writes a small file atomically, so that a reloading server never reads a partial file. */
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
+import { retryIfOpenSync } from '@rsl/platform';
 
 /**
  * Creates or replaces the file, with permissions `mode`. If `path` is a symbolic link, replaces its
@@ -15,7 +16,7 @@ export function replaceFile(path: string, content: string, mode: number): void {
     if (previous !== undefined && process.getuid?.() === 0) {
       fs.chownSync(temporary, previous.uid, previous.gid);
     }
-    fs.renameSync(temporary, target);
+    retryIfOpenSync(() => fs.renameSync(temporary, target));
   } finally {
     fs.rmSync(temporary, { force: true });
   }

@@ -32,13 +32,13 @@ const handleOf = (stream: unknown): StreamHandle | undefined =>
 
 /** Returns an outlet that suits the type of `fd`. Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
+  const direct: LogOutlet = { write: (line, offset) => writeNow(fd, line, offset) };
+  if (process.platform === 'win32') return direct; // Windows has no non-blocking descriptors.
   // `bigint: true` avoids a Node bug: without it, an `fstat` of a pipe stops the next `import` from
   // resolving symbolic links.
   const stats = fs.fstatSync(fd, { bigint: true });
-  // Write directly on Windows, which has no non-blocking descriptors, and to a device such as
-  // /dev/null, which never blocks.
-  if (process.platform === 'win32' || (stats.isCharacterDevice() && !isatty(fd)))
-    return { write: (line, offset) => writeNow(fd, line, offset) };
+  // A device such as /dev/null never blocks.
+  if (stats.isCharacterDevice() && !isatty(fd)) return direct;
   const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;
   if (reopened !== undefined) return { write: (line, offset) => writeNow(reopened, line, offset) };
   // If stdout or stderr is a pipe or socket, make it non-blocking during each write.

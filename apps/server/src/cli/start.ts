@@ -10,6 +10,7 @@ import {
 import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
+import { serverSignals } from '@rsl/platform';
 import { AdminServer } from '../admin/admin-server.ts';
 import { createAdminHandler } from '../admin/create-handler.ts';
 import { formatFailure } from '../cli-common/failure.ts';
@@ -54,7 +55,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const logger = createLogger({ id, level, format });
   captureProcessOutput(logger);
   const security = new ServerSecurity(settings, logger);
-  process.on('SIGHUP', () => void security.reload());
+  for (const signal of serverSignals().reload) process.on(signal, () => void security.reload());
   warnOfExposure(settings, logger);
   for (const { option, reason } of findIgnoredFlags(settings))
     logger.warn({ event: 'ignored-option', option }, `ignoring ${option}: ${reason}`);
@@ -253,7 +254,7 @@ function installShutdown(
     // If the replica's disk still hangs, @rsl/core turns this exit into SIGKILL.
     process.exit(exitCode);
   };
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+  for (const signal of serverSignals().stop) {
     process.on(signal, () => {
       if (isStopping) exitWithoutClosing();
       void stop(signal, /* exitCode */ 0);

@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { resolveLimits } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
+import { findNonlocalStorage, freeBytesOf } from '@rsl/platform';
 import { formatBytes } from '../cli-common/format.ts';
 import { type DoctorSettings, type Finding, gradeMeasurement, skipped, warn } from './finding.ts';
 
@@ -13,8 +14,6 @@ const samplesMax = 200;
 const measureMsMax = 1_000;
 const goodFsyncMsMax = 10;
 const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
-/** The numbers by which Linux identifies tmpfs and ramfs. */
-const memoryFileSystems = new Set([0x01021994, 0x858458f6]);
 
 const noDataDirectory = skipped('no data directory is given', 'pass --data');
 
@@ -39,7 +38,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
       values: { p50Ms, p99Ms, samples },
     },
   );
-  if (!memoryFileSystems.has(fs.statfsSync(directory).type)) return [latency];
+  if (findNonlocalStorage(directory) !== 'memory') return [latency];
   return [
     latency,
     warn(`${directory} is in memory, so a reboot erases it`, 'put --data on a disk'),
@@ -85,9 +84,10 @@ export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly
   const snapshotVolume = directoryOnVolumeOf(data, 'snapshots');
   const logVolume = nvmLog === undefined ? directoryOnVolumeOf(data, 'log') : undefined;
   return [...new Set([logVolume ?? snapshotVolume, snapshotVolume])].map((directory) => {
-    const { bavail, blocks, bsize } = fs.statfsSync(directory);
-    if (blocks === 0) return skipped(`${directory} reports no size`, 'check its space by hand');
-    const freeBytes = bavail * bsize;
+    const stats = fs.statfsSync(directory);
+    if (stats.blocks === 0)
+      return skipped(`${directory} reports no size`, 'check its space by hand');
+    const freeBytes = freeBytesOf(stats);
     const nextSnapshotBytes = directory === snapshotVolume ? snapshotBytes : 0;
     const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
     // A leader refuses commands if less than `logReserveBytes` is free, so require twice as much.

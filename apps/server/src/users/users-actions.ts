@@ -18,7 +18,8 @@ interface AddUserOptions extends UsersOptions {
   readonly replace: boolean;
 }
 
-const reloadAdvice = 'Copy the file to every server, and send SIGHUP to those that are running.';
+const reloadAdvice =
+  'Copy the file to every server, and send SIGHUP to those that run (on Windows, restart them).';
 
 export async function addUser(name: string, options: AddUserOptions): Promise<void> {
   const { passwordFile, replace, role, usersFile } = options;

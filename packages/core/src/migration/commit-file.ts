@@ -6,6 +6,7 @@
  */
 import fs from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { retryIfOpen, syncDirectory } from '@rsl/platform';
 import { RslError } from '../errors/errors.ts';
 
 type Side = 'source' | 'target';
@@ -21,15 +22,15 @@ export class CommitFile {
   create(): Promise<void> {
     return this.#translateErrors(async () => {
       await fs.writeFile(`${this.#path}.source`, '', { flag: 'wx', flush: true });
-      await this.#syncDirectory();
+      await syncDirectory(dirname(this.#path));
     });
   }
 
   /** Durably switches from the source to the target. The caller must have locked both logs. */
   commit(): Promise<void> {
     return this.#translateErrors(async () => {
-      await fs.rename(`${this.#path}.source`, `${this.#path}.target`);
-      await this.#syncDirectory();
+      await retryIfOpen(() => fs.rename(`${this.#path}.source`, `${this.#path}.target`));
+      await syncDirectory(dirname(this.#path));
     });
   }
 
@@ -43,22 +44,13 @@ export class CommitFile {
       }
       // Make the name durable before relying on it. The process that renamed the file may have
       // crashed before its fsync.
-      await this.#syncDirectory();
+      await syncDirectory(dirname(this.#path));
       return true;
     });
   }
 
   removeIfSelects(side: Side): Promise<void> {
     return this.#translateErrors(() => fs.rm(`${this.#path}.${side}`, { force: true }));
-  }
-
-  async #syncDirectory(): Promise<void> {
-    const handle = await fs.open(dirname(this.#path), 'r');
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
   }
 
   #translateErrors<T>(run: () => Promise<T>): Promise<T> {

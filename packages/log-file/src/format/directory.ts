@@ -6,7 +6,7 @@
  *   end.0, end.1        two copies of the end marker, which records where the log ends
  *   spare-<n>           preallocated files, ready to become segments
  *   draft-<n>           temporary files, deleted at the next start
- *   lock.<n>            see @rsl/storage/directory-lock
+ *   lock.*              see @rsl/storage/directory-lock
  */
 import crypto from 'node:crypto';
 import fs from 'node:fs';
@@ -31,6 +31,10 @@ export const spareFile = (directory: string, n: number): string =>
 export const tempFile = (directory: string, n: number): string =>
   path.join(directory, `draft-${n}`);
 export const identityFile = (directory: string): string => path.join(directory, 'identity');
+
+/** False for the lock, and for the files that other programs leave, such as `.DS_Store`. */
+export const isWrittenByLog = (name: string): boolean =>
+  [segmentName, spareName, tempName, /^(identity|end\.[01]|unsynced)$/].some((p) => p.test(name));
 
 /** `prepareDirectory` numbers its test file in this range, far above other temporary files. */
 const testFileNumberMin = 5_000_000_000;

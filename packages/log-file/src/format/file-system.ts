@@ -6,6 +6,13 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { allocateAlignedBytes, directFlag } from '@rsl/storage/direct-io';
 import { statFileId } from '@rsl/storage/file-id';
+import {
+  dsyncFlag,
+  flushMethod,
+  freeBytesOf,
+  retryIfOpenSync,
+  syncDirectorySync,
+} from '@rsl/platform';
 import { headerWithFileId } from './header-file-id.ts';
 
 export interface FileSystem {
@@ -14,7 +21,8 @@ export interface FileSystem {
    * With `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
    */
   open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
-  write(this: void, fd: number, bytes: Uint8Array, position: number): void;
+  /** With `mayLag`, the write need not be durable until a later write to the same file is. */
+  write(this: void, fd: number, bytes: Uint8Array, position: number, mayLag?: boolean): void;
   close(this: void, fd: number): void;
   rename(this: void, from: string, to: string): void;
   remove(this: void, file: string): void;
@@ -31,32 +39,34 @@ export function isDescriptorShortage(error: unknown): boolean {
 export type Durability = 'durable' | 'none';
 
 /**
- * Returns the real file system. It uses O_DSYNC rather than fsync, so that a failure to sync is
- * reported by the affected write.
+ * Returns the real file system. It uses O_DSYNC where that is enough, and otherwise flushes after
+ * each write. Either way, a failure to sync is reported by the affected write.
  */
 export function createFileSystem(durability: Durability): FileSystem {
-  const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
-  const syncFlag = durability === 'durable' ? O_DSYNC : 0;
+  const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
+  const syncFlag = durability === 'durable' && flushMethod() === 'O_DSYNC' ? dsyncFlag : 0;
+  const needsFlush = durability === 'durable' && syncFlag === 0;
   return {
     open(file, mode, isDirect = false) {
       const flags = O_RDWR | syncFlag | (mode === 'create' ? O_CREAT | O_EXCL : 0);
       return fs.openSync(file, flags | (isDirect ? directFlag : 0), 0o600);
     },
-    write: writeFully,
-    close: (fd) => fs.closeSync(fd),
-    rename: (from, to) => fs.renameSync(from, to),
-    remove: (file) => fs.rmSync(file, { force: true }),
-    syncDirectory(directory) {
-      if (durability === 'none') return;
-      const fd = fs.openSync(directory, fs.constants.O_RDONLY);
-      try {
-        fs.fsyncSync(fd);
-      } finally {
-        fs.closeSync(fd);
-      }
+    write(fd, bytes, position, mayLag = false) {
+      writeFully(fd, bytes, position);
+      if (needsFlush && !mayLag) fs.fdatasyncSync(fd);
     },
+    close: (fd) => fs.closeSync(fd),
+    rename: (from, to) => retryIfOpenSync(() => fs.renameSync(from, to)),
+    remove: (file) => retryIfOpenSync(() => fs.rmSync(file, { force: true })),
+    syncDirectory: durability === 'none' ? () => {} : syncDirectorySync,
   };
 }
+
+/** Describes how a log writes, for its status: for example `O_DSYNC, writer thread`. */
+export const describeSync = (sync: 'thread' | 'inline' | 'none'): string =>
+  sync === 'none'
+    ? 'not synced'
+    : `${flushMethod()}, ${sync === 'thread' ? 'writer' : 'calling'} thread`;
 
 /** Writes all of `bytes`, continuing after a short write. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
@@ -68,17 +78,23 @@ export function writeFully(fd: number, bytes: Uint8Array, position: number): voi
 }
 
 export const zeroFillStepBytes = 256 * 1024;
+/** A flush takes milliseconds on macOS, so a new file is flushed only after this many bytes. */
+const preallocationFlushBytes = 16 * zeroFillStepBytes;
 let zeros: Uint8Array | undefined;
 
+/** The zeros are durable after the last step, and after every `flushBytes` before that. */
 export function* zeroFillSteps(
   files: FileSystem,
   fd: number,
   from: number,
   to: number,
+  flushBytes: number = zeroFillStepBytes,
 ): Generator<void> {
   zeros ??= allocateAlignedBytes(zeroFillStepBytes);
   for (let offset = from; offset < to; offset += zeroFillStepBytes) {
-    files.write(fd, zeros.subarray(0, Math.min(zeroFillStepBytes, to - offset)), offset);
+    const end = Math.min(to, offset + zeroFillStepBytes);
+    const mayLag = end < to && (end - from) % flushBytes !== 0;
+    files.write(fd, zeros.subarray(0, end - offset), offset, mayLag);
     yield;
   }
 }
@@ -167,7 +183,7 @@ function* preallocate(
   const fd = files.open(temp, 'create', isDirect);
   try {
     try {
-      yield* zeroFillSteps(files, fd, 0, bytes);
+      yield* zeroFillSteps(files, fd, 0, bytes, preallocationFlushBytes);
     } finally {
       files.close(fd);
     }
@@ -182,10 +198,9 @@ function* preallocate(
 
 /** Throws ENOSPC unless `bytes` are free, to avoid filling the disk with an incomplete file. */
 function checkFreeSpace(directory: string, bytes: number): void {
-  const { bavail, bsize, blocks } = fs.statfsSync(directory);
-  // `blocks` is 0 if the file system does not report its size.
-  if (blocks === 0 || bavail * bsize >= bytes) return;
-  const message = `ENOSPC: need ${bytes} bytes, but only ${bavail * bsize} are free`;
+  const freeBytes = freeBytesOf(fs.statfsSync(directory));
+  if (freeBytes >= bytes) return;
+  const message = `ENOSPC: need ${bytes} bytes, but only ${freeBytes} are free`;
   throw Object.assign(new Error(message), { code: 'ENOSPC' });
 }
 

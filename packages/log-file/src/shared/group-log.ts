@@ -9,6 +9,7 @@ import {
 } from '@rsl/core';
 import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
 import { type LocatedValue, readValues } from '../read/log-reader.ts';
+import { describeSync } from '../format/file-system.ts';
 import { type WriteGroup, buildWriteGroup } from '../format/record.ts';
 import { generateOwnerStoreId, isOwnerStoreId } from './owner-store-id.ts';
 import type { RecordOwner } from './record-owner.ts';
@@ -19,12 +20,6 @@ import { replayOwnerRecords } from './replay-owner.ts';
 import { closedError } from '../write/errors.ts';
 import type { AppendCallback } from '../write/write-buffer.ts';
 import type { IoProgress } from '../write/writer.ts';
-
-const modeDescriptions = {
-  thread: 'shared file, O_DSYNC, writer thread',
-  inline: 'shared file, O_DSYNC, calling thread',
-  none: 'shared file, not synced',
-} as const;
 
 /** An append that stores nothing, and completes once all earlier appends have completed. */
 const emptyAppend = buildWriteGroup([]);
@@ -208,7 +203,7 @@ export class GroupLog implements LogStore {
       lostTail,
       position,
       copyStatus: copied ? 'copied' : isOnOtherDevice ? 'device-changed' : 'original',
-      mode: modeDescriptions[options.sync],
+      mode: `shared file, ${describeSync(options.sync)}`,
     };
   }
 

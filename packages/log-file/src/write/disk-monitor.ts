@@ -1,6 +1,7 @@
 /** Polls in the background for free disk space, and checks that the active log file exists. */
 import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
+import { freeBytesOf } from '@rsl/platform';
 
 export const diskPollIntervalMs = 1_000;
 /** The poll interval when space is low. Snapshots and deletions can change free space quickly. */
@@ -146,9 +147,5 @@ async function allocatedBytesOf(files: readonly string[]): Promise<number> {
     0,
   );
 }
-
-/** Returns the free space. A file system that does not report its size counts as unlimited. */
-export const freeBytesOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
-  blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;
 
 const freeInodesOf = ({ files, ffree }: fs.StatsFs): number => (files === 0 ? Infinity : ffree);

@@ -4,9 +4,9 @@
  * durable state, so it cannot be ahead of the log.
  */
 import fs from 'node:fs';
-import { promisify } from 'node:util';
 import type { Clock, Logger, RslError, StoreId } from '@rsl/core';
 import { statFileId } from '@rsl/storage';
+import { writeDurably } from '@rsl/platform';
 import { isDiskFullCode } from '../format/directory.ts';
 import type { EndMarker, StoredEndMarker } from '../format/end-marker.ts';
 import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-marker.ts';
@@ -159,9 +159,9 @@ export class EndMarkerWriter {
       if (isMissing) files.syncDirectory(directory);
       const bytes = encodeEndMarker(marker, statFileId(fd));
       this.#delayMs = Math.max(delayMsMin, Math.ceil(bytes.length / bytesPerMsMax));
-      // `writeFile` writes at the file's current offset, which is 0 because it was just opened.
+      // `writeDurably` writes at the file's offset, which is 0 because it was just opened.
       this.isWriting = isAsync;
-      if (isAsync) await promisify(fs.writeFile)(fd, bytes);
+      if (isAsync) await writeDurably(fd, bytes);
       else files.write(fd, bytes, 0);
       // The marker of a shared log shrinks when groups are deleted.
       const neededBytes = Math.max(preallocatedBytes, bytes.length);

@@ -1,6 +1,6 @@
 /** Opens and closes the components of a log, whether it serves one group or several. */
 import fs from 'node:fs';
-import { CorruptionError, type RslError, type StoreId } from '@rsl/core';
+import { CorruptionError, RslError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
 import { checkLogFormat } from '../format/check-format.ts';
@@ -23,10 +23,11 @@ import { Appender } from './appender.ts';
 import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import { type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
+import { canFlush, freeBytesOf } from '@rsl/platform';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { DescriptorWaiter } from './descriptor-waiter.ts';
 import { segmentBytesFor } from '../format/segment-size.ts';
-import { DiskMonitor, freeBytesOf } from './disk-monitor.ts';
+import { DiskMonitor } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
 import {
   type SegmentRecoveryResult,
@@ -92,6 +93,11 @@ export async function lockAndOpen<T>(
   open: (locked: LockedDirectory) => Promise<T>,
 ): Promise<T> {
   const files = overrides.files ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
+  if (options.sync !== 'none' && !canFlush()) {
+    const problem = 'Bun cannot flush the drive on macOS, so writes would not be durable';
+    const advice = "run the replica on Node or, for development, give its log `sync: 'none'`";
+    throw new RslError('RSL_STORAGE_UNUSABLE', `${directory}: ${problem}; ${advice}`);
+  }
   checkLogFormat(directory);
   prepareDirectory(directory, files);
   const lock = await lockDirectory(directory).catch((error: unknown) => {

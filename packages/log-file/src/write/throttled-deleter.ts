@@ -8,6 +8,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { canDeleteOpenFiles } from '@rsl/platform';
 
 /** Each step frees `deleteStepBytes`, then pauses for `deleteStepMs`: about 60 MiB per second. */
 export const deleteStepBytes = 1024 * 1024;
@@ -37,7 +38,8 @@ export class ThrottledDeleter {
    * durably, or the shrunken file could reappear after a crash.
    */
   deleteFile(file: string, remove: () => void): void {
-    const fd = this.#pending.length < pendingDeletesMax ? tryOpen(file) : undefined;
+    const canThrottle = canDeleteOpenFiles() && this.#pending.length < pendingDeletesMax;
+    const fd = canThrottle ? tryOpen(file) : undefined;
     if (fd === undefined) return remove();
     let isPending = false;
     try {

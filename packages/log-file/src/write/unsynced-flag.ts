@@ -2,37 +2,30 @@
  * Detects whether writes made with `sync: 'none'` may have been lost. Unsynced writes survive a
  * process crash but not a power failure, and a replica that forgets a vote can undo a decision.
  *
- * Before the first write, the log creates a flag file with the kernel's boot ID. The file is
+ * Before the first write, the log creates a flag file with the ID of the current boot. The file is
  * deleted once the log has been synced. If it still exists after a reboot, the log fails to open.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { RslError } from '@rsl/core';
-import { replaceFile } from '../format/directory.ts';
+import {
+  flushMethod,
+  isCurrentBoot,
+  readBootId,
+  syncDirectory,
+  syncFile,
+  unknownBootId,
+} from '@rsl/platform';
+import { isWrittenByLog, replaceFile } from '../format/directory.ts';
 import { createFileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { ResolvedOptions } from '../options.ts';
 
 export const unsyncedFlagFile = (directory: string): string => path.join(directory, 'unsynced');
 
-const unknownBootId = 'unknown';
-
-/**
- * Returns the kernel's boot ID, or `unknownBootId` if the system has none. If the flag file holds
- * `unknownBootId`, the log assumes that writes were lost.
- */
-function readBootId(): string {
-  try {
-    return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  } catch (error) {
-    if (isDescriptorShortage(error)) throw error;
-    return unknownBootId;
-  }
-}
-
-/** True if the machine rebooted while the log was unsynced, or if syncing the log failed. */
+/** True if the machine may have rebooted while the log was unsynced, or if a sync failed. */
 export function mayHaveLostWrites(directory: string): boolean {
   const bootId = readFlag(directory);
-  return bootId !== undefined && (bootId === unknownBootId || bootId !== readBootId());
+  return bootId !== undefined && !isCurrentBoot(bootId);
 }
 
 /** Sets or clears the flag according to `sync`. Call with the directory locked, before log I/O. */
@@ -41,25 +34,26 @@ export async function prepareUnsyncedFlag(
   { sync }: ResolvedOptions,
 ): Promise<void> {
   if (mayHaveLostWrites(directory)) throw lostWritesError(directory);
-  if (sync !== 'none') await syncAndClearUnsyncedFlag(directory);
-  else if (readFlag(directory) === undefined) writeFlag(directory, readBootId());
+  if (sync === 'none') {
+    if (readFlag(directory) === undefined) writeFlag(directory, readBootId());
+  } else if (readFlag(directory) !== undefined) await syncAndClearUnsyncedFlag(directory);
+  // Without O_DSYNC, the previous process may have been killed between a write and its flush.
+  // Recovery would read that write from the page cache, and rely on it.
+  else if (flushMethod() !== 'O_DSYNC') await syncAllFiles(directory);
 }
 
 /** Syncs every file, and only then deletes the flag. No writes may be in progress. */
 export async function syncAndClearUnsyncedFlag(directory: string): Promise<void> {
   if (readFlag(directory) === undefined) return;
   try {
-    const entries = await fs.promises.readdir(directory, { withFileTypes: true });
-    const files = entries.filter((entry) => entry.isFile());
-    for (const { name } of files) await syncFile(path.join(directory, name));
-    await syncFile(directory);
+    await syncAllFiles(directory);
   } catch (error) {
     // After a failed fsync, the disk's contents are unknown even if a retry succeeds.
     if (!isDescriptorShortage(error)) markWritesLost(directory);
     throw error;
   }
   fs.rmSync(unsyncedFlagFile(directory));
-  await syncFile(directory);
+  await syncDirectory(directory);
 }
 
 function readFlag(directory: string): string | undefined {
@@ -79,13 +73,11 @@ function markWritesLost(directory: string): void {
   writeFlag(directory, unknownBootId);
 }
 
-async function syncFile(file: string): Promise<void> {
-  const handle = await fs.promises.open(file, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+async function syncAllFiles(directory: string): Promise<void> {
+  const entries = await fs.promises.readdir(directory, { withFileTypes: true });
+  const files = entries.filter((entry) => entry.isFile() && isWrittenByLog(entry.name));
+  for (const { name } of files) await syncFile(path.join(directory, name));
+  await syncDirectory(directory);
 }
 
 function lostWritesError(directory: string): RslError {

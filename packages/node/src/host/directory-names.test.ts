@@ -20,3 +20,11 @@ test('other files are not mistaken for groups', () => {
   const others = ['lost+found', '.DS_Store', 'orders.deleting', '+', '+1', '+0', '+b1', '+fv'];
   for (const name of others) expect(groupOf(name), name).toBeUndefined();
 });
+
+test('a group is not stored under a name that Windows reserves for a device', () => {
+  for (const name of ['con', 'nul', 'aux', 'prn', 'com1', 'lpt9']) {
+    expect(directoryNameOf(name)).toMatch(/^\+/);
+    expect(groupOf(directoryNameOf(name))).toBe(name);
+  }
+  expect(directoryNameOf('console')).toBe('console');
+});

@@ -4,7 +4,8 @@
  * leave its parent, and no file system takes two such names for the same.
  */
 
-const plainName = /^[a-z0-9][a-z0-9_-]*$/;
+/** Excludes the names that Windows reserves for devices. */
+const plainName = /^(?!(con|prn|aux|nul|com\d|lpt\d)$)[a-z0-9][a-z0-9_-]*$/;
 const encodedName = /^\+[0-9a-v]+$/;
 
 /** Returns a plain name as it is. Any other name becomes `+` and at most 205 digits of base 32. */

@@ -14,6 +14,7 @@ import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
+import { retryIfOpen, syncDirectory } from '@rsl/platform';
 import type { HostedRestoreOptions } from './api.ts';
 import { directoryNameOf, groupOf } from './directory-names.ts';
 
@@ -24,7 +25,9 @@ export const groupDirectoryOf = (dataDir: string, group: string): string =>
   resolve(dataDir, 'groups', directoryNameOf(group));
 
 const remove = (path: string): Promise<void> =>
-  fs.promises.rm(path, { recursive: true, force: true });
+  retryIfOpen(() => fs.promises.rm(path, { recursive: true, force: true }));
+const rename = (from: string, to: string): Promise<void> =>
+  retryIfOpen(() => fs.promises.rename(from, to));
 
 export class GroupStorage {
   readonly #dataDir: string;
@@ -76,7 +79,7 @@ export class GroupStorage {
     // This one step decides the deletion. The group's records must never be used without its
     // snapshots, nor its snapshots by a new group.
     await this.#withStorageErrors(async () => {
-      if (this.hasDirectory(group)) await fs.promises.rename(directory, directory + deleting);
+      if (this.hasDirectory(group)) await rename(directory, directory + deleting);
       else await fs.promises.mkdir(directory + deleting);
     });
     await this.finishDeletion(group);
@@ -111,7 +114,7 @@ export class GroupStorage {
     return this.#withStorageErrors(async () => {
       try {
         const restored = await restoreBackup({ ...options, to: join(draft, 'snapshots') });
-        await fs.promises.rename(draft, directory);
+        await rename(draft, directory);
         await syncDirectory(this.#parent);
         return { ...restored, location: directory + restored.location.slice(draft.length) };
       } finally {
@@ -141,15 +144,5 @@ export class GroupStorage {
       const message = `${problem}; check the directory and the disk, then try again`;
       throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
     }
-  }
-}
-
-async function syncDirectory(directory: string): Promise<void> {
-  if (process.platform === 'win32') return; // Windows cannot sync a directory.
-  const handle = await fs.promises.open(directory, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }

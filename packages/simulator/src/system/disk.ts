@@ -1,10 +1,17 @@
 /** A simulated disk with a POSIX file system, which keeps only what was synced for certain. */
+import { parse, sep } from 'node:path';
 import type { SeededRandom } from '@rsl/testing';
 import { systemError } from './errors.ts';
 import { Directory, type Inode, pageBytes, RegularFile, SocketFile } from './inodes.ts';
 
 /** Where a host's disk is mounted. A simulated process sees the real files elsewhere. */
 export const mountPoint = '/rsl-simulated-disk';
+
+/** On Windows, turns an absolute path such as `C:\a\b` into `/a/b`, as the disk expects. */
+export function toPosixPath(path: string): string {
+  const { root } = parse(path);
+  return sep === '/' || root === '' ? path : `/${path.slice(root.length).replaceAll(sep, '/')}`;
+}
 
 /** A call that reaches the disk. `entry` creates, renames or removes a file. */
 export type DiskAccess = 'open' | 'read' | 'write' | 'sync' | 'entry';

@@ -22,6 +22,8 @@ export class Host {
   readonly disk: Disk;
   readonly processes = new Set<HostProcess>();
   ip: string;
+  /** What `os.platform()` returns. Except on Linux, the log flushes with a call of its own. */
+  platform: 'linux' | 'freebsd' = 'linux';
   /** False from a power loss until the next process starts. Such a host answers no packets. */
   isPoweredOn = true;
 

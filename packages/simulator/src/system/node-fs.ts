@@ -1,7 +1,7 @@
 /** The functions of `node:fs` that RSL calls, on the disk of a simulated process. */
 import { constants } from 'node:fs';
-import { dirname } from 'node:path';
-import { mountPoint } from './disk.ts';
+import { posix, resolve } from 'node:path';
+import { mountPoint, toPosixPath } from './disk.ts';
 import { systemError } from './errors.ts';
 import { currentProcess, type HostProcess } from './host.ts';
 import { Directory, type Inode, pageBytes, RegularFile } from './inodes.ts';
@@ -22,13 +22,13 @@ interface Options {
 /** The arguments of `read` and `write`. */
 type Range = [bytes: Uint8Array, offset?: number, length?: number, position?: number | null];
 
-export const isSimulatedFile = (target: unknown): boolean =>
-  typeof target === 'number'
-    ? target >= firstDescriptor
-    : typeof target === 'string' &&
-      (`${target}/`.startsWith(`${mountPoint}/`) ||
-        // A store syncs the directories above its own, up to the root.
-        (target === '/' && currentProcess() !== undefined));
+export function isSimulatedFile(target: unknown): boolean {
+  if (typeof target === 'number') return target >= firstDescriptor;
+  if (typeof target !== 'string') return false;
+  const path = toPosixPath(target);
+  // A store syncs the directories above its own, up to the root.
+  return path === '/' ? currentProcess() !== undefined : `${path}/`.startsWith(`${mountPoint}/`);
+}
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 const ext4Type = 0xef53;
@@ -76,7 +76,7 @@ function withDescriptor<T>(
 const sliceOf = (...[bytes, offset = 0, length = bytes.length - offset]: Range): Uint8Array =>
   bytes.subarray(offset, offset + length);
 
-/** Each function takes the calling process, and then the arguments of `fs.<name>Sync`. */
+/** Each takes the calling process, and then the arguments of `fs.<name>Sync` with POSIX paths. */
 export const fileCalls = {
   open: ({ files }: HostProcess, path: string, flags: string | number = 'r') =>
     files.open(path, parseFlags(flags)),
@@ -100,7 +100,7 @@ export const fileCalls = {
   /** The simulated disk has no symbolic links. */
   realpath({ files }: HostProcess, path: string) {
     files.lookUp(path, 'realpath');
-    return path;
+    return resolve(path);
   },
 
   stat({ files, host }: HostProcess, path: string, options: Options = {}) {
@@ -124,8 +124,8 @@ export const fileCalls = {
   mkdir(process: HostProcess, path: string, options: Options = {}): void {
     if (options.recursive === true) {
       if (process.host.disk.find(path) instanceof Directory) return;
-      if (!fileCalls.exists(process, dirname(path)))
-        fileCalls.mkdir(process, dirname(path), options);
+      if (!fileCalls.exists(process, posix.dirname(path)))
+        fileCalls.mkdir(process, posix.dirname(path), options);
     }
     process.files.create(path, 'mkdir', Directory);
   },

@@ -1,11 +1,12 @@
 /** The file system calls of one simulated process, all of them synchronous. */
 import { constants } from 'node:fs';
+import { dsyncFlag } from '@rsl/platform';
 import type { Disk, DiskAccess } from './disk.ts';
 import { systemError } from './errors.ts';
 import { Directory, type Inode, RegularFile } from './inodes.ts';
 import type { ProcessClock } from './world.ts';
 
-const { O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants;
+const { O_CREAT, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 
 const isWritable = (flags: number): boolean => (flags & (O_WRONLY | O_RDWR)) !== 0;
 
@@ -95,7 +96,7 @@ export class OpenFiles {
     const start = position ?? open.offset;
     const length = this.#disk.bytesThatFit(file, start, bytes.length);
     if (length === 0 && bytes.length > 0) throw systemError('ENOSPC', 'write', open.path);
-    const isSynced = (open.flags & O_DSYNC) !== 0;
+    const isSynced = (open.flags & dsyncFlag) !== 0;
     if (!isSynced) this.#access('write', 'write', open.path);
     file.write(bytes.subarray(0, length), start);
     if (isSynced) this.#sync(open, 'write', () => file.syncRange(start, length));

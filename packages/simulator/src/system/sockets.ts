@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { isIP, type LookupFunction, type OnReadOpts } from 'node:net';
 import { Duplex } from 'node:stream';
+import { toPosixPath } from './disk.ts';
 import { systemError } from './errors.ts';
 import type { HostProcess, KernelObject } from './host.ts';
 import { SocketFile } from './inodes.ts';
@@ -69,10 +70,10 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     const process = this.#process;
     const { disk, network } = process.host;
     if (typeof options === 'string') {
-      this.path = options;
-      const file = disk.find(options);
+      const path = (this.path = toPosixPath(options));
+      const file = disk.find(path);
       const refusal = file === undefined ? 'ENOENT' : 'ECONNREFUSED';
-      process.defer(() => this.#establish(network.servers.get(file), 0, refusal, options));
+      process.defer(() => this.#establish(network.servers.get(file), 0, refusal, path));
       return this;
     }
     const { host, lookup, port } = options;
@@ -252,8 +253,9 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
   #bind(address: ListenAddress): void {
     const { files, host, kernelObjects } = this.process;
     if (typeof address === 'string') {
-      this.#key = files.create(address, 'listen', SocketFile);
-      this.path = address;
+      const path = toPosixPath(address);
+      this.#key = files.create(path, 'listen', SocketFile);
+      this.path = path;
     } else {
       const port = address.port || host.network.nextEphemeralPort();
       const key = `${host.ip}:${port}`;

@@ -11,10 +11,12 @@ import dns from 'node:dns';
 import fs from 'node:fs';
 import fsPromises from 'node:fs/promises';
 import net from 'node:net';
+import os from 'node:os';
 import { performance as realPerformance } from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
+import { toPosixPath } from './disk.ts';
 import { currentProcess, type HostProcess } from './host.ts';
 import { fileCalls, isSimulatedFile, onThreadPool, SimFileHandle } from './node-fs.ts';
 import { createMessageChannel, type SimMessagePort, SimWriterThread } from './node-threads.ts';
@@ -32,8 +34,21 @@ interface Replacements {
   readonly appliesTo?: (first: unknown) => boolean;
 }
 
+/** Converts the paths among the first `count` arguments of a call. */
+const withPosixPaths =
+  (call: SimulatedCall, count: number): SimulatedCall =>
+  (process, ...args: unknown[]) => {
+    const convert = (arg: unknown, i: number) =>
+      i < count && typeof arg === 'string' ? toPosixPath(arg) : arg;
+    return call(process, ...(args.map(convert) as never[]));
+  };
+
 const mapFileCalls = (wrap: (name: string, call: SimulatedCall) => [string, SimulatedCall]) =>
-  Object.fromEntries(Object.entries(fileCalls).map(([name, call]) => wrap(name, call)));
+  Object.fromEntries(
+    Object.entries(fileCalls).map(([name, call]) =>
+      wrap(name, withPosixPaths(call, name === 'rename' || name === 'link' ? 2 : 1)),
+    ),
+  );
 
 const promiseFileCalls = {
   ...mapFileCalls((name, call) => [
@@ -41,7 +56,7 @@ const promiseFileCalls = {
     (process, ...args) => onThreadPool(process, () => call(process, ...args)),
   ]),
   open: async (process: HostProcess, path: string, flags?: string | number) => {
-    const fd = await onThreadPool(process, () => fileCalls.open(process, path, flags));
+    const fd = await onThreadPool(process, () => fileCalls.open(process, toPosixPath(path), flags));
     return new SimFileHandle(process, fd);
   },
 };
@@ -75,7 +90,8 @@ const fixedReplacements: readonly Replacements[] = [
     appliesTo: isSimulatedFile,
     calls: {
       ...mapFileCalls((name, call) => [`${name}Sync`, call]),
-      writeFile: withCallback(fileCalls.writeFile),
+      writeFile: withCallback(withPosixPaths(fileCalls.writeFile, 1)),
+      fdatasync: withCallback(fileCalls.fdatasync),
     },
   },
   { owner: fsPromises, appliesTo: isSimulatedFile, calls: promiseFileCalls },
@@ -88,6 +104,8 @@ const fixedReplacements: readonly Replacements[] = [
         new SimServer(process, args.at(-1) as AnyFunction),
     },
   },
+  // A seed must give the same run on every real system.
+  { owner: os, calls: { platform: ({ host }) => host.platform } },
   {
     owner: dns,
     calls: {

@@ -5,7 +5,7 @@
  *   draft-<n>               a save in progress; deleted when the store opens
  *   copy-<slot>-<digest>    a partial download of a snapshot, in progress or resumable
  *   condemned               the last snapshot that was quarantined as corrupt or diverged
- *   lock.<n>                see @rsl/storage/directory-lock
+ *   lock.*                  see @rsl/storage/directory-lock
  */
 import path from 'node:path';
 import type { Slot } from '@rsl/core';

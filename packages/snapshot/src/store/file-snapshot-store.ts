@@ -23,6 +23,7 @@ import {
   type SnapshotWriter,
 } from '@rsl/core/protocol';
 import type { DirectoryLock } from '@rsl/storage/directory-lock';
+import { canDeleteOpenFiles } from '@rsl/platform';
 import { withStorageErrors } from '../errors.ts';
 import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts';
 import { ThrottledDeleter } from './throttled-deleter.ts';
@@ -277,7 +278,8 @@ export class FileSnapshotStore implements SnapshotStore {
     const filePath = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
-    const skipsThrottling = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
+    const skipsThrottling =
+      isBeingRead || this.#options.deleteBytesPerSecondMax === 0 || !canDeleteOpenFiles();
     // If the file cannot be opened, it is deleted without throttling.
     let file = skipsThrottling
       ? undefined

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { ancestorsOf, ignoreUnsyncable } from '@rsl/storage';
 import { directFlag } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
+import { freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
 import { DirectFile, type WritableHandle } from './direct-file.ts';
 
 export interface OpenFile {
@@ -63,23 +64,13 @@ export const nodeFileSystem: FileSystem = {
     const direct = isDirect ? await openDirect(file) : undefined;
     return new NodeFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
   },
-  rename: (from, to) => fs.rename(from, to),
-  remove: (file) => fs.rm(file, { force: true }),
+  rename: (from, to) => retryIfOpen(() => fs.rename(from, to)),
+  remove: (file) => retryIfOpen(() => fs.rm(file, { force: true })),
   list: (directory) => fs.readdir(directory),
   lock: (directory) => lockDirectory(directory),
-  async freeSpace(directory) {
-    const { bavail, bsize } = await fs.statfs(directory);
-    return bavail * bsize;
-  },
+  freeSpace: async (directory) => freeBytesOf(await fs.statfs(directory)),
   volumeOf: async (directory) => String((await fs.stat(directory, { bigint: true })).dev),
-  async syncDirectory(directory) {
-    const handle = await fs.open(directory, 'r');
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-  },
+  syncDirectory,
   async makeDirectory(directory) {
     const missing: string[] = [];
     for (let dir = path.resolve(directory); !(await exists(dir)); dir = path.dirname(dir)) {

@@ -1,0 +1,256 @@
+/**
+ * What differs between operating systems: flushing, locking, renaming, free space and signals. This
+ * private package is bundled into the packages that use it.
+ *
+ * Each function asks for the system when it is called, so that the simulator can answer for its
+ * own hosts.
+ */
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import timers from 'node:timers/promises';
+import { promisify } from 'node:util';
+
+const isWindows = (): boolean => os.platform() === 'win32';
+const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? '';
+
+// Flushing
+
+/** `O_DSYNC`. Node does not define it on Windows, where only simulated hosts use it. */
+export const dsyncFlag: number = (fs.constants as { O_DSYNC?: number }).O_DSYNC ?? 0x400_0000;
+
+/**
+ * Returns the call that makes a write durable. Only on Linux is `O_DSYNC` known to flush the
+ * drive's cache. Node implements `fdatasync` as `F_FULLFSYNC` on macOS, and as `FlushFileBuffers`
+ * on Windows.
+ */
+export function flushMethod(): 'O_DSYNC' | 'F_FULLFSYNC' | 'FlushFileBuffers' | 'fdatasync' {
+  if (os.platform() === 'linux') return 'O_DSYNC';
+  if (os.platform() === 'darwin') return 'F_FULLFSYNC';
+  return isWindows() ? 'FlushFileBuffers' : 'fdatasync';
+}
+
+/** False for Bun on macOS, whose `fsync` and `fdatasync` leave the data in the drive's cache. */
+export const canFlush = (): boolean => !(os.platform() === 'darwin' && 'bun' in process.versions);
+
+/** Makes an existing file durable. Windows flushes only a descriptor that is open for writing. */
+export async function syncFile(file: string): Promise<void> {
+  const handle = await fs.promises.open(file, isWindows() ? 'r+' : 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Writes to a file that was opened with `O_DSYNC` if that is the `flushMethod`, and flushes. */
+export async function writeDurably(fd: number, bytes: Uint8Array): Promise<void> {
+  await promisify(fs.writeFile)(fd, bytes);
+  if (flushMethod() !== 'O_DSYNC') await promisify(fs.fdatasync)(fd);
+}
+
+/** Makes the creations, renames and deletions in `directory` durable. */
+export const syncDirectory = (directory: string): Promise<void> =>
+  syncFile(directory).catch(ignoreUnflushableDirectory);
+
+/** Like `syncDirectory`, but blocks. */
+export function syncDirectorySync(directory: string): void {
+  let fd: number | undefined;
+  try {
+    fd = fs.openSync(directory, isWindows() ? 'r+' : 'r');
+    fs.fsyncSync(fd);
+  } catch (error) {
+    ignoreUnflushableDirectory(error);
+  } finally {
+    if (fd !== undefined) fs.closeSync(fd);
+  }
+}
+
+/** NTFS flushes a directory. On Windows, a file system that has no such call reports EISDIR. */
+function ignoreUnflushableDirectory(error: unknown): void {
+  if (!(isWindows() && codeOf(error) === 'EISDIR')) throw error;
+}
+
+// Locking
+
+/** The flags with which `open` also takes a lock, or fails at once. Node does not export them. */
+const lockFlags: Partial<Record<NodeJS.Platform, number>> = {
+  darwin: 0x20 | fs.constants.O_NONBLOCK, // O_EXLOCK
+  win32: 0x1000_0000, // UV_FS_O_EXLOCK, which shares the file with no other handle
+};
+
+/**
+ * Opens and locks `file`, and returns a descriptor that holds the lock until it is closed or the
+ * process ends. Returns 'held' if another descriptor has the lock. Returns undefined if there is no
+ * such lock here, as on Linux, or if the file is missing and `mode` is 'existing'.
+ */
+export function lockFile(file: string, mode: 'create' | 'existing'): number | 'held' | undefined {
+  const fd = openWithLock(file, mode);
+  if (typeof fd !== 'number') return fd;
+  let second: ReturnType<typeof openWithLock>;
+  try {
+    // A runtime or a file system may ignore the flag, so check that the lock excludes others.
+    second = openWithLock(file, 'existing');
+    return second === 'held' ? fd : undefined;
+  } finally {
+    if (typeof second === 'number') fs.closeSync(second);
+    if (second !== 'held') fs.closeSync(fd);
+  }
+}
+
+function openWithLock(file: string, mode: 'create' | 'existing'): number | 'held' | undefined {
+  const flags = lockFlags[os.platform()];
+  if (flags === undefined) return undefined;
+  try {
+    return fs.openSync(file, flags | (mode === 'create' ? fs.constants.O_CREAT : 0), 0o600);
+  } catch (error) {
+    const code = codeOf(error);
+    if (code === 'EAGAIN' || code === 'EBUSY') return 'held';
+    if (code === 'ENOTSUP' || (code === 'ENOENT' && mode === 'existing')) return undefined;
+    throw error;
+  }
+}
+
+/** False on Windows, where Node cannot listen on a socket in a directory. */
+export const hasUnixSockets = (): boolean => !isWindows();
+
+/** A socket address holds 108 bytes on Linux and 104 on macOS, including the final NUL. */
+const socketAddressBytesMax = 103;
+
+/** Calls `use` with a path to the socket `name` that fits in an address, until `use` settles. */
+export async function withSocketAddress<T>(
+  directory: string,
+  name: string,
+  use: (address: string) => Promise<T>,
+): Promise<T> {
+  const fits = (parent: string): boolean =>
+    Buffer.byteLength(path.join(parent, name)) <= socketAddressBytesMax;
+  if (fits(directory)) return use(path.join(directory, name));
+  // Prefer /proc to a symbolic link, because a container may have no writable temporary directory.
+  if (os.platform() === 'linux' && fs.existsSync('/proc/self/fd')) {
+    const fd = fs.openSync(directory, 'r');
+    return use(`/proc/self/fd/${fd}/${name}`).finally(() => fs.closeSync(fd));
+  }
+  const temp = fits(path.join(os.tmpdir(), 'rsl-XXXXXX', 'd')) ? os.tmpdir() : '/tmp';
+  const link = path.join(fs.mkdtempSync(path.join(temp, 'rsl-')), 'd');
+  try {
+    fs.symlinkSync(path.resolve(directory), link);
+    return await use(path.join(link, name)).finally(() => fs.unlinkSync(link));
+  } finally {
+    fs.rmdirSync(path.dirname(link));
+  }
+}
+
+// Renaming and deleting
+
+/**
+ * False on Windows, where a deleted file may keep its name until its last descriptor is closed. A
+ * crash before that brings the file back.
+ */
+export const canDeleteOpenFiles = (): boolean => !isWindows();
+
+/** The pauses between the attempts of `retryIfOpen`, which add up to two seconds. */
+const retryDelaysMs = [1, 4, 15, 30, 50, 100, 200, 300, 300, 500, 500];
+
+const mayBeOpenElsewhere = (error: unknown): boolean =>
+  isWindows() && ['EACCES', 'EBUSY', 'EPERM'].includes(codeOf(error));
+
+/**
+ * Runs a rename or a deletion. Windows refuses to replace a file that is open, and virus scanners
+ * briefly open every new file, so there a refused change is attempted for two seconds.
+ */
+export async function retryIfOpen(change: () => Promise<void>): Promise<void> {
+  for (const delayMs of retryDelaysMs) {
+    try {
+      return await change();
+    } catch (error) {
+      if (!mayBeOpenElsewhere(error)) throw error;
+    }
+    await timers.setTimeout(delayMs);
+  }
+  return change();
+}
+
+/** Like `retryIfOpen`, but blocks. */
+export function retryIfOpenSync(change: () => void): void {
+  for (const delayMs of retryDelaysMs) {
+    try {
+      return change();
+    } catch (error) {
+      if (!mayBeOpenElsewhere(error)) throw error;
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
+  }
+  change();
+}
+
+/**
+ * False on Windows, where a file inherits the birth time of one that has just had its name. A file
+ * ID there includes a count of its reuses, so it tells two files apart by itself.
+ */
+export const hasStableBirthTimes = (): boolean => !isWindows();
+
+// File systems
+
+/** Returns the free space. A file system that does not report its size counts as unlimited. */
+export function freeBytesOf(stats: fs.StatsFs & { readonly frsize?: number }): number {
+  // Blocks are counted in units of `frsize`, which older versions of Node do not report.
+  const { bavail, blocks, bsize, frsize } = stats;
+  return blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * (frsize || bsize);
+}
+
+/** Kinds of file system, by the number with which Linux identifies each in `statfs`. */
+const linuxFileSystems: ReadonlyMap<number, 'memory' | 'network'> = new Map([
+  [0x01021994, 'memory'], // tmpfs
+  [0x858458f6, 'memory'], // ramfs
+  [0x00006969, 'network'], // NFS
+  [0xff534d42, 'network'], // CIFS
+  [0xfe534d42, 'network'], // SMB 2
+  [0x00c36400, 'network'], // CephFS
+]);
+
+/** Returns where `directory` is stored, if it is known not to be on a local disk. */
+export function findNonlocalStorage(directory: string): 'memory' | 'network' | undefined {
+  if (os.platform() === 'linux') return linuxFileSystems.get(fs.statfsSync(directory).type);
+  const isShare = isWindows() && /^\\\\(?![?.]\\)/.test(path.resolve(directory));
+  return isShare ? 'network' : undefined;
+}
+
+// Boots
+
+/** The time of a boot is derived from the clock, so it varies by this much between readings. */
+const bootTimeErrorMs = 5_000;
+
+/** Identifies the current boot by the kernel's ID for it, or else by the time of the boot. */
+export function readBootId(): string {
+  try {
+    if (os.platform() === 'linux')
+      return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  } catch (error) {
+    if (codeOf(error) === 'EMFILE' || codeOf(error) === 'ENFILE') throw error;
+  }
+  // Linux also runs on machines without a clock, which boot at the same apparent time every time.
+  const hasClock = os.platform() === 'darwin' || isWindows();
+  return hasClock ? String(Math.round(Date.now() - 1_000 * os.uptime())) : unknownBootId;
+}
+
+/** Matches no boot. */
+export const unknownBootId = 'unknown';
+
+/** True if `readBootId` returned `bootId` during this boot. Setting the clock can make it false. */
+export function isCurrentBoot(bootId: string): boolean {
+  const current = readBootId();
+  if (/^\d+$/.test(bootId)) return Math.abs(Number(bootId) - Number(current)) <= bootTimeErrorMs;
+  return bootId === current && bootId !== unknownBootId;
+}
+
+// Signals
+
+/**
+ * Returns the signals that ask a server to stop, and those that ask it to read its files again.
+ * Windows has only the console's events: Ctrl-C, Ctrl-Break, and SIGHUP for a closed window.
+ */
+export const serverSignals = (): Record<'stop' | 'reload', readonly NodeJS.Signals[]> =>
+  isWindows()
+    ? { stop: ['SIGTERM', 'SIGINT', 'SIGBREAK', 'SIGHUP'], reload: [] }
+    : { stop: ['SIGTERM', 'SIGINT'], reload: ['SIGHUP'] };
