@@ -23,6 +23,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   deploy: ['deploy/main.ts', 'the image builds, and runs as the Compose and Kubernetes files say'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
+  windows: ['windows/main.ts', 'the README, the tutorial and rsl-server work under Wine'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
   nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
   rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
