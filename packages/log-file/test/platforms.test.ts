@@ -54,3 +54,20 @@ test('refuses to open on Bun for macOS, unless it is declared unsynced', async (
   );
   await (await openAndRecover(directory, { ...smallOptions, sync: 'none' })).log.close();
 });
+
+test('keeps running on Windows while other programs briefly open its files', async () => {
+  runOn('win32');
+  const { log } = await openAndRecover(createTempDirectory());
+  const { openSync } = fs;
+  const refused = new Set<string>();
+  vi.spyOn(fs, 'openSync').mockImplementation((file, flags, mode) => {
+    const name = basename(String(file));
+    if (!/^(end\.|spare-|\d+\.log)/.test(name) || refused.has(name))
+      return openSync(file, flags, mode);
+    refused.add(name);
+    throw Object.assign(new Error('the file is in use'), { code: 'EBUSY' });
+  });
+  for (let slot = 1; slot <= 40; slot++) await append(log, [vote(slot)]);
+  await log.close();
+  expect([...refused].join()).toMatch(/spare-.*\.log.*end\./);
+});

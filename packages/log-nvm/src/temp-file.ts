@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { type FileId, statFileId } from '@rsl/storage';
-import { syncDirectorySync } from '@rsl/platform';
+import { removeFileSync, syncDirectorySync } from '@rsl/platform';
 import { metadataBytesMax } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
@@ -33,7 +33,7 @@ export async function createViaTempFile(
       throw error;
     }
   } finally {
-    fs.rmSync(temp, { force: true });
+    removeFileSync(temp);
     if (fs.existsSync(file)) syncDirectorySync(path.dirname(file));
   }
 }
@@ -63,7 +63,7 @@ export function removeTempFiles(file: string): void {
   const [directory, name] = [path.dirname(file), path.basename(file)];
   for (const entry of fs.readdirSync(directory)) {
     if (!entry.startsWith(name) || !tempSuffix.test(entry.slice(name.length))) continue;
-    fs.rmSync(path.join(directory, entry), { force: true });
+    removeFileSync(path.join(directory, entry));
   }
 }
 

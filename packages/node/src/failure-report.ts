@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { removeFileSync } from '@rsl/platform';
 import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, ReportOptions } from './api.ts';
 
@@ -120,7 +121,7 @@ export class FailureReporter {
         .readdirSync(directory)
         .filter((name) => name.startsWith(prefix) && name.endsWith('Z.json'));
       const newestFirst = older.sort().reverse();
-      for (const name of newestFirst.slice(this.#keep - 1)) fs.rmSync(join(directory, name));
+      for (const name of newestFirst.slice(this.#keep - 1)) removeFileSync(join(directory, name));
       fs.writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
       this.#logger.error({ event: 'report', file }, 'wrote a diagnostic report');
     } catch (err) {

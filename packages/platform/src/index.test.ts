@@ -58,18 +58,25 @@ describe('locking a file', () => {
   test.each([
     ['darwin', 'EAGAIN'],
     ['win32', 'EBUSY'],
-  ] as const)('on %s, %s means that the lock is held', (name, code) => {
+  ] as const)('on %s, %s means that the lock is held', async (name, code) => {
     runOn(name);
     vi.spyOn(fs, 'openSync').mockReturnValueOnce(1_000).mockImplementation(failWith(code));
-    expect(platform.lockFile('lock', 'create')).toBe(1_000);
-    expect(platform.lockFile('lock', 'create')).toBe('held');
+    expect(await platform.lockFile('lock')).toBe(1_000);
+    expect(await platform.lockFile('lock')).toBe('held');
   });
 
-  test('does not count as a lock if the flag is ignored', () => {
+  test('waits on Windows for a scanner to close the file', async () => {
+    runOn('win32');
+    const open = vi.spyOn(fs, 'openSync').mockImplementation(failWith('EBUSY'));
+    open.mockImplementationOnce(failWith('EBUSY')).mockReturnValueOnce(1_000);
+    expect(await platform.lockFile('lock')).toBe(1_000);
+  });
+
+  test('does not count as a lock if the flag is ignored', async () => {
     runOn('darwin');
     vi.spyOn(fs, 'openSync').mockReturnValueOnce(1_000).mockReturnValueOnce(1_001);
     const close = vi.spyOn(fs, 'closeSync').mockReturnValue();
-    expect(platform.lockFile('lock', 'create')).toBeUndefined();
+    expect(await platform.lockFile('lock')).toBeUndefined();
     expect(close.mock.calls).toEqual([[1_001], [1_000]]);
   });
 });

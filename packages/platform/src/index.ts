@@ -2,8 +2,8 @@
  * What differs between operating systems: flushing, locking, renaming, free space and signals. This
  * private package is bundled into the packages that use it.
  *
- * Each function asks for the system when it is called, so that the simulator can answer for its
- * own hosts.
+ * Each function calls `os.platform()` itself, because the simulator replaces that function for each
+ * simulated host.
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -16,13 +16,21 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 
 // Flushing
 
-/** `O_DSYNC`. Node does not define it on Windows, where only simulated hosts use it. */
-export const dsyncFlag: number = (fs.constants as { O_DSYNC?: number }).O_DSYNC ?? 0x400_0000;
+// A simulated Linux host needs these two flags even where Node does not define them. Any unused bit
+// then stands in for a flag, because the simulated disk is all that sees it.
+const linuxFlags: { O_DSYNC?: number; O_DIRECT?: number } = fs.constants;
+
+/** `O_DSYNC`. Use it only if it is the `flushMethod`. */
+export const dsyncFlag: number = linuxFlags.O_DSYNC ?? 0x400_0000;
+
+/** Returns `O_DIRECT`, which bypasses the page cache, or 0 on a system other than Linux. */
+export const directFlag = (): number =>
+  os.platform() === 'linux' ? (linuxFlags.O_DIRECT ?? 0x200_0000) : 0;
 
 /**
  * Returns the call that makes a write durable. Only on Linux is `O_DSYNC` known to flush the
  * drive's cache. Node implements `fdatasync` as `F_FULLFSYNC` on macOS, and as `FlushFileBuffers`
- * on Windows.
+ * on Windows. If `F_FULLFSYNC` fails, as on some network shares, Node silently uses a weaker call.
  */
 export function flushMethod(): 'O_DSYNC' | 'F_FULLFSYNC' | 'FlushFileBuffers' | 'fdatasync' {
   if (os.platform() === 'linux') return 'O_DSYNC';
@@ -34,8 +42,12 @@ export function flushMethod(): 'O_DSYNC' | 'F_FULLFSYNC' | 'FlushFileBuffers' | 
 export const canFlush = (): boolean => !(os.platform() === 'darwin' && 'bun' in process.versions);
 
 /** Makes an existing file durable. Windows flushes only a descriptor that is open for writing. */
-export async function syncFile(file: string): Promise<void> {
-  const handle = await fs.promises.open(file, isWindows() ? 'r+' : 'r');
+export const syncFile = async (file: string): Promise<void> =>
+  syncAndClose(await retryIfOpen(() => openForSync(file)));
+
+const openForSync = (file: string) => fs.promises.open(file, isWindows() ? 'r+' : 'r');
+
+async function syncAndClose(handle: fs.promises.FileHandle): Promise<void> {
   try {
     await handle.sync();
   } finally {
@@ -43,7 +55,7 @@ export async function syncFile(file: string): Promise<void> {
   }
 }
 
-/** Writes to a file that was opened with `O_DSYNC` if that is the `flushMethod`, and flushes. */
+/** Writes durably. If the `flushMethod` is `O_DSYNC`, the caller must open `fd` with that flag. */
 export async function writeDurably(fd: number, bytes: Uint8Array): Promise<void> {
   await promisify(fs.writeFile)(fd, bytes);
   if (flushMethod() !== 'O_DSYNC') await promisify(fs.fdatasync)(fd);
@@ -51,7 +63,7 @@ export async function writeDurably(fd: number, bytes: Uint8Array): Promise<void>
 
 /** Makes the creations, renames and deletions in `directory` durable. */
 export const syncDirectory = (directory: string): Promise<void> =>
-  syncFile(directory).catch(ignoreUnflushableDirectory);
+  openForSync(directory).then(syncAndClose).catch(ignoreUnflushableDirectory);
 
 /** Like `syncDirectory`, but blocks. */
 export function syncDirectorySync(directory: string): void {
@@ -80,17 +92,23 @@ const lockFlags: Partial<Record<NodeJS.Platform, number>> = {
 };
 
 /**
- * Opens and locks `file`, and returns a descriptor that holds the lock until it is closed or the
- * process ends. Returns 'held' if another descriptor has the lock. Returns undefined if there is no
- * such lock here, as on Linux, or if the file is missing and `mode` is 'existing'.
+ * Opens or creates `file`, and returns a descriptor that locks it until the descriptor is closed or
+ * the process ends. Returns 'held' if another descriptor has the lock, and undefined if there is no
+ * such lock here, as on Linux.
  */
-export function lockFile(file: string, mode: 'create' | 'existing'): number | 'held' | undefined {
-  const fd = openWithLock(file, mode);
+export async function lockFile(file: string): Promise<number | 'held' | undefined> {
+  let fd = openWithLock(file);
+  // On Windows, any other handle prevents the lock, so wait for a scanner to close the file.
+  for (const delayMs of isWindows() ? retryDelaysMs.slice(0, 7) : []) {
+    if (fd !== 'held') break;
+    await timers.setTimeout(delayMs);
+    fd = openWithLock(file);
+  }
   if (typeof fd !== 'number') return fd;
   let second: ReturnType<typeof openWithLock>;
   try {
     // A runtime or a file system may ignore the flag, so check that the lock excludes others.
-    second = openWithLock(file, 'existing');
+    second = openWithLock(file);
     return second === 'held' ? fd : undefined;
   } finally {
     if (typeof second === 'number') fs.closeSync(second);
@@ -98,16 +116,25 @@ export function lockFile(file: string, mode: 'create' | 'existing'): number | 'h
   }
 }
 
-function openWithLock(file: string, mode: 'create' | 'existing'): number | 'held' | undefined {
+function openWithLock(file: string): number | 'held' | undefined {
   const flags = lockFlags[os.platform()];
   if (flags === undefined) return undefined;
   try {
-    return fs.openSync(file, flags | (mode === 'create' ? fs.constants.O_CREAT : 0), 0o600);
+    return fs.openSync(file, flags | fs.constants.O_CREAT, 0o600);
   } catch (error) {
-    const code = codeOf(error);
-    if (code === 'EAGAIN' || code === 'EBUSY') return 'held';
-    if (code === 'ENOTSUP' || (code === 'ENOENT' && mode === 'existing')) return undefined;
+    if (codeOf(error) === 'EAGAIN' || codeOf(error) === 'EBUSY') return 'held';
+    if (codeOf(error) === 'ENOTSUP') return undefined;
     throw error;
+  }
+}
+
+/** True if Windows refuses to open `file`, because a process has locked it. */
+export function isLockedOnWindows(file: string): boolean {
+  try {
+    if (isWindows()) fs.closeSync(fs.openSync(file, 'r'));
+    return false;
+  } catch (error) {
+    return codeOf(error) === 'EBUSY';
   }
 }
 
@@ -127,7 +154,7 @@ export async function withSocketAddress<T>(
     Buffer.byteLength(path.join(parent, name)) <= socketAddressBytesMax;
   if (fits(directory)) return use(path.join(directory, name));
   // Prefer /proc to a symbolic link, because a container may have no writable temporary directory.
-  if (os.platform() === 'linux' && fs.existsSync('/proc/self/fd')) {
+  if (hasProc()) {
     const fd = fs.openSync(directory, 'r');
     return use(`/proc/self/fd/${fd}/${name}`).finally(() => fs.closeSync(fd));
   }
@@ -138,6 +165,15 @@ export async function withSocketAddress<T>(
     return await use(path.join(link, name)).finally(() => fs.unlinkSync(link));
   } finally {
     fs.rmdirSync(path.dirname(link));
+  }
+}
+
+function hasProc(): boolean {
+  if (os.platform() !== 'linux') return false;
+  try {
+    return fs.existsSync('/proc/self/fd');
+  } catch {
+    return true; // Node's permission model forbids the check, but not a socket address there.
   }
 }
 
@@ -156,41 +192,54 @@ const mayBeOpenElsewhere = (error: unknown): boolean =>
   isWindows() && ['EACCES', 'EBUSY', 'EPERM'].includes(codeOf(error));
 
 /**
- * Runs a rename or a deletion. Windows refuses to replace a file that is open, and virus scanners
- * briefly open every new file, so there a refused change is attempted for two seconds.
+ * Renames, deletes or opens a file. Windows may refuse that while another program has the file
+ * open, as a virus scanner briefly does. A refused call is therefore repeated for two seconds.
  */
-export async function retryIfOpen(change: () => Promise<void>): Promise<void> {
+export async function retryIfOpen<T>(call: () => Promise<T>): Promise<T> {
   for (const delayMs of retryDelaysMs) {
     try {
-      return await change();
+      return await call();
     } catch (error) {
       if (!mayBeOpenElsewhere(error)) throw error;
     }
     await timers.setTimeout(delayMs);
   }
-  return change();
+  return call();
 }
 
 /** Like `retryIfOpen`, but blocks. */
-export function retryIfOpenSync(change: () => void): void {
+export function retryIfOpenSync<T>(call: () => T): T {
   for (const delayMs of retryDelaysMs) {
     try {
-      return change();
+      return call();
     } catch (error) {
       if (!mayBeOpenElsewhere(error)) throw error;
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
   }
-  change();
+  return call();
 }
 
 /**
- * False on Windows, where a file inherits the birth time of one that has just had its name. A file
- * ID there includes a count of its reuses, so it tells two files apart by itself.
+ * Deletes a file, if it exists. Do not use `rmSync`: on Windows, some versions of Node 24 silently
+ * skip a path that is not ASCII. It also calls `stat`, which on a socket triggers a bug in Node
+ * that stops the next `import` from resolving symbolic links.
  */
-export const hasStableBirthTimes = (): boolean => !isWindows();
+export function removeFileSync(file: string): void {
+  try {
+    retryIfOpenSync(() => fs.unlinkSync(file));
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  }
+}
 
 // File systems
+
+/**
+ * False on Windows, which gives a file the birth time of another file if it takes that file's name
+ * within seconds. Inode numbers there are not reused, so they tell two files apart by themselves.
+ */
+export const hasStableBirthTimes = (): boolean => !isWindows();
 
 /** Returns the free space. A file system that does not report its size counts as unlimited. */
 export function freeBytesOf(stats: fs.StatsFs & { readonly frsize?: number }): number {

@@ -25,7 +25,10 @@ function parentsOf(absolute: string): string[] {
   return parent === absolute ? [] : [parent, ...parentsOf(parent)];
 }
 
-/** An ancestor may be closed to this user, or on a file system that has nothing to sync. */
+/**
+ * This user may be unable to open an ancestor, Windows may report it as in use by another program,
+ * or its file system may have nothing to sync.
+ */
 const unsyncableCodes = new Set([
   'EACCES',
   'EBUSY',

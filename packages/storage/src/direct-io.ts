@@ -3,12 +3,10 @@
  * offsets, lengths and buffer addresses must be multiples of the disk's block size.
  */
 import fs from 'node:fs';
+import { directFlag } from '@rsl/platform';
 
 /** This block size suits nearly every disk. If a disk needs larger blocks, I/O fails (EINVAL). */
 export const directBlockBytes = 4_096;
-
-/** The `O_DIRECT` flag for `open`, or 0 on platforms without it. */
-export const directFlag: number = (fs.constants as { O_DIRECT?: number }).O_DIRECT ?? 0;
 
 type GrowableBufferConstructor = new (
   bytes: number,
@@ -32,9 +30,9 @@ export const allocateAlignedBytes = (bytes: number): Uint8Array =>
  * least two blocks long. Returns false on any error.
  */
 export function supportsDirectIo(file: string): boolean {
-  if (directFlag === 0) return false;
+  if (directFlag() === 0) return false;
   try {
-    const fd = fs.openSync(file, fs.constants.O_RDONLY | directFlag);
+    const fd = fs.openSync(file, fs.constants.O_RDONLY | directFlag());
     try {
       const block = allocateAlignedBytes(directBlockBytes);
       return fs.readSync(fd, block, 0, block.length, directBlockBytes) === block.length;

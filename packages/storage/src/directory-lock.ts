@@ -14,16 +14,23 @@
  * If connecting fails with an unexpected error, the directory counts as locked. The lock works
  * across containers, but not across machines that share a directory.
  *
- * On macOS and Windows, opening a file can lock it, so the holder first locks `lock.file`. Windows
- * has no socket to add. macOS needs both: it refuses connections to a stopped holder whose backlog
- * is full, and another runtime may be unable to lock the file.
+ * On macOS and Windows, opening a file can lock it, so the holder first locks `lock.file`. On
+ * Windows, that is the whole lock. On macOS, the socket alone is unsafe, because connections to a
+ * stopped holder are refused once its backlog is full. The socket is still used there, because
+ * another runtime may be unable to lock the file.
  */
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { RslError } from '@rsl/core';
-import { hasUnixSockets, lockFile, withSocketAddress } from '@rsl/platform';
+import {
+  hasUnixSockets,
+  isLockedOnWindows,
+  lockFile,
+  removeFileSync,
+  withSocketAddress,
+} from '@rsl/platform';
 
 const lockFileName = 'lock.file';
 const attemptsMax = 100;
@@ -37,8 +44,9 @@ export interface DirectoryLock {
 
 /** Locks `directory`. Rejects with `RSL_STORAGE_LOCKED` if it is already locked. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const fd = lockFile(path.join(directory, lockFileName), 'create');
-  if (fd === 'held') throw lockedError(directory, await probeSockets(directory));
+  const fd = await lockFile(path.join(directory, lockFileName));
+  if (fd === 'held')
+    throw lockedError(directory, hasUnixSockets() ? await probeSockets(directory) : {});
   let isFileLocked = fd !== undefined;
   const unlockFile = (): void => {
     if (isFileLocked) fs.closeSync(fd as number);
@@ -63,7 +71,7 @@ async function lockWithSocket(directory: string): Promise<net.Server> {
     return server;
   } catch (error) {
     await closeServer(server);
-    removeSocket(path.join(directory, tempName));
+    removeFileSync(path.join(directory, tempName));
     throw error;
   }
 }
@@ -77,7 +85,7 @@ async function claimNumber(directory: string, tempName: string): Promise<number>
     if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
       continue;
     if (highestLockNumber(directory) === ownNumber) return ownNumber;
-    removeSocket(path.join(directory, `lock.${ownNumber}`));
+    removeFileSync(path.join(directory, `lock.${ownNumber}`));
   }
   throw new RslError(
     'RSL_STORAGE_LOCKED',
@@ -119,11 +127,8 @@ function lockedError(directory: string, { cause, description = anotherProcess }:
 
 /** Describes the process that holds the lock, if any, without modifying the directory. */
 export async function findLockHolder(directory: string): Promise<string | undefined> {
-  const { description } = await probeSockets(directory);
-  if (description !== undefined || hasUnixSockets()) return description;
-  const fd = lockFile(path.join(directory, lockFileName), 'existing');
-  if (typeof fd === 'number') fs.closeSync(fd);
-  return fd === 'held' ? anotherProcess : undefined;
+  if (isLockedOnWindows(path.join(directory, lockFileName))) return anotherProcess;
+  return hasUnixSockets() ? (await probeSockets(directory)).description : undefined;
 }
 
 async function probeSockets(
@@ -179,19 +184,7 @@ function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
     const match = lockPattern.exec(name);
     const isOlderLock = match !== null && Number(match[1]) < ownNumber;
-    if (isOlderLock || tempPattern.test(name)) removeSocket(path.join(directory, name));
-  }
-}
-
-/**
- * Deletes a socket file, if it exists. Do not use `rmSync`: it calls `stat` on the socket, and a
- * Node bug then stops the next `import` from resolving symbolic links.
- */
-function removeSocket(file: string): void {
-  try {
-    fs.unlinkSync(file);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    if (isOlderLock || tempPattern.test(name)) removeFileSync(path.join(directory, name));
   }
 }
 

@@ -177,6 +177,7 @@ function hasFreeDescriptor(): boolean {
  * the soft limit to the hard limit at startup.
  */
 function readOpenFilesLimit(previous: number | undefined): number | undefined {
+  if (process.platform === 'win32') return Infinity; // Sockets are not file descriptors there.
   if (process.platform !== 'linux') return previous ?? readLimitFromReport();
   try {
     const soft = /^Max open files +(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'utf8'))?.[1];

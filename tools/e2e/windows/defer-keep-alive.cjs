@@ -1,4 +1,4 @@
-/** Unlike Windows, Wine fails a connection if keep-alive is set before it is established. */
+/** Wine fails a connection if keep-alive is set before it is established. */
 const { Socket } = require('node:net');
 
 const { setKeepAlive } = Socket.prototype;

@@ -1,4 +1,4 @@
-/** Rotates and deletes log files, saves, backs up, restores and deletes groups, as on any system. */
+/** Rotates and deletes log files, and saves, backs up, restores and deletes groups. */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { inspectLog } from '@rsl/log-file/inspect';

@@ -129,3 +129,11 @@ test('a test that lacks a prerequisite calls skip(reason), so that CI can requir
     testsWith(/\.(skipIf|runIf)\((?!CONTRACTS\))|\bskip\(\)|\b(test|describe)\.(skip|todo)\b/),
   ).toEqual([]);
 });
+
+test('only @rsl/platform uses the file calls that differ between systems', () => {
+  const portable = /^(packages\/(core|log-file|node|snapshot|storage)|apps\/server)\/src\//;
+  const files = inPackages.filter((path) => portable.test(path) && !source.isTest(path));
+  expect(files).not.toEqual([]);
+  const pattern = /\brmSync\(|constants\b.*\bO_(DSYNC|DIRECT)\b|\bO_(DSYNC|DIRECT)\b.*constants/;
+  expect(files.filter((path) => pattern.test(source.read(path)))).toEqual([]);
+});

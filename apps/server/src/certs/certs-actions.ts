@@ -1,6 +1,6 @@
 /** Implements `rsl-server certs`. Each subcommand prints what to do next. */
 import { X509Certificate } from 'node:crypto';
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import {
   createAuthority,
   issueCertificate,
@@ -10,6 +10,7 @@ import {
 } from '@rsl/certificates';
 import { InvalidOptionError } from '@rsl/core';
 import { parseAddress } from '@rsl/transport-tcp';
+import { removeFileSync } from '@rsl/platform';
 import { printJson, printLine } from '../cli-common/output.ts';
 import { CertificateDirectory } from './certificate-directory.ts';
 import type {
@@ -133,7 +134,7 @@ export function retireAuthority({ dir }: DirectoryOptions): void {
     throw new InvalidOptionError('--dir', `the old CA signed ${names}; run \`certs renew\` first`);
   }
   directory.writeCertificates('ca', cert);
-  rmSync(directory.pathOf('ca-old.key'), { force: true });
+  removeFileSync(directory.pathOf('ca-old.key'));
   printLine(`Removed the old CA from ${directory.pathOf('ca.crt')}, and deleted its key.`);
   printLine(`Next: distribute that file, ${reloadAdvice}.`);
 }

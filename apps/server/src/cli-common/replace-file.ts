@@ -1,7 +1,7 @@
 /** Writes a small file atomically, so that a reloading server never reads a partial file. */
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
-import { retryIfOpenSync } from '@rsl/platform';
+import { removeFileSync, retryIfOpenSync } from '@rsl/platform';
 
 /**
  * Creates or replaces the file, with permissions `mode`. If `path` is a symbolic link, replaces its
@@ -18,6 +18,6 @@ export function replaceFile(path: string, content: string, mode: number): void {
     }
     retryIfOpenSync(() => fs.renameSync(temporary, target));
   } finally {
-    fs.rmSync(temporary, { force: true });
+    removeFileSync(temporary);
   }
 }

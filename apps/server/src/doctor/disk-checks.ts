@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { resolveLimits } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
-import { findNonlocalStorage, freeBytesOf } from '@rsl/platform';
+import { findNonlocalStorage, freeBytesOf, removeFileSync } from '@rsl/platform';
 import { formatBytes } from '../cli-common/format.ts';
 import { type DoctorSettings, type Finding, gradeMeasurement, skipped, warn } from './finding.ts';
 
@@ -51,7 +51,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
   const file = join(directory, `.rsl-doctor-${randomUUID()}`);
   const descriptor = fs.openSync(file, 'wx', 0o600);
   const onSignal = (signal: NodeJS.Signals): void => {
-    fs.rmSync(file, { force: true });
+    removeFileSync(file);
     process.kill(process.pid, signal);
   };
   for (const signal of exitSignals) process.once(signal, onSignal);
@@ -71,7 +71,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
     return durationsMs;
   } finally {
     fs.closeSync(descriptor);
-    fs.rmSync(file, { force: true });
+    removeFileSync(file);
     for (const signal of exitSignals) process.off(signal, onSignal);
   }
 }

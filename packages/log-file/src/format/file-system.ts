@@ -4,12 +4,14 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { allocateAlignedBytes, directFlag } from '@rsl/storage/direct-io';
+import { allocateAlignedBytes } from '@rsl/storage/direct-io';
 import { statFileId } from '@rsl/storage/file-id';
 import {
+  directFlag,
   dsyncFlag,
   flushMethod,
   freeBytesOf,
+  removeFileSync,
   retryIfOpenSync,
   syncDirectorySync,
 } from '@rsl/platform';
@@ -21,8 +23,8 @@ export interface FileSystem {
    * With `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
    */
   open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
-  /** With `mayLag`, the write need not be durable until a later write to the same file is. */
-  write(this: void, fd: number, bytes: Uint8Array, position: number, mayLag?: boolean): void;
+  /** With `flush: 'later'`, the write need not be durable until a later one to the file is. */
+  write(this: void, fd: number, bytes: Uint8Array, position: number, flush?: 'now' | 'later'): void;
   close(this: void, fd: number): void;
   rename(this: void, from: string, to: string): void;
   remove(this: void, file: string): void;
@@ -49,15 +51,15 @@ export function createFileSystem(durability: Durability): FileSystem {
   return {
     open(file, mode, isDirect = false) {
       const flags = O_RDWR | syncFlag | (mode === 'create' ? O_CREAT | O_EXCL : 0);
-      return fs.openSync(file, flags | (isDirect ? directFlag : 0), 0o600);
+      return fs.openSync(file, flags | (isDirect ? directFlag() : 0), 0o600);
     },
-    write(fd, bytes, position, mayLag = false) {
+    write(fd, bytes, position, flush = 'now') {
       writeFully(fd, bytes, position);
-      if (needsFlush && !mayLag) fs.fdatasyncSync(fd);
+      if (needsFlush && flush === 'now') fs.fdatasyncSync(fd);
     },
     close: (fd) => fs.closeSync(fd),
     rename: (from, to) => retryIfOpenSync(() => fs.renameSync(from, to)),
-    remove: (file) => retryIfOpenSync(() => fs.rmSync(file, { force: true })),
+    remove: removeFileSync,
     syncDirectory: durability === 'none' ? () => {} : syncDirectorySync,
   };
 }
@@ -93,8 +95,8 @@ export function* zeroFillSteps(
   zeros ??= allocateAlignedBytes(zeroFillStepBytes);
   for (let offset = from; offset < to; offset += zeroFillStepBytes) {
     const end = Math.min(to, offset + zeroFillStepBytes);
-    const mayLag = end < to && (end - from) % flushBytes !== 0;
-    files.write(fd, zeros.subarray(0, end - offset), offset, mayLag);
+    const flush = end === to || (end - from) % flushBytes === 0 ? 'now' : 'later';
+    files.write(fd, zeros.subarray(0, end - offset), offset, flush);
     yield;
   }
 }
@@ -150,7 +152,7 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
     case 'activate': {
       if (wasAlreadyRenamed(task.spare, task.file))
         return files.syncDirectory(path.dirname(task.file));
-      const fd = files.open(task.spare, 'existing');
+      const fd = retryIfOpenSync(() => files.open(task.spare, 'existing'));
       try {
         files.write(fd, headerWithFileId(task.header, statFileId(fd)), 0);
       } finally {

@@ -143,8 +143,10 @@ export class EndMarkerWriter {
       if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to write the end marker');
       this.#hasWarned = true;
-      // Try again later if disk space or file descriptors have run out. Any other error is fatal.
-      if (isDiskFullCode(code) || isDescriptorShortage(error)) return error as Error;
+      // Try again later if disk space or file descriptors have run out, or if a program on Windows
+      // has the file open. Any other error is fatal.
+      if (isDiskFullCode(code) || isDescriptorShortage(error) || code === 'EBUSY')
+        return error as Error;
       this.#isStopped = true;
       onFailed(fileOperationError(directory, error as Error));
       return error as Error;

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import type { Random, RslError } from '@rsl/core';
 import { roundUp, unknownFileId } from '@rsl/storage';
+import { retryIfOpenSync } from '@rsl/platform';
 import { isDiskFullCode, segmentFile } from '../format/directory.ts';
 import type { DescriptorWaiter } from './descriptor-waiter.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
@@ -103,7 +104,7 @@ export class SegmentRotator {
     const file = segmentFile(directory, header.sequence);
     const open = (): void => {
       try {
-        const fd = files.open(file, 'existing', isDirect);
+        const fd = retryIfOpenSync(() => files.open(file, 'existing', isDirect));
         files.close(this.#fd);
         this.#fd = fd;
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };

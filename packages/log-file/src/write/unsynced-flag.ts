@@ -12,6 +12,7 @@ import {
   flushMethod,
   isCurrentBoot,
   readBootId,
+  removeFileSync,
   syncDirectory,
   syncFile,
   unknownBootId,
@@ -34,12 +35,12 @@ export async function prepareUnsyncedFlag(
   { sync }: ResolvedOptions,
 ): Promise<void> {
   if (mayHaveLostWrites(directory)) throw lostWritesError(directory);
-  if (sync === 'none') {
-    if (readFlag(directory) === undefined) writeFlag(directory, readBootId());
-  } else if (readFlag(directory) !== undefined) await syncAndClearUnsyncedFlag(directory);
-  // Without O_DSYNC, the previous process may have been killed between a write and its flush.
-  // Recovery would read that write from the page cache, and rely on it.
-  else if (flushMethod() !== 'O_DSYNC') await syncAllFiles(directory);
+  const isFlagged = readFlag(directory) !== undefined;
+  if (sync === 'none') return isFlagged ? undefined : writeFlag(directory, readBootId());
+  if (isFlagged) return syncAndClearUnsyncedFlag(directory);
+  // Without O_DSYNC, flush every file, because the previous process may have been killed between a
+  // write and its flush. Recovery would read that write from the page cache, and rely on it.
+  if (flushMethod() !== 'O_DSYNC') await syncAllFiles(directory);
 }
 
 /** Syncs every file, and only then deletes the flag. No writes may be in progress. */
@@ -52,7 +53,7 @@ export async function syncAndClearUnsyncedFlag(directory: string): Promise<void>
     if (!isDescriptorShortage(error)) markWritesLost(directory);
     throw error;
   }
-  fs.rmSync(unsyncedFlagFile(directory));
+  removeFileSync(unsyncedFlagFile(directory));
   await syncDirectory(directory);
 }
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import { logStoreCases } from '@rsl/testing';
-import { directFlag } from '@rsl/storage/direct-io';
+import { directFlag } from '@rsl/platform';
 import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import { fileLog, type FileLogOptions } from '../../src/index.ts';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
@@ -33,7 +33,7 @@ function probeDirectIo(): boolean {
   const { O_CREAT, O_WRONLY } = fs.constants;
   let fd: number | undefined;
   try {
-    fd = fs.openSync(path.join(createDirectoryOnDisk(), 'a'), O_CREAT | O_WRONLY | directFlag);
+    fd = fs.openSync(path.join(createDirectoryOnDisk(), 'a'), O_CREAT | O_WRONLY | directFlag());
     fs.writeSync(fd, 'unaligned');
   } catch {
     // The unaligned write must fail; otherwise these tests could not catch alignment bugs.
@@ -63,7 +63,7 @@ function readSegmentFlags(directory: string): { isDirect: boolean; isSynced: boo
   const writable = allFlags.filter((flags) => (flags & fs.constants.O_RDWR) !== 0);
   expect(writable).toHaveLength(1);
   const has = (flag: number): boolean => ((writable[0] as number) & flag) !== 0;
-  return { isDirect: has(directFlag), isSynced: has(fs.constants.O_DSYNC) };
+  return { isDirect: has(directFlag()), isSynced: has(fs.constants.O_DSYNC) };
 }
 
 describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) => {

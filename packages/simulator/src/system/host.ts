@@ -22,7 +22,7 @@ export class Host {
   readonly disk: Disk;
   readonly processes = new Set<HostProcess>();
   ip: string;
-  /** What `os.platform()` returns. Except on Linux, the log flushes with a call of its own. */
+  /** What `os.platform()` returns. Only on Linux does `O_DSYNC` make a write durable. */
   platform: 'linux' | 'freebsd' = 'linux';
   /** False from a power loss until the next process starts. Such a host answers no packets. */
   isPoweredOn = true;

@@ -15,7 +15,7 @@ export const firstDescriptor = 2 ** 30;
 
 /** The process that makes the calls. */
 interface FileOwner extends ProcessClock {
-  readonly host: { readonly disk: Disk };
+  readonly host: { readonly disk: Disk; readonly platform: string };
   readonly isOnOtherThread: boolean;
 }
 
@@ -96,7 +96,7 @@ export class OpenFiles {
     const start = position ?? open.offset;
     const length = this.#disk.bytesThatFit(file, start, bytes.length);
     if (length === 0 && bytes.length > 0) throw systemError('ENOSPC', 'write', open.path);
-    const isSynced = (open.flags & dsyncFlag) !== 0;
+    const isSynced = (open.flags & dsyncFlag) !== 0 && this.#process.host.platform === 'linux';
     if (!isSynced) this.#access('write', 'write', open.path);
     file.write(bytes.subarray(0, length), start);
     if (isSynced) this.#sync(open, 'write', () => file.syncRange(start, length));

@@ -5,9 +5,8 @@
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { ancestorsOf, ignoreUnsyncable } from '@rsl/storage';
-import { directFlag } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
-import { freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
+import { directFlag, freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
 import { DirectFile, type WritableHandle } from './direct-file.ts';
 
 export interface OpenFile {
@@ -84,8 +83,8 @@ export const nodeFileSystem: FileSystem = {
 
 /** Opens the file for direct I/O. Returns undefined on failure; writes then use the page cache. */
 async function openDirect(file: string): Promise<fs.FileHandle | undefined> {
-  if (directFlag === 0) return undefined;
-  return fs.open(file, fs.constants.O_WRONLY | directFlag).catch(() => undefined);
+  if (directFlag() === 0) return undefined;
+  return fs.open(file, fs.constants.O_WRONLY | directFlag()).catch(() => undefined);
 }
 
 async function exists(directory: string): Promise<boolean> {
