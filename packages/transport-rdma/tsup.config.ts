@@ -3,6 +3,7 @@ import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 const entry = {
   index: 'src/index.ts',
+  remote: 'src/remote.ts',
   build: 'src/build.ts',
   'probe-command': 'src/probe-command.ts',
 };

@@ -32,9 +32,11 @@ export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const problem = `${name}: failed to load the native addon (${reason})`;
-    throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; ${formatAdvice(nativePackage)}`, {
-      cause,
-    });
+    const isForbidden = (cause as NodeJS.ErrnoException).code === 'ERR_DLOPEN_DISABLED';
+    const advice = isForbidden
+      ? 'remove --no-addons or, under --permission, add --allow-addons'
+      : formatAdvice(nativePackage);
+    throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; ${advice}`, { cause });
   }
 }
 

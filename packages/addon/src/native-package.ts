@@ -35,7 +35,7 @@ export function resolveNativePackage(name: string, moduleUrl: string): NativePac
   } catch (cause) {
     throw new RslError(
       'RSL_DEVICE_UNAVAILABLE',
-      `cannot resolve ${name} from ${moduleUrl} to find its native addon; ` +
+      `cannot resolve ${name} from ${moduleUrl ?? 'a bundle'} to find its native addon; ` +
         'mark the package as external in your bundler, and install it',
       { cause },
     );

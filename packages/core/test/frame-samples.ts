@@ -168,6 +168,7 @@ export const engineMessages: readonly EngineMessage[] = [
     layers: ['snapshot', 'config-change'],
     manifest,
     isHeld: true,
+    jsRuntime: 'Node 20',
     checksums,
     evidence: {
       configuration: 7,

@@ -1,6 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/internal';
 import { blockBytes } from './format/record.ts';
 import { segmentBytesFor } from './format/segment-size.ts';
 
@@ -94,6 +94,7 @@ function checkNonNumericOptions(options: ResolvedOptions): void {
 }
 
 export function resolveOptions(directory: string, overrides: FileLogOptions): ResolvedOptions {
+  jsRuntime.checkCanSyncFiles();
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }

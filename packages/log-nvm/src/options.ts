@@ -1,6 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/internal';
 
 const MiB = 1024 * 1024;
 
@@ -45,6 +45,7 @@ const bytesMax = MiB * MiB;
 const bytesStep = 4096;
 
 export function resolveOptions(path: string, overrides: NvmLogOptions): ResolvedOptions {
+  jsRuntime.checkCanSyncFiles();
   if (typeof path !== 'string' || path === '' || path.includes('\0')) {
     throw new InvalidOptionError('path', `expected a path, got ${JSON.stringify(path)}`);
   }

@@ -1,6 +1,7 @@
 /** Prepares the data directory of a node that starts a new group with a given state. */
 import { join, relative } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
+import { jsRuntime } from '@rsl/core/internal';
 import * as offline from '@rsl/snapshot/offline';
 import { describeValue } from './addresses.ts';
 import { defaultGroup } from './options.ts';
@@ -50,6 +51,7 @@ async function targetOf({
 }: NewNode): Promise<offline.RestoreTarget> {
   if (typeof dataDir !== 'string' || dataDir === '')
     throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
+  jsRuntime.checkCanSyncFiles();
   const existingFile = await offline.findExistingFile(dataDir);
   if (existingFile === undefined) return { to: join(dataDir, 'snapshots'), group };
   throw new InvalidOptionError(

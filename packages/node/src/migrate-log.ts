@@ -1,7 +1,7 @@
 /** Moves the log of a stopped node to another store. */
 import fs from 'node:fs';
 import * as core from '@rsl/core';
-import { checkInteger } from '@rsl/core/internal';
+import { checkInteger, jsRuntime } from '@rsl/core/internal';
 import { describeValue } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { recordLogLocation } from './log-location.ts';
@@ -29,6 +29,7 @@ export interface MigrateLogOptions
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
   const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = { ...options };
+  jsRuntime.checkCanSyncFiles();
   if (typeof dataDir !== 'string' || !fs.existsSync(dataDir)) {
     const reason = `expected the node's existing directory, got ${describeValue(dataDir)}`;
     throw new core.InvalidOptionError('dataDir', reason);

@@ -33,6 +33,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  * A failed start leaves nothing open. It rejects with:
  *
  * - RSL_INVALID_OPTION, before anything is created.
+ * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, or if the packages were bundled.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group or to a host, or if `log` was
  *   changed without `migrateLog`.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can

@@ -28,6 +28,8 @@ export interface StateDifference {
   readonly slot: Slot;
   readonly verdict: DivergenceVerdict;
   readonly others: readonly ReplicaId[];
+  /** Names the JavaScript runtimes and processors of the members, if those differ. */
+  readonly runtimeDifference?: string | undefined;
 }
 
 /**

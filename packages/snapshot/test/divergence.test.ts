@@ -1,9 +1,10 @@
 /** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import { jsRuntime } from '@rsl/core/internal';
 import { DigestMachine } from '@rsl/testing';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { SnapshotProgress } from '../src/index.ts';
-import { clock, Group, until } from './group.ts';
+import { clock, Group, memberAt, until } from './group.ts';
 
 let group: Group;
 
@@ -98,6 +99,44 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
   await group.start(3);
   await group.waitForConvergence();
   await until('the alarms end', () => group.ids.every((id) => alarmsOf(id) === ''));
+});
+
+describe.each([
+  { subject: 'saved states', Faulty: DivergingMachine, compareEverySlots: 10 },
+  { subject: 'results or errors', Faulty: FailingMachine, compareEverySlots: 0 },
+])('if the $subject differ, the error', ({ Faulty, compareEverySlots, subject }) => {
+  /** Returns the error of replica 3, which runs on `runtime`. The others run on "A". */
+  async function divergeOn(runtime: string, faulty: readonly number[]): Promise<string> {
+    const machine = (id: number) => (faulty.includes(id) ? new Faulty(id) : new DigestMachine());
+    group = new Group({ snapshots: { ...options, compareEverySlots }, machine });
+    for (const id of group.ids) {
+      vi.spyOn(jsRuntime, 'describe').mockReturnValue(id === 3 ? runtime : 'A');
+      await group.start(id);
+    }
+    await group.replica(1).bootstrap(group.ids.map(memberAt));
+    for (let i = 0; i < 10; i += 1) await group.replica(1).propose(Uint8Array.of(i));
+    await until('replica 3 refuses calls', () => isStopped(3) || alarmsOf(3) === '3');
+    const { alarms, reason } = group.replica(3).status();
+    const { message = '' } = reason ?? alarms.find(({ kind }) => kind === 'diverged') ?? {};
+    expect(message).toMatch(subject);
+    return message;
+  }
+
+  const difference = /runs on B, but replica 1 on A and replica 2 on A.*Changing the runtime/;
+
+  test('of an outvoted replica names the runtimes', async () => {
+    expect(await divergeOn('B', [3])).toMatch(difference);
+  });
+
+  test('names the runtimes if no quorum agrees', async () => {
+    const message = await divergeOn('B', [2, 3]);
+    expect(message).toMatch('no quorum agrees');
+    expect(message).toMatch(/runs on B, but replica [12] on A/);
+  });
+
+  test('does not mention equal runtimes', async () => {
+    expect(await divergeOn('A', [3])).not.toMatch(/runtime|runs on/);
+  });
 });
 
 test('replicas that execute the same commands never report a divergence', async () => {

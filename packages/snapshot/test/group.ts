@@ -41,7 +41,7 @@ export interface GroupOptions {
   readonly store?: (id: number) => Factory<SnapshotStore>;
 }
 
-const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
+export const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
 
 const withQuarantinedFile = (factory: Factory<SnapshotStore>): Factory<SnapshotStore> => ({
   ...factory,

@@ -4,6 +4,7 @@
  * @module @rsl/transport-rdma
  */
 import type { Factory } from '@rsl/core';
+import { resolveWorkerModule } from '@rsl/core/internal';
 import { coreModuleUrl, type ProcessContext, type Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
@@ -35,6 +36,10 @@ export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContex
       const { listen, peering } = settings;
       return PeerTransport.open({ listen, settings: peering, backend }, context);
     },
-    remote: { module: import.meta.url, name: 'rdma', options: settings.workerOptions },
+    remote: {
+      module: resolveWorkerModule('./remote.js', import.meta.url).href,
+      name: 'rdma',
+      options: settings.workerOptions,
+    },
   };
 }

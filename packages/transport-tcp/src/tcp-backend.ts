@@ -95,6 +95,11 @@ function createPeerListener(
   };
 }
 
+/** Older versions of Node have no such flag, and do not restrict the network. */
+const isNetworkForbidden = (): boolean =>
+  process.permission?.has('net') === false &&
+  process.allowedNodeEnvironmentFlags.has('--allow-net');
+
 /** Starts reading the handshake of an inbound connection. */
 export function startHandshake<Hello>(
   pending: PendingHandshakes<Hello>,
@@ -197,6 +202,9 @@ export class SocketListener {
     return new Promise((resolve, reject) => {
       const onError = (error: Error): void =>
         reject(listenError(formatAddress({ host, port }), error));
+      // Node would throw this error in a later tick, where it cannot be caught.
+      if (isNetworkForbidden())
+        return onError(new Error("Node's permission model forbids it; add --allow-net"));
       this.#server.once('error', onError);
       this.#server.listen({ host, port }, () => {
         this.#server.off('error', onError);

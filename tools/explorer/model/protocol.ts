@@ -68,6 +68,7 @@ export function createProtocol(
     randomInt: nextInt,
     links: () => zeroDelayLinks,
     unfitnessOf: () => undefined,
+    runtimeDifferenceTo: () => undefined,
   });
   return createChain(membership, restored);
 }

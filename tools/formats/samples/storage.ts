@@ -46,7 +46,7 @@ const logRecords: ByKind<LogRecord> = {
   'decided-through': recordOf('decided-through'),
   outcomes: encodeOutcomes(
     3,
-    { last: 9, checksums: [4, 5], state: { valuesMax: 6, checksum: 7 } },
+    { last: 9, checksums: [4, 5], state: { valuesMax: 6, checksum: 7 }, jsRuntime: 'Node 20' },
     8,
   ),
   configuration: { kind: 'configuration', membership: { ...membership, cookie: 'blue' } },

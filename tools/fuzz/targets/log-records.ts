@@ -125,7 +125,12 @@ const log: Decoder = {
 const outcomeRun: Decoder = {
   seeds: () =>
     [undefined, { valuesMax: 2_048, checksum: 4 }].map(
-      (state) => recorded.encodeOutcomes(1, { last: 1_025, checksums: [5, 6, 7], state }, 0).bytes,
+      (state) =>
+        recorded.encodeOutcomes(
+          1,
+          { last: 1_025, checksums: [5, 6, 7], state, jsRuntime: 'Node' },
+          0,
+        ).bytes,
     ),
   run(bytes, measure) {
     const collector = new recorded.OutcomeCollector();
@@ -135,7 +140,9 @@ const outcomeRun: Decoder = {
     });
     if (through === 0) return deepStrictEqual([generation, pages.size, states.size], [0, 0, 0]);
     const last = Number(Buffer.from(bytes).readBigUInt64LE(4));
-    const count = (bytes.length - 20) / 4;
+    const textEnd = 21 + (bytes[20] ?? 0);
+    const jsRuntime = Buffer.from(bytes).toString('latin1', 21, textEnd);
+    const count = (bytes.length - textEnd) / 4;
     const found = collector.outcomes;
     const checksums = Array.from({ length: count }, (_, i) =>
       recorded.recordedChecksumOf(found, last - count + 1 + i),
@@ -145,7 +152,7 @@ const outcomeRun: Decoder = {
       valuesMax: 0,
       checksum: Buffer.from(bytes).readUInt32LE(16),
     };
-    const again = recorded.encodeOutcomes(generation, { last, checksums, state }, 0);
+    const again = recorded.encodeOutcomes(generation, { last, checksums, state, jsRuntime }, 0);
     deepStrictEqual(Buffer.from(again.bytes), Buffer.from(bytes));
   },
 };

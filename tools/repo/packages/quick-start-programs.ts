@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { createPortReplacer } from '../../cluster/ports.ts';
 import { root, run } from './tarballs.ts';
 
@@ -37,11 +38,14 @@ export async function checkServersAndClient(
     const servers = [['1'], ['2'], ['3', ...init]].map((words) =>
       spawn(executable, [...args, 'server.mjs', ...words], {
         cwd,
-        stdio: ['ignore', 'ignore', 'inherit'],
+        stdio: ['ignore', 'pipe', 'inherit'],
+        timeout: hangTimeoutMs,
       }),
     );
     const exits = servers.map((server) => once(server, 'exit'));
     try {
+      // A server prints a line once it leads. On a busy machine, the client would time out sooner.
+      await Promise.race([...servers.map(({ stdout }) => once(stdout, 'data')), ...exits]);
       const output = run(executable, [...args, 'client.mjs'], cwd);
       assert.equal(output, `apples: ${apples}\npears: sold-out\n`);
     } finally {

@@ -17,6 +17,7 @@ export const runtimes: readonly Runtime[] = [
   { name: 'bun', version: '1.5.0' },
   { name: 'deno', version: '2.9.6' },
   { name: 'node', version: '24.16.0' },
+  { name: 'node', version: '26.10.0' },
 ];
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rsl-runtimes');

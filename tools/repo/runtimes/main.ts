@@ -1,6 +1,7 @@
 /**
- * `npm run check -- runtimes [node | bun | deno]`: runs the quick start from the packed tarballs on
- * each runtime. For Bun and Deno, it also checks what the library's safety depends on.
+ * `npm run check -- runtimes [node | node@26 | bun | deno]...`: runs the quick start from the
+ * packed tarballs on each runtime, and checks what the library's safety depends on. If all versions
+ * of Node are selected, it also moves a group from the oldest to the newest.
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,12 +14,18 @@ import {
 import { checkServersAndClient, copyPrograms } from '../packages/quick-start-programs.ts';
 import { packTarballs, root, run, withTempDir } from '../packages/tarballs.ts';
 import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
-import { checkLock, checkSync, checkTls } from './safety.ts';
+import { checkNodeUpgrade } from './node-upgrade.ts';
+import { checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
 
-const [, , only] = process.argv;
-const selected = runtimes.filter(({ name }) => only === undefined || name === only);
-if (selected.length === 0)
-  exitWithUsageError('usage: npm run check -- runtimes [node | bun | deno]');
+const words = process.argv.slice(2);
+const matches = ({ name, version }: Runtime, word: string): boolean =>
+  word === name || word === `${name}@${Number.parseInt(version)}`;
+if (!words.every((word) => runtimes.some((runtime) => matches(runtime, word))))
+  exitWithUsageError('usage: npm run check -- runtimes [node | node@26 | bun | deno]...');
+const selected = runtimes.filter(
+  (runtime) => words.length === 0 || words.some((word) => matches(runtime, word)),
+);
+const nodes = runtimes.filter(({ name }) => name === 'node');
 
 process.env['DENO_NO_UPDATE_CHECK'] = '1';
 // One seed shows that the simulator runs.
@@ -31,7 +38,8 @@ await withTempDir('runtimes', async (folder) => {
   const cwd = join(folder, 'app');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  run('npm', ['install', '--no-audit', '--no-fund', ...packTarballs(folder).values()], cwd);
+  const tarballs = packTarballs(folder, ['server']).values();
+  run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], cwd);
   await copyPrograms(cwd);
   cpSync(join(root, 'tools/repo/runtimes/programs'), cwd, { recursive: true });
   for (const runtime of selected) {
@@ -41,6 +49,12 @@ await withTempDir('runtimes', async (folder) => {
       skipPart(`${runtime.name} ${runtime.version}`, reason);
       counts.skipped += 1;
     }
+  }
+  if (nodes.every((node) => selected.includes(node)) && describeMissingMicromamba() === undefined) {
+    const [oldest, newest] = [nodes[0], nodes.at(-1)] as [Runtime, Runtime];
+    await runCheck(`node ${oldest.version} to ${newest.version} and back`, () =>
+      checkNodeUpgrade(cwd, install(oldest), install(newest)),
+    );
   }
 });
 if (counts.failed > 0) process.exitCode = 1;
@@ -64,6 +78,7 @@ async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {
   const checks: Record<string, () => unknown> = {
     'quick start': () => checkServersAndClient(launcher, [(apples += 2), (apples += 2)]),
     simulation: () => run(executable, [...testArgs, './stock-test.mjs'], cwd),
+    ...(name === 'node' && { 'permission model': () => checkPermissionModel(launcher) }),
     ...(name !== 'node' && {
       'synced writes': () => checkSync(launcher),
       'directory lock': () => checkLock(launcher),
@@ -72,17 +87,18 @@ async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {
       'NVM log': () => run(executable, [...args, 'nvm.mjs'], cwd),
     }),
   };
-  for (const [title, check] of Object.entries(checks)) {
-    const startedMs = performance.now();
-    try {
-      await check();
-      console.log(
-        `passed ${name} ${version}, ${title}: ${Math.round(performance.now() - startedMs)} ms`,
-      );
-      counts.passed += 1;
-    } catch (error) {
-      console.log(`FAILED ${name} ${version}, ${title}:`, error);
-      counts.failed += 1;
-    }
+  for (const [title, check] of Object.entries(checks))
+    await runCheck(`${name} ${version}, ${title}`, check);
+}
+
+async function runCheck(title: string, check: () => unknown): Promise<void> {
+  const startedMs = performance.now();
+  try {
+    await check();
+    console.log(`passed ${title}: ${Math.round(performance.now() - startedMs)} ms`);
+    counts.passed += 1;
+  } catch (error) {
+    console.log(`FAILED ${title}:`, error);
+    counts.failed += 1;
   }
 }

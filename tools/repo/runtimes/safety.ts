@@ -1,11 +1,12 @@
 /**
  * Checks the behavior of a runtime that the quick start cannot show: that it syncs files, that the
- * directory lock works, and that TLS authenticates. The other side of each check runs on Node.
+ * directory lock works, that TLS authenticates, and that a replica does not start where it could
+ * not sync. The other side of each check runs on Node.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
@@ -105,6 +106,40 @@ export async function checkTls(launcher: Launcher): Promise<void> {
       ]);
     });
   }
+}
+
+/** Tries the library with all of Node's --allow flags, and with only the right to load the code. */
+export async function checkPermissionModel(launcher: Launcher): Promise<void> {
+  const { cwd, executable } = launcher;
+  const known = run(executable, ['--help'], cwd);
+  const hasNetFlag = known.includes('--allow-net');
+  const flag = known.includes(' --permission') ? '--permission' : '--experimental-permission';
+  const few = ['--no-warnings', flag, `--allow-fs-read=${cwd}`];
+  const all = [...few, '--allow-fs-read=*', '--allow-fs-write=*', '--allow-worker'];
+  all.push('--allow-child-process', '--allow-addons', ...(hasNetFlag ? ['--allow-net'] : []));
+  const refusal = /RSL_UNSUPPORTED_ENVIRONMENT: .*forbids fsync.*without --permission/;
+  const options = await createNodeOptions(launcher);
+  const address = `127.0.0.1:${await freePortRange(1)}`;
+
+  await whileServing(nodeBeside(launcher), options, () => {
+    for (const args of [few, all]) {
+      const hasNetwork = args === all || !hasNetFlag;
+      const input = { address, ...(hasNetwork && { server: options.members[1] }) };
+      const output = runProgram({ ...launcher, args }, 'restricted.mjs', input);
+      const outcomes = JSON.parse(output) as Record<string, string>;
+      const { client, hashPassword = '', inMemory = '', ...withFiles } = outcomes;
+      for (const outcome of Object.values(withFiles)) assert.match(outcome, refusal);
+      assert.equal(client, hasNetwork ? 'works' : undefined);
+      assert.match(inMemory, hasNetwork ? /^works$/ : /^RSL_LISTEN_FAILED.*--allow-net/);
+      assert.match(hashPassword, args === all ? /^works$/ : /^RSL_UNSUPPORTED.*--allow-worker/);
+
+      const server = ['node_modules/@rsl/server/dist/production/main.js', 'start', '--id=1'];
+      server.push(`--members=1=${address}`, '--client=127.0.0.1:0', '--data=restricted');
+      const spawnOptions = { cwd, encoding: 'utf8', timeout: hangTimeoutMs } as const;
+      assert.match(spawnSync(executable, [...args, ...server], spawnOptions).stderr, refusal);
+    }
+  });
+  assert.ok(!existsSync(join(cwd, 'restricted')), 'a refused start has created its directory');
 }
 
 const runProgram = ({ args, cwd, executable }: Launcher, program: string, input: unknown): string =>

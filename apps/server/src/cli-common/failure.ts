@@ -33,11 +33,12 @@ export function describeError(error: unknown): string {
   return `${error.message.replace(/\.$/, '')}. ${advice}`;
 }
 
-/** The error replies with which a server refuses a client, and what to do about each. */
+/** The errors with which a server refuses a client, or Node a call, and what to do about each. */
 const refusalAdvice: readonly (readonly [RegExp, string])[] = [
   [/^ERR TLS: /, 'Check --tls-ca, --tls-cert and --tls-key.'],
   [/^(NOAUTH|NOPERM) /, 'Pass the --tls-cert, or the --user and --password-file, of an admin.'],
   [/^WRONGPASS /, 'Check --user, and --password-file or RSL_PASSWORD.'],
+  [/Access to this API has been restricted/, 'Run Node without --permission, or allow the access.'],
 ];
 
 /** Extracts the code and message from an error reply of a running server. */
@@ -57,4 +58,9 @@ const cleanUsageError = (message: string): string =>
 
 /** Messages with these codes already include advice, so `errorCodes[code].action` is omitted. */
 const includesAdvice = (code: string): boolean =>
-  ['RSL_INVALID_OPTION', 'RSL_DEVICE_UNAVAILABLE', 'RSL_STATE_MACHINE_FAILED'].includes(code);
+  [
+    'RSL_INVALID_OPTION',
+    'RSL_DEVICE_UNAVAILABLE',
+    'RSL_STATE_MACHINE_FAILED',
+    'RSL_UNSUPPORTED_ENVIRONMENT',
+  ].includes(code);

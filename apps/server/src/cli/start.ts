@@ -7,6 +7,7 @@ import {
   type RslError,
   readProcessLimits,
 } from '@rsl/core';
+import { jsRuntime } from '@rsl/core/internal';
 import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
@@ -50,6 +51,7 @@ const removedStopTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
 export async function startServer(settings: StartSettings): Promise<void> {
+  jsRuntime.checkCanSyncFiles(); // Before any other call that Node might forbid.
   raiseHeapLimit(settings.maxMemory);
   const { id, logLevel: level, logFormat: format } = settings;
   const logger = createLogger({ id, level, format });

@@ -3,7 +3,7 @@
  * histograms. They are read only during a scrape, so exporting them adds no cost per command.
  */
 import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
-import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
+import type { Metric, Registry } from 'prom-client';
 import type { AdminTarget } from '../api.ts';
 import type { GroupMonitor } from '../monitor/group-monitor.ts';
 import {
@@ -13,6 +13,7 @@ import {
   type ScalarDefinition,
   scalars,
 } from './definitions.ts';
+import { loadPromClient } from './load-prom-client.ts';
 
 interface Series {
   readonly metricName?: string;
@@ -25,7 +26,8 @@ type Labels = Readonly<Record<string, string | number>>;
 export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Registry {
   const { replica } = target;
   const labels = { group: replica.status().group, replica: replica.id };
-  const registry = new Registry();
+  const prom = loadPromClient();
+  const registry = new prom.Registry();
   let reading: Reading | undefined;
   // Cache the reading until the next microtask. A registry calls all collectors synchronously, so
   // all metrics of one scrape come from the same reading.
@@ -88,9 +90,10 @@ function histogramSeries(
 let processRegistry: Registry | undefined;
 
 function createProcessRegistry(): Registry {
-  const register = new Registry();
+  const prom = loadPromClient();
+  const register = new prom.Registry();
   // The event-loop metrics are not needed, so make their sampling timer fire only once a minute.
-  collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
+  prom.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
   // Omit some default metrics: counting active handles is slow with many connections, and the
   // replica already measures the event loop's delay.
   for (const { name } of register.getMetricsAsArray())

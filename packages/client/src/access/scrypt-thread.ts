@@ -3,7 +3,7 @@
  * on libuv's thread pool, where a flood of login attempts would delay file I/O.
  */
 import { Worker } from 'node:worker_threads';
-import { OverloadedError } from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 
 export interface ScryptJob {
   readonly password: Uint8Array;
@@ -75,6 +75,10 @@ let thread: ScryptThread | undefined;
 
 /** Derives a key. Jobs run one at a time, and the caller must bound how many it submits. */
 export async function runScrypt(job: ScryptJob): Promise<Uint8Array> {
+  if (process.permission?.has('worker') === false) {
+    const problem = "Node's permission model forbids the thread that hashes passwords";
+    throw new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}; add --allow-worker`);
+  }
   if (thread?.isUsable !== true) thread = new ScryptThread();
   return thread.run(job);
 }

@@ -7,10 +7,11 @@ const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 
 const { membersMax } = defaultLimits;
 const capabilities = { supported, membersMax, layers: ['config-change'] };
 
-export const allCompatible: CompatibilityContext & Pick<LayerContext, 'logUsage' | 'unfitnessOf'> =
-  {
-    capabilitiesOf: () => capabilities,
-    groupSettings: () => supported,
-    unfitnessOf: () => undefined,
-    logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
-  };
+export const allCompatible: CompatibilityContext &
+  Pick<LayerContext, 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'> = {
+  capabilitiesOf: () => capabilities,
+  groupSettings: () => supported,
+  unfitnessOf: () => undefined,
+  runtimeDifferenceTo: () => undefined,
+  logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
+};

@@ -1,8 +1,9 @@
 /** Tests how a replica records what its slots produce, and verifies a replay against the record. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { OutcomeCollector, periodicValuesMax } from '../codec/recorded-outcomes.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Release } from '../ports/release.ts';
+import { jsRuntime } from '../system/js-runtime.ts';
 import { type JournalOptions, OutcomeJournal, skippedSlotHash as skip } from './outcome-journal.ts';
 
 /** One run of a replica, whose state is a number. It appends its records to `log`. */
@@ -64,6 +65,44 @@ const mismatch = (slot: number, subject = 'outcomes', text = ''): unknown =>
     subject,
     message: expect.stringContaining(text),
   });
+
+describe('the error of a replay', () => {
+  function runOn(runtime: string, log: OutcomesRecord[], options?: JournalOptions): Run {
+    vi.spyOn(jsRuntime, 'describe').mockReturnValue(runtime);
+    return new Run(log, options);
+  }
+
+  const change = (from: string, to: string): string => `ran on ${from}, and now runs on ${to}. `;
+  const noChange = /^(?!.*(runtime|runs on)).*Either the code was changed/;
+
+  test.each(['oldest', 'newest'])('names the runtime of the slot (%s record first)', (first) => {
+    const log: OutcomesRecord[] = [];
+    runOn('A', log).execute(1).write().execute(2).write();
+    runOn('B', log).execute(1, 2, 3).write();
+    runOn('A', log).execute(1, 2, 3, 4).write();
+    if (first === 'newest') log.reverse();
+    expect(() => runOn('B', log).execute(1, 9)).toThrow(change('A', 'B'));
+    expect(() => runOn('A', log).execute(1, 2, 9)).toThrow(change('B', 'A'));
+    expect(() => runOn('C', log).execute(1, 2, 3, 9)).toThrow(change('A', 'C'));
+    expect(() => runOn('B', log).execute(1, 2, 9)).toThrow(noChange);
+    expect(() => runOn('A', log).execute(1, 2, 3, 9)).toThrow(noChange);
+  });
+
+  test('names the runtime that recorded the state', () => {
+    const log: OutcomesRecord[] = [];
+    runOn('A', log).execute(1).close();
+    expect(() => runOn('B', log).with({ state: 1 }).execute(1)).toThrow(change('A', 'B'));
+    expect(() => runOn('A', log).with({ state: 1 }).execute(1)).toThrow(noChange);
+  });
+
+  test('names the original runtime of a slot before an accepted mismatch', () => {
+    const log: OutcomesRecord[] = [];
+    runOn('A', log).execute(5, 2).write();
+    runOn('B', log, { acceptMismatchAt: 2 }).execute(5, 9).write();
+    expect(() => runOn('C', log).execute(8)).toThrow(change('A', 'C'));
+    expect(() => runOn('C', log).execute(5, 8)).toThrow(change('B', 'C'));
+  });
+});
 
 describe('a replay', () => {
   test('with the same outcomes is verified, and records only new slots', () => {
@@ -215,6 +254,8 @@ test('bounds the size and the number of pending records, and keeps the newest', 
   while (run.slot < 260 * 1_024) run.execute(10);
   run.write();
   expect(log).toHaveLength(256);
-  expect(new Set(log.map(({ bytes }) => bytes.length))).toEqual(new Set([20 + 4 * 1_024]));
+  expect(new Set(log.map(({ bytes }) => bytes.length))).toEqual(
+    new Set([21 + jsRuntime.describe().length + 4 * 1_024]),
+  );
   expect(log.at(-1)?.slot).toBe(run.slot);
 });

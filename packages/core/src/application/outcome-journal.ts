@@ -14,11 +14,13 @@ import {
   periodicValuesMax,
   recordedChecksumOf,
   type RecordedOutcomes,
+  recordedRuntimeOf,
 } from '../codec/recorded-outcomes.ts';
 import { ReplayMismatchError } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Release } from '../ports/release.ts';
+import { jsRuntime } from '../system/js-runtime.ts';
 
 /** The outcomes hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
 export const skippedSlotHash = 1;
@@ -48,6 +50,7 @@ export interface JournalOptions {
 export class OutcomeJournal {
   readonly #release: Release | undefined;
   readonly #options: JournalOptions;
+  readonly #jsRuntime = jsRuntime.describe();
   #recorded: RecordedOutcomes;
   #generation: number;
   /** The records of a new generation must outlast the older ones that they supersede. */
@@ -94,7 +97,7 @@ export class OutcomeJournal {
     this.#generation += 1;
     this.#recorded = noOutcomes;
     // An empty record makes the new generation durable, even if no slot executes for a while.
-    this.#pending.push({ last: 0, checksums: [], state: undefined });
+    this.#pending.push({ last: 0, checksums: [], state: undefined, jsRuntime: this.#jsRuntime });
   }
 
   /**
@@ -107,7 +110,7 @@ export class OutcomeJournal {
     const first = Math.max(1, slot - slotsPerRecordMax * pendingRecordsMax);
     for (let earlier = first; earlier < slot; earlier += 1) {
       const checksum = recordedChecksumOf(recorded, earlier);
-      if (checksum !== 0) this.#record(earlier, checksum);
+      if (checksum !== 0) this.#record(earlier, checksum, recordedRuntimeOf(recorded, earlier));
     }
   }
 
@@ -122,16 +125,18 @@ export class OutcomeJournal {
   onExecuted(slot: Slot, outcomesHash: number, isSaved: boolean): void {
     const checksum = checksumOf(outcomesHash);
     if (slot <= this.#recorded.through && this.#verify(slot, checksum)) return;
-    const run = this.#record(slot, checksum);
+    const run = this.#record(slot, checksum, this.#jsRuntime);
     if (isSaved && this.#stateDueAtMs < Infinity) this.#addState(run, periodicValuesMax);
   }
 
-  #record(slot: Slot, checksum: number): OutcomeRun {
+  #record(slot: Slot, checksum: number, runtime: string): OutcomeRun {
     let run = this.#pending.at(-1);
     const isOpen =
       run?.last === slot - 1 && run.state === undefined && slot !== this.unconfirmedFrom;
-    if (run === undefined || !isOpen || run.checksums.length >= slotsPerRecordMax) {
-      this.#pending.push((run = { last: slot, checksums: [], state: undefined }));
+    if (run?.jsRuntime !== runtime || !isOpen || run.checksums.length >= slotsPerRecordMax) {
+      this.#pending.push(
+        (run = { last: slot, checksums: [], state: undefined, jsRuntime: runtime }),
+      );
       if (this.#pending.length > pendingRecordsMax) this.#pending.shift();
     }
     run.last = slot;
@@ -163,7 +168,10 @@ export class OutcomeJournal {
 
   #onMismatch(slot: Slot, subject: 'outcomes' | 'state', suspectAfter: Slot): void {
     const suspects = this.#release?.describeSlotsAfter(suspectAfter);
-    const error = new ReplayMismatchError({ slot, subject, suspectAfter, suspects });
+    const state = subject === 'state' ? this.#recorded.states.get(slot) : undefined;
+    const original = state?.jsRuntime ?? recordedRuntimeOf(this.#recorded, slot);
+    const jsRuntimes = { original, current: this.#jsRuntime };
+    const error = new ReplayMismatchError({ slot, subject, suspectAfter, suspects, jsRuntimes });
     if (slot !== this.#options.acceptMismatchAt) throw error;
     this.#options.onMismatchAccepted?.(error);
     this.#discardFrom(slot);
@@ -180,7 +188,7 @@ export class OutcomeJournal {
     const isConfirmed = stateSlot !== undefined && stateSlot < this.unconfirmedFrom;
     if (isFinal && this.#hasRecorded && isConfirmed) {
       const run = last?.last === stateSlot ? last : { last: stateSlot, checksums: [] };
-      const final: OutcomeRun = { ...run, state: undefined };
+      const final: OutcomeRun = { ...run, state: undefined, jsRuntime: this.#jsRuntime };
       this.#addState(final, finalValuesMax);
       if (final.state !== undefined) runs.splice(run === last ? -1 : runs.length, 1, final);
     } else if (last !== undefined && last.last === stateSlot && nowMs >= this.#stateDueAtMs) {

@@ -68,6 +68,13 @@ export class ByteWriter {
     this.#bytes.set(bytes, offset);
   }
 
+  /** Writes a length byte and the first 255 characters of `text`, as Latin-1. */
+  shortText(text: string): void {
+    const bytes = Buffer.from(text.slice(0, 255), 'latin1');
+    this.u8(bytes.length);
+    this.raw(bytes);
+  }
+
   /** Overwrites 32 bits that were written earlier, such as a length field. */
   overwriteU32(offset: number, value: number): void {
     this.#view.setUint32(this.#start + offset, value, true);
@@ -197,6 +204,10 @@ export class ByteReader {
   raw(count: number): Uint8Array {
     const offset = this.skip(count);
     return this.#bytes.subarray(offset, offset + count);
+  }
+
+  shortText(): string {
+    return Buffer.from(this.raw(this.u8())).toString('latin1');
   }
 
   /** Throws RSL_FRAME_INVALID if unread bytes remain. */

@@ -6,7 +6,9 @@
  *    4  u64  the last slot
  *   12  u32  the limit on the values that the state checksum covers; 0 if there is no checksum
  *   16  u32  the checksum of the state after the last slot
- *   20  …    u32 per slot, ending with the last: the checksum of the slot's outcomes, never 0
+ *   20  u8   the length of the next field
+ *   21  …    the JavaScript runtime and the processor that executed the slots, as text
+ *    …  …    u32 per slot, ending with the last: the checksum of the slot's outcomes, never 0
  */
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -23,7 +25,18 @@ export interface OutcomeRun {
   last: Slot;
   readonly checksums: number[];
   state: RecordedState | undefined;
+  readonly jsRuntime: string;
 }
+
+/** The JavaScript runtime and the processor that executed the slots `(after, through]`. */
+interface RuntimeRange {
+  readonly after: Slot;
+  through: Slot;
+  readonly jsRuntime: string;
+}
+
+/** A state may have been recorded in a later run than the outcomes of its slot. */
+type CollectedState = RecordedState & { readonly jsRuntime: string };
 
 /** The contents of a log's `outcomes` records. Survives structured cloning. */
 export interface RecordedOutcomes {
@@ -32,7 +45,8 @@ export interface RecordedOutcomes {
   readonly through: Slot;
   /** The checksum of each slot, in pages of `slotsPerPage`. 0 if none is recorded. */
   readonly pages: ReadonlyMap<number, Uint32Array>;
-  readonly states: ReadonlyMap<Slot, RecordedState>;
+  readonly states: ReadonlyMap<Slot, CollectedState>;
+  readonly runtimeRanges: readonly RuntimeRange[];
 }
 
 export const noOutcomes: RecordedOutcomes = {
@@ -40,9 +54,10 @@ export const noOutcomes: RecordedOutcomes = {
   through: 0,
   pages: new Map(),
   states: new Map(),
+  runtimeRanges: [],
 };
 
-const headerBytes = 20;
+const headerBytes = 21;
 const slotsPerPage = 1_024;
 /** A periodic state checksum covers this many values. The one at close covers more. */
 export const periodicValuesMax = 2_048;
@@ -52,7 +67,7 @@ const statesMax = 512;
 /** The log retains the record until both its slots and `retainThrough` are truncated. */
 export function encodeOutcomes(
   generation: number,
-  { checksums, last, state }: OutcomeRun,
+  { checksums, jsRuntime, last, state }: OutcomeRun,
   retainThrough: Slot,
 ): OutcomesRecord {
   const out = new ByteWriter();
@@ -60,6 +75,7 @@ export function encodeOutcomes(
   out.u64(last);
   out.u32(state?.valuesMax ?? 0);
   out.u32(state?.checksum ?? 0);
+  out.shortText(jsRuntime);
   for (const checksum of checksums) out.u32(checksum);
   return { kind: 'outcomes', slot: Math.max(last, retainThrough), bytes: out.copy() };
 }
@@ -68,20 +84,25 @@ export function encodeOutcomes(
 export const recordedChecksumOf = ({ pages }: RecordedOutcomes, slot: Slot): number =>
   pages.get(Math.floor(slot / slotsPerPage))?.[slot % slotsPerPage] ?? 0;
 
+/** Returns the runtime that produced the recorded outcomes of `slot`, or '' if there are none. */
+export const recordedRuntimeOf = ({ runtimeRanges }: RecordedOutcomes, slot: Slot): string =>
+  runtimeRanges.findLast(({ after, through }) => after < slot && slot <= through)?.jsRuntime ?? '';
+
 /** Folds records, in any order, into `RecordedOutcomes`. */
 export class OutcomeCollector {
   #generation = 0;
   #through: Slot = 0;
   #pages = new Map<number, Uint32Array>();
-  #sampledStates = new Map<Slot, RecordedState>();
+  #runtimeRanges: RuntimeRange[] = [];
+  #sampledStates = new Map<Slot, CollectedState>();
   /** A state is in the sample if these bits of its slot's hash are 0. */
   #sampleMask = 0;
   /** The newest periodic state checksum, and the newest one that covers more. */
-  #newestStates: (readonly [Slot, RecordedState] | undefined)[] = [];
+  #newestStates: (readonly [Slot, CollectedState] | undefined)[] = [];
 
   /** Ignores a malformed record, which only leaves its slots unverified. */
   add({ bytes, slot }: OutcomesRecord): void {
-    const count = (bytes.length - headerBytes) / 4;
+    const count = (bytes.length - headerBytes - (bytes[headerBytes - 1] ?? 0)) / 4;
     if (!Number.isInteger(count) || count < 0) return;
     const reader = new ByteReader(bytes);
     const generation = reader.u32();
@@ -90,7 +111,9 @@ export class OutcomeCollector {
     if (generation > this.#generation) this.#startGeneration(generation);
     this.#through = Math.max(this.#through, slot);
     const state = { valuesMax: reader.u32(), checksum: reader.u32() };
-    if (state.valuesMax > 0) this.#addState(last, state);
+    const jsRuntime = reader.shortText();
+    if (state.valuesMax > 0) this.#addState(last, { ...state, jsRuntime });
+    if (count > 0) this.#addRange({ after: last - count, through: last, jsRuntime });
     for (let next = last - count + 1; next <= last; next += 1) {
       const index = Math.floor(next / slotsPerPage);
       let page = this.#pages.get(index);
@@ -102,18 +125,27 @@ export class OutcomeCollector {
   get outcomes(): RecordedOutcomes {
     const newest = this.#newestStates.filter((entry) => entry !== undefined);
     const states = new Map([...this.#sampledStates, ...newest]);
-    return { generation: this.#generation, through: this.#through, pages: this.#pages, states };
+    const [pages, runtimeRanges] = [this.#pages, this.#runtimeRanges];
+    return { generation: this.#generation, through: this.#through, pages, states, runtimeRanges };
   }
 
   #startGeneration(generation: number): void {
     this.#generation = generation;
     this.#pages = new Map();
+    this.#runtimeRanges = [];
     this.#sampledStates = new Map();
     this.#sampleMask = 0;
     this.#newestStates = [];
   }
 
-  #addState(slot: Slot, state: RecordedState): void {
+  #addRange(range: RuntimeRange): void {
+    const previous = this.#runtimeRanges.at(-1);
+    if (previous?.through === range.after && previous.jsRuntime === range.jsRuntime)
+      previous.through = range.through;
+    else this.#runtimeRanges.push(range);
+  }
+
+  #addState(slot: Slot, state: CollectedState): void {
     const isPeriodic = state.valuesMax <= periodicValuesMax;
     const index = isPeriodic ? 0 : 1;
     if (slot >= (this.#newestStates[index]?.[0] ?? 0)) this.#newestStates[index] = [slot, state];

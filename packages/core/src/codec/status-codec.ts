@@ -111,6 +111,8 @@ export interface StatusReply extends Capabilities {
   /** The text passed to `setMetadata`, as UTF-8. Omitted unless the requester is a member. */
   readonly metadata?: Uint8Array | undefined;
   readonly evidence?: Evidence | undefined;
+  /** Names the sender's JavaScript runtime and processor, for error messages. */
+  readonly jsRuntime: string;
 }
 
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
@@ -164,6 +166,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   if (reply.metadata !== undefined) out.raw(reply.metadata);
   out.u8(reply.evidence === undefined ? 0 : 1);
   if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
+  out.shortText(reply.jsRuntime);
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
@@ -247,6 +250,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     isLogFull: reader.u8() === 1,
     metadata: readMetadata(reader),
     evidence: reader.u8() === 1 ? readEvidence(reader) : undefined,
+    jsRuntime: reader.shortText(),
   };
   reader.skip(reader.remaining);
   return reply;

@@ -14,7 +14,7 @@ import type { RecoveredState } from './recovery.ts';
 /** What the protocol and its layers read from the engine's components. */
 export type ProtocolServices = Pick<
   LayerContext,
-  'capabilitiesOf' | 'links' | 'logUsage' | 'unfitnessOf'
+  'capabilitiesOf' | 'links' | 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'
 >;
 
 export interface LocalEngineOptions

@@ -180,7 +180,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     peers: [],
     runId: 1,
     detectSuspends: true,
-    support: { applicationVersion: 1, groupVersionMax: 1, layers: [] },
+    support: { applicationVersion: 1, groupVersionMax: 1, layers: [], jsRuntime: 'Node' },
     userData: { leaderCookie: undefined, votePayload: 0n },
     election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });

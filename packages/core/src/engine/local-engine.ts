@@ -80,6 +80,7 @@ export class LocalEngine implements Engine, TransportEvents {
       capabilitiesOf: (id) =>
         id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
       unfitnessOf: (id) => health.unfitnessOf(id),
+      runtimeDifferenceTo: (members) => memberMonitor.runtimeDifferenceTo(members),
       links: () => links,
       logUsage: () => logSpace.usage,
     });

@@ -247,12 +247,12 @@ const descriptions = {
     outcome: 'none',
     meaning:
       'The replica did not start, because its code gives other results or another state for its ' +
-      'log than the slots gave originally. The code was changed, or is not deterministic. The ' +
-      'data is intact.',
+      'log than the slots gave originally. The code was changed, is not deterministic, or ' +
+      'depends on a runtime or processor that has changed. The data is intact.',
     action:
-      'Start the previous release again, then follow "Fixing a bug in a handler" in ' +
-      'docs/guide/upgrades.md. If no release reproduces the log, replace the member, or as a ' +
-      'last resort set `acceptMismatchAt`.',
+      'Start the previous release on the previous runtime again, then follow the guide that the ' +
+      'message names. If no release reproduces the log, replace the member, or as a last resort ' +
+      'set `acceptMismatchAt`.',
   },
   RSL_UPGRADE_FAILED: {
     outcome: 'none',
@@ -404,6 +404,14 @@ const descriptions = {
     outcome: 'none',
     meaning: 'A required device or native addon is not available.',
     action: 'Install the component named in the message.',
+  },
+  RSL_UNSUPPORTED_ENVIRONMENT: {
+    outcome: 'none',
+    meaning:
+      "Node's permission model forbids something that the library needs, or a bundler has " +
+      'separated the library from the files that its worker threads load.',
+    action:
+      'Change the flag or the setting that the message names; see docs/reference/runtimes.md.',
   },
   RSL_DUPLICATE_CORE: {
     outcome: 'none',

@@ -246,7 +246,14 @@ export interface DivergenceFinding {
   readonly others: readonly number[];
   /** The commands and hooks that ran in the slots that may differ, if they are known. */
   readonly suspects?: string | undefined;
+  /** Names the JavaScript runtimes and processors of the replicas, if those differ. */
+  readonly runtimeDifference?: string | undefined;
 }
+
+/** Follows a sentence that names two different JavaScript runtimes or processors. */
+export const runtimeAdvice =
+  'Results of `**`, Math.exp, Intl and the like can differ between those; see "Changing the ' +
+  'runtime or the processor" in docs/guide/operations.md';
 
 /** Replicas got different results or states from the same slots. */
 export class DivergedError extends RslError {
@@ -261,7 +268,8 @@ export class DivergedError extends RslError {
   readonly verdict: DivergenceFinding['verdict'];
 
   /** Pass `remedy`, advice for the operator, only for a divergence from before the last restart. */
-  constructor({ slot, subject, verdict, others, suspects }: DivergenceFinding, remedy?: string) {
+  constructor(found: DivergenceFinding, remedy?: string) {
+    const { slot, subject, verdict, others, suspects, runtimeDifference } = found;
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
@@ -280,7 +288,10 @@ export class DivergedError extends RslError {
       remedy === undefined
         ? `${problem}: ${finding}; ${advice}`
         : `this replica had diverged before it restarted: ${finding}; ${remedy}; ${advice}`;
-    super('RSL_DIVERGED', message);
+    // No runtime can change a decided value.
+    const mayBeRuntime = runtimeDifference !== undefined && subject !== 'values';
+    const runtimes = mayBeRuntime ? `. ${runtimeDifference}. ${runtimeAdvice}` : '';
+    super('RSL_DIVERGED', message + runtimes);
     this.slot = slot;
     this.others = others;
     this.subject = subject;

@@ -1,6 +1,6 @@
 /** The error of a replica whose code does not reproduce the history in its log. */
 import type { Slot } from '../paxos/slot.ts';
-import { RslError } from './errors.ts';
+import { RslError, runtimeAdvice } from './errors.ts';
 
 /** Executing the log again gave other results, or another state, than it did originally. */
 export class ReplayMismatchError extends RslError {
@@ -16,15 +16,22 @@ export class ReplayMismatchError extends RslError {
     readonly subject: 'outcomes' | 'state';
     readonly suspectAfter: Slot;
     readonly suspects: string | undefined;
+    /** The JavaScript runtime and the processor of the original execution, and of the replay. */
+    readonly jsRuntimes: { readonly original: string; readonly current: string };
   }) {
     const { slot, subject, suspectAfter, suspects } = finding;
     const difference = subject === 'state' ? 'another state' : 'other results';
     const slots = suspectAfter === slot - 1 ? 'That slot' : `Slots ${suspectAfter + 1} to ${slot}`;
+    const { original, current } = finding.jsRuntimes;
+    const runtimeChange =
+      `The slot originally ran on ${original}, and now runs on ${current}. ${runtimeAdvice}. ` +
+      'If the replay fails on the original runtime too, then either';
     super(
       'RSL_REPLAY_MISMATCH',
       `replaying slot ${slot} gives ${difference} than the slot gave originally. ` +
         (suspects === undefined ? '' : `${slots} ran ${suspects}. `) +
-        'Either the code was changed (a constructor counts too), or it breaks a rule in ' +
+        (original === current ? 'Either' : runtimeChange) +
+        ' the code was changed (a constructor counts too), or it breaks a rule in ' +
         'docs/guide/machines.md, as by calling Math.random, storing a shared constant or ' +
         'changing the state in a query. The data is intact: start the previous release again. ' +
         'To change what a command does, raise `version` and keep the old behavior for the older ' +

@@ -32,6 +32,7 @@ import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
+import { jsRuntime } from '../system/js-runtime.ts';
 import {
   allowsInternalOptions,
   checkOptionNames,
@@ -62,6 +63,8 @@ export interface Support {
   /** What the state machine's code defines at `groupVersionMax`, if it has a `release`. */
   readonly manifest?: Manifest | undefined;
   readonly layers: readonly string[];
+  /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
+  readonly jsRuntime: string;
   /** Whether a layer truncates the log. */
   readonly truncatesLog?: boolean;
   /**
@@ -211,7 +214,13 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
     throw new InvalidOptionError('stateMachine', `${problem}; ${advice}`);
   }
   const versions = { applicationVersion, groupVersionMax, manifest };
-  return { ...versions, layers: names, truncatesLog, leaderCookie };
+  return {
+    ...versions,
+    layers: names,
+    truncatesLog,
+    leaderCookie,
+    jsRuntime: jsRuntime.describe(),
+  };
 }
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */

@@ -72,6 +72,11 @@ export interface LayerContext {
    * missing, the call asks the peers for it, so call this on ticks and only while it matters.
    */
   readonly unfitnessOf: (id: ReplicaId) => Unfitness | undefined;
+  /**
+   * Returns a sentence that names this replica's JavaScript runtime and processor, and those of the
+   * `members` that last reported different ones. Returns undefined if there is no such member.
+   */
+  readonly runtimeDifferenceTo: (members: readonly ReplicaId[]) => string | undefined;
   /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**

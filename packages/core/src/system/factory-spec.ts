@@ -1,5 +1,6 @@
 /** Recreates the factory for a store, transport or layer on a worker thread. */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
+import { bundleError } from '../errors/environment.ts';
 import type { Factory, OpenContext, ProcessContext } from '../ports/factory.ts';
 
 /** Describes a factory as plain data: the function that creates it, and that function's options. */
@@ -17,7 +18,7 @@ export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>
   return {
     open: async (context) => {
       const createFactory = ((await import(module)) as Record<string, CreateFactory>)[name];
-      if (createFactory === undefined) throw new TypeError(`${module} exports no function ${name}`);
+      if (createFactory === undefined) throw bundleError(`${module} exports no function ${name}`);
       const factory = createFactory(options);
       // Reject a factory that was built with a different copy of @rsl/core.
       checkNoDuplicateCore({ [name]: factory });

@@ -2,6 +2,9 @@
  * Locates the modules that worker threads load, whether the program runs from source or a build.
  */
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { bundleError } from '../errors/environment.ts';
 
 /**
  * Resolves `file`, a relative path that ends in `.js`, against `base`, the caller's
@@ -14,16 +17,32 @@ export const resolveWorkerModule = (file: string, base = 'bundle:/'): URL =>
   new URL(base.endsWith('.ts') ? file.replace(/\.js$/, '.ts') : file, base);
 
 /**
+ * Throws RSL_UNSUPPORTED_ENVIRONMENT if a bundler has moved the code that refers to `module`. The
+ * URL is then undefined, or names a missing file or the bundle itself.
+ */
+export function checkWorkerModule(module = 'bundle:/'): void {
+  if (!/^(file|bundle):/.test(module)) return;
+  const file = new URL(module);
+  if (!existsSync(file)) throw bundleError(`${module} does not exist`);
+  if (isProgram(file))
+    throw bundleError(`${module} is the program itself, which would run a second time`);
+}
+
+/** Resolves the program's name as Node does, which follows links and may add an extension. */
+function isProgram(file: URL): boolean {
+  try {
+    return createRequire(file).resolve(process.argv[1] ?? '') === fileURLToPath(file);
+  } catch {
+    return false; // The program is not a file, as with `node --eval`.
+  }
+}
+
+/**
  * Returns a `data:` URL that imports the module `file`. Pass it to `new Worker` instead of `file`,
  * which Node would refuse if the process was started with `--input-type`.
  */
 export function workerEntryOf(file: URL): URL {
-  if (file.protocol !== 'data:' && !existsSync(file)) {
-    throw new Error(
-      `cannot start a worker thread, because ${file.href} does not exist; ` +
-        'if you use a bundler, mark the @rsl packages as external',
-    );
-  }
+  checkWorkerModule(file.href);
   const code = `import ${JSON.stringify(file.href)};`;
   return new URL(`data:text/javascript,${encodeURIComponent(code)}`);
 }

@@ -8,7 +8,7 @@ import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../system/factory-spec.ts';
 import { EngineWorker } from './engine-worker.ts';
-import { workerEntryOf, resolveWorkerModule } from '../system/worker-entry.ts';
+import { checkWorkerModule, resolveWorkerModule, workerEntryOf } from '../system/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type {
@@ -79,7 +79,10 @@ export function startInProcess(
 
 /** Returns the factory's `remote` field, which describes how to recreate it on a worker thread. */
 function requireFactorySpec(option: string, { remote }: Factory<unknown>): FactorySpec {
-  if (remote !== undefined) return remote;
+  if (remote !== undefined) {
+    checkWorkerModule(remote.module);
+    return remote;
+  }
   const reason = 'cannot be opened on a worker thread because its factory has no `remote` field';
   throw new InvalidOptionError(
     option,

@@ -205,6 +205,7 @@ describe('a change of settings', () => {
 
 const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   kind: 'status-reply',
+  jsRuntime: 'Node',
   election: undefined,
   requestId: { runId: 1, sentAtMs: 2, sentAtWallMs: 3 },
   runId: 4,

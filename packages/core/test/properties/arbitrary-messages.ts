@@ -163,6 +163,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   }),
   fc.record({
     kind: kind('status-reply'),
+    jsRuntime: fc.string({ maxLength: 255 }),
     evidence: fc.option(evidence, { nil: undefined }),
     election: fc.option(
       fc.record({

@@ -1,6 +1,7 @@
 /** Locks a stopped replica's log for offline operations, such as disaster recovery. */
 import fs from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
+import { jsRuntime } from '@rsl/core/internal';
 import { lockDirectory } from '@rsl/storage/directory-lock';
 import { checkLogFormat } from '../format/check-format.ts';
 import {
@@ -32,6 +33,7 @@ export interface LockedLog {
  * format, or `RSL_INVALID_OPTION` if the directory holds no log, or a log that groups share.
  */
 export async function lockLog(directory: string): Promise<LockedLog> {
+  jsRuntime.checkCanSyncFiles();
   if (!fs.existsSync(identityFile(directory))) throw noLogError(directory);
   checkLogFormat(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {

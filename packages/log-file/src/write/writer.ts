@@ -3,7 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import threads, { type MessagePort } from 'node:worker_threads';
-import { workerEntryOf, resolveWorkerModule } from '@rsl/core/internal';
+import { jsRuntime, resolveWorkerModule } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
@@ -138,7 +138,7 @@ export class ThreadWriter implements Writer {
     this.#port = port1;
     const workerData = { control: this.#control.buffer, port: port2, durability };
     const options = { workerData, transferList: [port2], name: 'rsl-log-writer' };
-    this.#worker = new threads.Worker(workerEntryOf(file), options);
+    this.#worker = new threads.Worker(jsRuntime.workerEntryOf(file), options);
     port1.on('message', (response: WriterResponse | typeof successfulWriteResponse) =>
       this.#onResponse(
         response === successfulWriteResponse ? { kind: 'write', failure: undefined } : response,

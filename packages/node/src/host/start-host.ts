@@ -21,6 +21,7 @@ import { RunningHost } from './running-host.ts';
  * A failed start leaves nothing open. It rejects with:
  *
  * - RSL_INVALID_OPTION, before anything is created.
+ * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, or if the packages were bundled.
  * - RSL_WRONG_STORE if `dataDir` belongs to a single node from `startNode`, or to another ID.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the host cannot listen on its address.

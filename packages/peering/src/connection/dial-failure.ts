@@ -66,7 +66,11 @@ export function describeDialError(error: NodeJS.ErrnoException | undefined): Dia
   }
   const { code, message, syscall } = error;
   if (syscall === 'getaddrinfo') {
-    return { reason: 'dns', description: `the DNS lookup of the host name failed (${code})` };
+    const advice = code === 'ERR_ACCESS_DENIED' ? '; start Node with --allow-net' : '';
+    return {
+      reason: 'dns',
+      description: `the DNS lookup of the host name failed (${code}${advice})`,
+    };
   }
   if (code === 'ECONNREFUSED') {
     return { reason: 'refused', description: `connection refused (${code})` };

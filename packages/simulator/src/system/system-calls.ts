@@ -16,6 +16,7 @@ import { performance as realPerformance } from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
+import { jsRuntime } from '@rsl/core/internal';
 import { toPosixPath } from './disk.ts';
 import { currentProcess, type HostProcess } from './host.ts';
 import { fileCalls, isSimulatedFile, onThreadPool, SimFileHandle } from './node-fs.ts';
@@ -150,6 +151,15 @@ const fixedReplacements: readonly Replacements[] = [
       receiveMessageOnPort: (_, port: SimMessagePort) => port.inbox.shift(),
       // No other thread could receive a broadcast.
       BroadcastChannel: () => ({ postMessage() {}, ref() {}, unref() {}, close() {} }),
+    },
+  },
+  // The trace must not depend on the real runtime, and no real file or thread is involved.
+  {
+    owner: jsRuntime,
+    calls: {
+      describe: () => 'the simulator',
+      checkCanSyncFiles() {},
+      workerEntryOf: (_, file: URL) => file,
     },
   },
   {

@@ -2,7 +2,7 @@
 import fs from 'node:fs/promises';
 import { basename } from 'node:path';
 import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, jsRuntime, type OptionNames } from '@rsl/core/internal';
 import { emptyMembership } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
@@ -56,6 +56,7 @@ export async function restoreAndRewrite(
   options: RestoreBackupOptions,
   changes: Pick<SourceState, 'body' | 'keepsManifest'>,
 ): Promise<RestoredBackup> {
+  jsRuntime.checkCanSyncFiles();
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
     await verifyBackup(reader, options);

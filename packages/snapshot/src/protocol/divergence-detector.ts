@@ -24,6 +24,7 @@ export interface DivergenceDetectorContext {
   readonly options: Pick<SnapshotProtocolOptions, 'digestWaitMs' | 'queryIntervalMs'>;
   readonly peers: () => Iterable<ReplicaId>;
   readonly membership: () => Membership;
+  readonly runtimeDifferenceTo: (members: readonly ReplicaId[]) => string | undefined;
 }
 
 export class DivergenceDetector {
@@ -130,8 +131,11 @@ export class DivergenceDetector {
   #compare(nowMs: number, out: SnapshotOutbox): void {
     const difference = this.#findDifference();
     if (!isSameDifference(difference, this.#difference)) {
+      const runtimeDifference = this.#context.runtimeDifferenceTo(difference?.others ?? []);
       out.sendToApplication(
-        difference ? { kind: 'diverged', ...difference } : { kind: 'divergence-ended' },
+        difference
+          ? { kind: 'diverged', ...difference, runtimeDifference }
+          : { kind: 'divergence-ended' },
       );
     }
     this.#difference = difference;

@@ -65,6 +65,7 @@ export class SnapshotLayer implements Protocol {
       options,
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
+      runtimeDifferenceTo: context.runtimeDifferenceTo,
     });
     this.#pressure = new SpacePressure(context);
     this.#bufferedInputs = new InputBuffer(options.bufferedInputsMax);

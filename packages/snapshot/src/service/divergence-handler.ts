@@ -30,9 +30,9 @@ export class DivergenceHandler {
   }
 
   /** Handles differing digests. `verdict` says which replica has the wrong state, if known. */
-  onDifference({ others, slot, verdict }: StateDifference): void {
+  onDifference({ others, runtimeDifference, slot, verdict }: StateDifference): void {
     const { logger, onDiverged, replica, reporter } = this.#context;
-    const error = new DivergedError({ slot, subject: 'state', verdict, others });
+    const error = new DivergedError({ slot, subject: 'state', verdict, others, runtimeDifference });
     const level = onDiverged === 'stop' && verdict !== 'unknown' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
     reporter.report({ kind: 'diverged', slot, verdict, others, error });

@@ -1,6 +1,6 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/internal';
 import { checkPath } from '../errors.ts';
 import { withDefaults } from '../options.ts';
 import type { Compression } from './file-format.ts';
@@ -50,6 +50,7 @@ export function resolveStoreOptions(
   directory: string,
   options: Partial<StoreOptions>,
 ): StoreOptions {
+  jsRuntime.checkCanSyncFiles();
   checkPath('directory', directory);
   checkOptionNames(options, defaultStoreOptions, '', internalOptions);
   const resolved = withDefaults({ ...defaultStoreOptions, ...internalOptions }, options);

@@ -29,6 +29,7 @@ class Fixture {
     this.membership = membershipOf(ids);
     const peers = () => ids.slice(1);
     this.#detector = new DivergenceDetector({
+      runtimeDifferenceTo: () => undefined,
       self: 1,
       peers,
       options,

@@ -17,6 +17,7 @@ export const createLayerContext = (
   links: () => zeroDelayLinks,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
   unfitnessOf: () => undefined,
+  runtimeDifferenceTo: () => undefined,
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });

@@ -5,6 +5,15 @@
 import { defineConfig } from 'tsup';
 import { embedLua } from '../../../../apps/server/embed-lua.ts';
 
+/** @rsl/admin loads prom-client from `node_modules`, which a bundle cannot reach. */
+const embedPromClient: typeof embedLua = {
+  name: 'embed-prom-client',
+  setup(build) {
+    const contents = "export const loadPromClient = () => require('prom-client');";
+    build.onLoad({ filter: /load-prom-client\.ts$/ }, () => ({ contents }));
+  },
+};
+
 export default defineConfig({
   entry: {
     guest: 'test/guest/main.ts',
@@ -28,7 +37,7 @@ export default defineConfig({
       'const require = requireFrom(import.meta.url);',
     ].join('\n'),
   },
-  esbuildPlugins: [embedLua],
+  esbuildPlugins: [embedLua, embedPromClient],
   esbuildOptions(options) {
     options.conditions = ['@rsl/source'];
     options.minifyWhitespace = true;

@@ -433,6 +433,7 @@ export class MemberMonitor implements GroupView {
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
       metadata: this.#hasMemberId(from) ? this.metadata : undefined,
       evidence,
+      jsRuntime: this.#deps.support.jsRuntime,
     });
   }
 
@@ -575,7 +576,7 @@ export class MemberMonitor implements GroupView {
     this.#refusesCalls = mustRefuse;
     divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);
     if (divergenceRecord.fromEarlierRun !== undefined) return; // Calls are already refused.
-    application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
+    application.setDivergence(mustRefuse && divergence ? this.#errorOf(divergence) : undefined);
   }
 
   /**
@@ -607,7 +608,7 @@ export class MemberMonitor implements GroupView {
    */
   #stop(finding: DivergenceFinding & { readonly suspectAfter: Slot }): void {
     const suspects = this.#deps.application.describeSlotsAfter?.(finding.suspectAfter);
-    const error = new DivergedError({ ...finding, suspects });
+    const error = this.#errorOf({ ...finding, suspects });
     this.#isStopping = true;
     this.#deps.application.setDivergence(error);
     this.#deps.divergenceRecord.set('verdict', finding, () => {
@@ -615,11 +616,27 @@ export class MemberMonitor implements GroupView {
     });
   }
 
+  #errorOf(finding: DivergenceFinding): DivergedError {
+    const runtimeDifference = this.runtimeDifferenceTo(finding.others);
+    return new DivergedError({ ...finding, runtimeDifference });
+  }
+
+  /** See `LayerContext.runtimeDifferenceTo`. */
+  runtimeDifferenceTo(members: readonly ReplicaId[]): string | undefined {
+    const own = this.#deps.support.jsRuntime;
+    const others = members.flatMap((id) => {
+      const other = this.lastReplyOf(id)?.jsRuntime ?? own;
+      return other === own ? [] : `replica ${id} on ${other}`;
+    });
+    if (others.length === 0) return undefined;
+    return `This replica runs on ${own}, but ${others.join(' and ')}`;
+  }
+
   #updateAlarms(): void {
     const alarms = [...this.#alarmsBySource.values()].flat();
     const divergence = this.#divergence;
     if (divergence?.verdict === 'other-replica') {
-      const { message } = new DivergedError(divergence);
+      const { message } = this.#errorOf(divergence);
       for (const member of divergence.others) alarms.push({ kind: 'diverged', member, message });
     }
     for (const [member, problem] of this.#compatibility.layerMismatches(this.#membership)) {

@@ -1,0 +1,36 @@
+// A member whose results differ between Node 20 and Node 26. The parent calls it by message.
+import { defineMachine, silentLogger, startNode } from '@rsl/node';
+
+const machine = defineMachine({
+  state: () => ({ balances: [] }),
+  commands: {
+    deposit(state, amount) {
+      const balance = amount * 1.05 ** 10;
+      return { index: state.balances.push(balance) - 1, balance };
+    },
+  },
+  queries: { balances: (state) => state.balances },
+});
+
+const describe = (error) => ({ error: `${error.code}: ${error.message}` });
+let node;
+let stopped;
+const calls = {
+  async start(options) {
+    node = await startNode({ machine, logger: silentLogger, ...options });
+    stopped = new Promise((resolve) => node.on('error', (error) => resolve(describe(error).error)));
+  },
+  createGroup: () => node.createGroup().then(() => {}),
+  deposit: (amount) => node.commands.deposit(amount),
+  balances: () => node.queries.balances(),
+  saveNow: () => node.snapshots.saveNow(),
+  stopped: () => stopped,
+  close: () => node.close(),
+};
+process.on('message', ({ id, name, argument }) => {
+  calls[name](argument).then(
+    (result) => process.send({ id, result }),
+    (error) => process.send({ id, ...describe(error) }),
+  );
+});
+process.on('disconnect', () => process.exit());
