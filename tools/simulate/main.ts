@@ -3,6 +3,7 @@
  * failure. Exit codes: 127 contract violation or crash, 128 liveness, 129 safety.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { type SimulateArguments, parseArguments } from './arguments.ts';
 import { ProcessPool } from './process-pool.ts';
 import { runSeeds } from './run-seeds.ts';
@@ -66,7 +67,7 @@ async function shrink(failed: SeedResult): Promise<number> {
   mkdirSync(scriptsFolder, { recursive: true });
   const file = new URL(`seed-${failed.case.seed}.script`, scriptsFolder);
   writeFileSync(file, formatScript(smallest));
-  console.log(`saved as ${file.pathname}`);
+  console.log(`saved as ${fileURLToPath(file)}`);
   return reportFailure(smallest);
 }
 

@@ -1,6 +1,7 @@
 /** Checks the on-disk format against golden files. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { unknownFileId } from '@rsl/storage';
@@ -19,7 +20,7 @@ import {
   vote,
 } from './fixture.ts';
 
-const fixtures = new URL('./fixtures/', import.meta.url).pathname;
+const fixtures = fileURLToPath(new URL('./fixtures/', import.meta.url));
 const segmentBytes = 64 * KiB;
 
 const membership = {

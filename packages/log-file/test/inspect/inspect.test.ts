@@ -1,6 +1,7 @@
 /** Tests `inspectLog` on intact, damaged and torn logs. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { inspectLog } from '../../src/inspect/index.ts';
@@ -17,7 +18,7 @@ import {
 } from '../fixture.ts';
 import { modifyFile, createClosedLog, inspectReadOnly, segmentPath } from './fixture.ts';
 
-const fixtures = new URL('../fixtures/', import.meta.url).pathname;
+const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
 /** Flips a bit in the stored value of a vote, and returns its offset. */
 function corruptValue(directory: string, record: LogRecord, sequence = 1): number {
   if (record.kind !== 'vote') throw new Error('expected a vote');
@@ -138,15 +139,18 @@ describe('an intact log', () => {
   test('produces the same report for a read-only directory', async (context) => {
     const directory = await createClosedLog([vote(1)], [vote(2)]);
     const { report: expected } = await inspectReadOnly(directory);
-    for (const name of fs.readdirSync(directory)) fs.chmodSync(path.join(directory, name), 0o400);
+    // The lock's socket stays writable. Without that, only root could tell that the lock is free.
+    for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
+      if (entry.isFile()) fs.chmodSync(path.join(directory, entry.name), 0o400);
+    }
     fs.chmodSync(directory, 0o500);
+    context.onTestFinished(() => fs.chmodSync(directory, 0o700));
     expect((await inspectReadOnly(directory)).report).toEqual(expected);
     const mountPoint = mountReadOnly(directory);
     if (mountPoint === undefined) return context.skip(mountSkipReason);
     const { report } = await inspectReadOnly(mountPoint);
     expect(report.stores).toEqual(expected.stores);
     expect(report.damage).toEqual([]);
-    fs.chmodSync(directory, 0o700);
   });
 });
 

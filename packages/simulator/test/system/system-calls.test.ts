@@ -3,6 +3,7 @@ import crypto from 'node:crypto';
 import fs from 'node:fs';
 import perfHooks from 'node:perf_hooks';
 import timers from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { mountPoint } from '../../src/system/disk.ts';
 import { currentProcess } from '../../src/system/host.ts';
@@ -59,7 +60,7 @@ test('randomness depends only on the seed', async () => {
 });
 
 test('a process sees the real files outside its disk', async () => {
-  const path = new URL(import.meta.url).pathname;
+  const path = fileURLToPath(import.meta.url);
   const read = (): string => fs.readFileSync(path, 'utf8');
   expect(await createHosts().run(read)).toBe(read());
 });

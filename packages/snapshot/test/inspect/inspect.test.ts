@@ -119,10 +119,11 @@ describe('an intact directory', () => {
     await store.close();
   });
 
-  test('can be inspected with read-only permissions', async () => {
+  test('can be inspected with read-only permissions', async ({ onTestFinished }) => {
     const directory = await createSampleDirectory();
     for (const name of fs.readdirSync(directory)) fs.chmodSync(path.join(directory, name), 0o400);
     fs.chmodSync(directory, 0o500);
+    onTestFinished(() => fs.chmodSync(directory, 0o700));
     const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });
     expect(report.snapshots).toHaveLength(2);
   });
