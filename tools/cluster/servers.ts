@@ -1,10 +1,11 @@
 /** Starts, signals and queries the rsl-server processes of a test. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { createWriteStream, readFileSync } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
+import { readResidentBytes } from '../../apps/bench/src/resident-bytes.ts';
 import { atMostOnceOptions, type Endpoint } from './connection.ts';
 import { hangTimeoutMs, waitOptions } from './deadline.ts';
 import type { ClusterCertificates } from './certificates.ts';
@@ -168,8 +169,7 @@ export class ServerProcess {
 
   /** Resident memory, in bytes. */
   memoryBytes(): number {
-    const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
-    return Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1024;
+    return readResidentBytes(this.pid);
   }
 }
 

@@ -3,11 +3,8 @@ import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compile } from './compile.ts';
-import {
-  describeUnsupportedSystem,
-  type NativePackage,
-  resolveNativePackage,
-} from './native-package.ts';
+import { checkIsLinux } from './index.ts';
+import { type NativePackage, resolveNativePackage } from './native-package.ts';
 
 export { type CompileOptions, compile } from './compile.ts';
 export { type NativePackage, readNativePackage } from './native-package.ts';
@@ -18,7 +15,6 @@ export { type NativePackage, readNativePackage } from './native-package.ts';
  */
 export function runBuildCommand(name: string, moduleUrl: string): void {
   try {
-    if (process.platform !== 'linux') throw new Error(describeUnsupportedSystem(name));
     const addon = resolveNativePackage(name, moduleUrl);
     buildAddon(addon);
     console.log(`built ${addon.file}`);
@@ -30,6 +26,7 @@ export function runBuildCommand(name: string, moduleUrl: string): void {
 
 /** Compiles the `.cc` files in the package's `native` folder, excluding subfolders. */
 export function buildAddon(addon: NativePackage, flags: readonly string[] = []): void {
+  checkIsLinux(addon.name);
   const native = path.join(addon.folder, 'native');
   compile({
     sources: readdirSync(native)

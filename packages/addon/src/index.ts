@@ -7,12 +7,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { RslError } from '@rsl/core';
-import {
-  buildTarget,
-  describeUnsupportedSystem,
-  type NativePackage,
-  resolveNativePackage,
-} from './native-package.ts';
+import { buildTarget, type NativePackage, resolveNativePackage } from './native-package.ts';
 
 /**
  * Loads the addon of the package `name`, and casts its exports to `Exports` without a check.
@@ -43,7 +38,8 @@ export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
 /** Throws RSL_DEVICE_UNAVAILABLE on a system for which the package `name` cannot have an addon. */
 export function checkIsLinux(name: string): void {
   if (process.platform === 'linux') return;
-  throw new RslError('RSL_DEVICE_UNAVAILABLE', describeUnsupportedSystem(name));
+  const problem = `${name} needs Linux, but this system is ${process.platform}`;
+  throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; use the file log and TCP here`);
 }
 
 function formatAdvice({ buildCommandLine, debianPackages }: NativePackage): string {

@@ -66,6 +66,3 @@ export function readNativePackage(folder: string): NativePackage {
 export function buildCommandNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;
 }
-
-export const describeUnsupportedSystem = (name: string): string =>
-  `${name} needs Linux, but this system is ${process.platform}; use the file log and TCP here`;

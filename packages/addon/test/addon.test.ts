@@ -77,3 +77,12 @@ test('names the package for a missing compiler or header; other failures are int
   fs.writeFileSync(source, 'int wrong = "words";\n');
   expect(() => buildAddon(addon)).toThrow(expect.objectContaining({ code: 'RSL_INTERNAL' }));
 });
+
+test.each(['darwin', 'win32'] as const)('refuses to build on %s', (platform) => {
+  const addon = readNativePackage(installTestPackage().folder);
+  vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+  const message = expect.stringContaining(`@rsl/tiny needs Linux, but this system is ${platform}`);
+  expect(() => buildAddon(addon)).toThrow(
+    expect.objectContaining({ code: 'RSL_DEVICE_UNAVAILABLE', message }),
+  );
+});

@@ -2,6 +2,8 @@
  * The dimensions of `rsl-bench scaling` that vary the remote writes of `--api typed`. Each variant
  * has its own group, and the variants take turns, so that a change in the host's speed affects all.
  */
+import { existsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Spread, type Spreads, spreadsOf } from '../../math.ts';
 import { formatNumber, printCosts } from '../../print.ts';
@@ -19,7 +21,7 @@ const inFlight = 1_000;
 const timing = { warmUpMs: 8_000, measureMs: 1_500, rounds: 5 };
 const smallTiming = { warmUpMs: 0, measureMs: 100, rounds: 1 };
 /** A file system in ordinary memory, which stands in for persistent memory. */
-const emulatedNvmDirectory = '/dev/shm';
+const emulatedNvmDirectory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
 export async function compareReplicas(settings: Settings): Promise<DimensionResult> {
   const variants: Variants = [3, 5, 7].map((replicas) => [`${replicas}`, { replicas }]);

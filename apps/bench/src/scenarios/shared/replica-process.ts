@@ -1,6 +1,7 @@
 /** Starts and monitors replica processes for the benchmarks that save and transfer snapshots. */
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { ChildRpc } from '../../child.ts';
+import { readResidentBytes } from '../../resident-bytes.ts';
 import { waitFor } from '../../wait-for.ts';
 import type { LargeStateReplica } from './large-state-replica.ts';
 import type { LargeStateReplicaOptions } from './types.ts';
@@ -26,8 +27,7 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   }
 
   get residentBytes(): number {
-    const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
-    return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
+    return readResidentBytes(this.pid);
   }
 
   /** Samples the resident set size. The returned function stops sampling and returns the peak. */
