@@ -30,6 +30,10 @@ allowBuilds:
   esbuild: true
   msgpackr-extract: false
 
+# Checking every entry of the lockfile against the registry takes over a minute, so only .ci/run does
+# it. Every install still checks each download against the hash in the lockfile.
+trustLockfile: true
+
 # The packageManager field is for turbo; tools/repo/run.mjs fetches the pinned pnpm itself.
 pmOnFail: ignore
 

@@ -184,7 +184,8 @@ function startReplica(id) {
   // `onLogLine` depends on these settings.
   args.push(...settings.serverArgs, '--log-level', 'info', '--log-format', 'json');
   // `detached` creates a separate process group, so Ctrl-C reaches the server only through `stop`.
-  const child = spawn(process.execPath, ['--import', preload, main, ...args], { detached: true });
+  const options = { detached: true, windowsHide: true };
+  const child = spawn(process.execPath, ['--import', preload, main, ...args], options);
   const ports = { clientPort, peerPort, sessionPort };
   const replica = { id, ...ports, data, child, isReady: false, hasExited: false, lastError: '' };
   createInterface(child.stdout).on('line', (line) => onLogLine(replica, line));
@@ -234,7 +235,8 @@ async function stop(exitCode) {
   const stopping = running();
   console.log('Stopping the cluster...');
   reportProgress(() => `Waiting for ${formatReplicas(running())} to stop`);
-  for (const { child } of replicas) child.kill('SIGTERM');
+  // The preloaded module stops a replica when its stdin closes.
+  for (const { child } of replicas) child.stdin.destroy();
   const killTimer = setTimeout(() => {
     console.log(
       `Killing ${formatReplicas(running())}: still running after ${stopTimeoutMs / 1_000} s.`,

@@ -1,8 +1,14 @@
-/** Preloaded into the replicas of `npm start`, so that they stop even if it is killed. */
+/**
+ * Preloaded into the replicas of `npm start`. It stops a replica cleanly when stdin closes, which
+ * happens when the parent closes the other end, or is killed.
+ */
 import { isMainThread } from 'node:worker_threads';
 
-// The parent holds the other end of stdin, and the operating system closes it when the parent ends.
 if (isMainThread) {
-  process.stdin.on('close', () => process.kill(process.pid, 'SIGTERM'));
+  process.stdin.on('close', () => {
+    // Call the handler directly, because on Windows a signal would end the process without it.
+    const hasHandler = process.emit('SIGTERM', 'SIGTERM');
+    if (!hasHandler) process.kill(process.pid, 'SIGTERM');
+  });
   process.stdin.resume().unref();
 }

@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { spawnArguments } from './command-line.mjs';
 import { installFilterFor, stepsFor, UsageError } from './scripts.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -14,16 +15,14 @@ const progressIntervalMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 const steps = parseCommandLine();
+// This is not a copy, because only the original treats `Path` and `PATH` as one name on Windows.
+const { env } = process;
+const binFolders = ['.', 'tools'].map((folder) => join(root, folder, 'node_modules', '.bin'));
+env.PATH = [...binFolders, await pathWithPnpm()].join(delimiter);
+env.TURBO_TELEMETRY_DISABLED = '1';
 // npm describes its own run in these variables, and they would mislead pnpm.
 const setByNpm = /^npm_(config_(?!registry$)|package_|lifecycle_)/;
-let env = process.env;
-const binFolders = ['.', 'tools'].map((folder) => join(root, folder, 'node_modules', '.bin'));
-const path = [...binFolders, await pathWithPnpm()].join(delimiter);
-env = {
-  ...Object.fromEntries(Object.entries(env).filter(([name]) => !setByNpm.test(name))),
-  PATH: path,
-  TURBO_TELEMETRY_DISABLED: '1',
-};
+for (const name of Object.keys(env)) if (setByNpm.test(name)) delete env[name];
 
 const filter = installFilterFor(process.argv[2]).map((selector) => `--filter=${selector}`);
 const install = ['pnpm', 'install', '--frozen-lockfile'];
@@ -52,8 +51,11 @@ async function pathWithPnpm() {
   const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const { stdout: version } = await run(['pnpm', '--version'], 'pipe');
   if (`pnpm@${version.trim()}` === packageManager) return env.PATH;
-  const npmExec = ['npm', 'exec', '--yes', `--package=${packageManager}`, '--'];
-  return await setUp(`Fetching ${packageManager}`, [...npmExec, 'node', '-p', 'process.env.PATH']);
+  const npmExec = ['npm', 'exec', '--yes', '--no-audit', `--package=${packageManager}`, '--'];
+  const printPath = [...npmExec, 'node', '-p', 'process.env.PATH'];
+  const output = await setUp(`Fetching ${packageManager}`, printPath);
+  // A shell or a wrapper of npm may have printed other lines first.
+  return output.split('\n').at(-1);
 }
 
 /**
@@ -84,14 +86,17 @@ function exitOnFailure({ code, wasInterrupted }) {
 }
 
 /** Waits for the command to exit, even after Ctrl-C, so that it can shut down cleanly. */
-function run([program, ...args], output, extraEnv = {}) {
+function run(command, output, extraEnv = {}) {
   const stdio = output === 'pipe' ? ['ignore', 'pipe', 'pipe'] : 'inherit';
-  const child = spawn(program, args, { cwd: root, env: { ...env, ...extraEnv }, stdio });
+  const options = { cwd: root, env: { ...env, ...extraEnv }, stdio };
+  const child = spawn(...spawnArguments(command, options));
   const result = { stdout: '', stderr: '', wasInterrupted: false };
   child.stdout?.on('data', (bytes) => (result.stdout += bytes));
   child.stderr?.on('data', (bytes) => (result.stderr += bytes));
   const onSignal = (signal) => {
     result.wasInterrupted = true;
+    // On Windows, the console has notified the child too, and `kill` would end it abruptly.
+    if (process.platform === 'win32') return;
     // A terminal sends Ctrl-C to the whole process group; forwarding it would deliver it twice.
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
   };
@@ -102,7 +107,7 @@ function run([program, ...args], output, extraEnv = {}) {
       resolve({ ...result, code });
     };
     child.on('error', (error) => {
-      result.stderr += `Cannot run ${program}: ${error.message}`;
+      result.stderr += `Cannot run ${command[0]}: ${error.message}`;
       if (output === 'inherit') console.error(result.stderr);
       finish(127);
     });

@@ -1,2 +1,6 @@
-/** The types of scripts.mjs, for the check of the commands in the documentation. */
-export function stepsFor(script: string, args: readonly string[]): { command: string[] }[];
+/** The types of scripts.mjs. */
+export function stepsFor(
+  script: string,
+  args: readonly string[],
+  platform?: NodeJS.Platform,
+): { command: string[] }[];

@@ -22,7 +22,7 @@ const buildCode = {
 };
 const buildServer = {
   setup: 'Building rsl-server',
-  command: turbo('build:production', '--filter=@rsl/server'),
+  command: turbo('build:production', '--filter=@rsl/server...'),
 };
 
 const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e', 'tools/cluster');
@@ -163,14 +163,39 @@ const scripts = {
   release,
 };
 
+/** The other scripts rely on signals, shell scripts or Unix programs. */
+const scriptsForWindows = [
+  'start',
+  'build',
+  'tarballs',
+  'typecheck',
+  'lint',
+  'format',
+  'simulate',
+  'explore',
+  'changeset',
+];
+
 /** Returns pnpm's selectors for the workspace packages whose dependencies a script needs. */
 export function installFilterFor(script) {
   if (script === 'start') return ['@rsl/demo...'];
   return ['stryker', 'fuzz'].filter((tool) => tool !== script).map((tool) => `!@rsl/${tool}`);
 }
 
-/** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */
-export function stepsFor(script, args) {
-  if (Object.hasOwn(scripts, script)) return scripts[script](args);
-  throw new UsageError(`usage: npm run ${Object.keys(scripts).join(' | ')}`);
+/**
+ * Returns the steps of a script. Throws a UsageError if the script or check does not exist, or
+ * cannot run on `platform`.
+ */
+export function stepsFor(script, args, platform = process.platform) {
+  if (!Object.hasOwn(scripts, script)) {
+    throw new UsageError(`usage: npm run ${Object.keys(scripts).join(' | ')}`);
+  }
+  if (platform === 'win32' && !scriptsForWindows.includes(script)) {
+    throw new UsageError(
+      `On Windows, "npm run ${script}" needs WSL. Install it with "wsl --install",\n` +
+        'clone the repository inside WSL, and run the command there.\n' +
+        `These scripts work without WSL: ${scriptsForWindows.join(', ')}.`,
+    );
+  }
+  return scripts[script](args);
 }

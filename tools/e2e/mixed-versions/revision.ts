@@ -100,5 +100,5 @@ function build(commit: string, directory: string): void {
   const withPnpm = ['exec', '--yes', `--package=${packageManager}`, '--'];
   const turbo = 'node_modules/.bin/turbo';
   run('npm', ...withPnpm, 'pnpm', 'install', '--frozen-lockfile', '--filter=@rsl/server...');
-  run('npm', ...withPnpm, turbo, 'run', 'build:production', '--filter=@rsl/server');
+  run('npm', ...withPnpm, turbo, 'run', 'build:production', '--filter=@rsl/server...');
 }

@@ -6,6 +6,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { spawnArguments } from '../command-line.mjs';
 
 const args = process.argv.slice(2);
 if (args[0] === 'publish') await import('../release/refuse-publish.mjs');
@@ -23,8 +24,8 @@ if (before !== undefined) {
   if ([...versions].some(([name, version]) => majorOf(version) !== majorOf(before.get(name)))) {
     const { packageManager } = JSON.parse(readFileSync('package.json', 'utf8'));
     const install = ['pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile'];
-    const npmExec = ['exec', '--yes', `--package=${packageManager}`, '--'];
-    execFileSync('npm', [...npmExec, ...install], { stdio: 'inherit' });
+    const npmExec = ['npm', 'exec', '--yes', `--package=${packageManager}`, '--'];
+    execFileSync(...spawnArguments([...npmExec, ...install], { stdio: 'inherit' }));
   }
 }
 

@@ -1,9 +1,10 @@
 /** Helpers for testing the packed tarballs that users install. */
-import { execFileSync } from 'node:child_process';
+import { type ExecFileSyncOptionsWithStringEncoding, execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { spawnArguments } from '../command-line.mjs';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const packages = [
@@ -63,13 +64,14 @@ export function run(
   cwd: string,
   { env = {}, timeoutMs = 120_000 }: { env?: NodeJS.ProcessEnv; timeoutMs?: number } = {},
 ): string {
-  return execFileSync(command, args, {
+  const options: ExecFileSyncOptionsWithStringEncoding = {
     cwd,
     env: { ...process.env, ...env },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
     timeout: timeoutMs,
-  });
+  };
+  return execFileSync(...spawnArguments([command, ...args], options));
 }
 
 /** Records how long each named step takes. */

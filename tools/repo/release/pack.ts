@@ -1,6 +1,6 @@
 /** Packs the built packages, with the manifests, READMEs and changelogs that users get. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { run, withTempDir } from '../packages/tarballs.ts';
 import { rewriteLinks } from './links.ts';
 import { listPackages, type Manifest, readManifest, readRepositoryUrl } from './workspace.ts';
@@ -30,7 +30,9 @@ export async function packAll(
   } of packages) {
     await withTempDir('pack', (temp) => {
       // pnpm selects the files, adds the license, and applies the catalog and `publishConfig`.
-      const folder = extract(pack(join(root, directory), temp), temp);
+      const packed = pack(join(root, directory), temp);
+      // The tar of Git for Windows would take the drive letter of a full path for a host name.
+      const folder = extract(basename(packed), temp);
       const manifest = {
         ...publishedManifest(readManifest(folder), versions),
         ...(repositoryUrl === undefined ? {} : repositoryFields(repositoryUrl, directory)),
