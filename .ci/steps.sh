@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # A test that lacks a prerequisite fails instead of skipping.
 export RSL_REQUIRE_ALL=1 NO_COLOR=1 TURBO_TELEMETRY_DISABLED=1
 
-work=$(mktemp -d)
+work=$(mktemp -d -p /tmp)
 trap 'rm -rf "$work"' EXIT
 # Ctrl-C ends the run without a result for the current step, even if that step handles the signal.
 trap 'exit 130' INT

@@ -1,4 +1,5 @@
-# Runs .ci/run on every push and pull request, on each supported version of Node.
+# Runs .ci/run on every push and pull request, on each supported version of Node. macOS and Windows
+# run what a user would.
 name: CI
 
 on:
@@ -20,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     # The tests mount file systems, create network namespaces and boot Debian's kernel.
     container:
       image: node:${{ matrix.node }}-bookworm
@@ -38,3 +39,35 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: bash .ci/run
+
+  desktop:
+    name: ${{ matrix.name }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: macOS, runner: macos-15 }
+          - { name: Windows, runner: windows-2025 }
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - if: runner.os == 'macOS'
+        run: npm test
+      - if: runner.os == 'macOS'
+        run: npm run check -- examples
+      - run: npm run tarballs
+      - run: npm run simulate -- --seeds 5
+      # The dashboard is served once the replicas have a leader. The runner stops them afterwards.
+      - name: npm start
+        run: |
+          npm start &
+          curl --fail --retry 60 --retry-connrefused --retry-delay 5 http://127.0.0.1:8400/

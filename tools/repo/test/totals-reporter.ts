@@ -25,7 +25,7 @@ export class TotalsReporter implements Reporter {
         const note = result.state === 'skipped' ? result.note : undefined;
         if (note !== undefined) {
           skipCountsByReason.set(note, (skipCountsByReason.get(note) ?? 0) + 1);
-          skippingFiles.add(module.moduleId);
+          skippingFiles.add(module.relativeModuleId);
         }
       }
       // A file that does not load, or whose hook throws, has no failed test.
