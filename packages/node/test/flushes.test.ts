@@ -20,7 +20,8 @@ test.each([
   const [platform, kind, sync, mode] = parameters;
   const folder = mkdtempSync(join(tmpdir(), 'rsl-flushes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const env = { ...process.env, PLATFORM: platform, TRACE: join(folder, 'trace') };
+  // Under the name win32, Node takes the temporary directory from TEMP.
+  const env = { ...process.env, PLATFORM: platform, TEMP: tmpdir(), TRACE: join(folder, 'trace') };
   const args = [program, kind, sync, join(folder, 'data'), String(await freePort())];
   const flags = [...process.execArgv, '--import', preload];
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, ...args], { env });
