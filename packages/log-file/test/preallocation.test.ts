@@ -22,7 +22,7 @@ function mockSmallDisk(directory: string): void {
   const currentStats = (): fs.StatsFs => {
     const names = fs.readdirSync(directory).filter((name) => !name.startsWith('end.'));
     const usedBytes = names.reduce((sum, name) => sum + sizeOf(name), 0);
-    return Object.assign(real, { bsize: 1, bavail: 3.5 * segmentBytes - usedBytes });
+    return Object.assign(real, { bsize: 1, frsize: 1, bavail: 3.5 * segmentBytes - usedBytes });
   };
   vi.spyOn(fs, 'statfsSync').mockImplementation(currentStats);
   vi.spyOn(fs.promises, 'statfs').mockImplementation(async () => currentStats());
