@@ -28,11 +28,11 @@ const filter = installFilterFor(process.argv[2]).map((selector) => `--filter=${s
 const install = ['pnpm', 'install', '--frozen-lockfile'];
 // Only a full install can replace a node_modules folder that was laid out with other settings.
 const isLayoutOutdated = ({ stderr, stdout }) => /ERR_PNPM_\w+_DIFF/.test(stdout + stderr);
-await setUp('Installing dependencies', [...install, ...filter], (failure) =>
-  isLayoutOutdated(failure) ? install : undefined,
-);
+await setUp('Installing dependencies', [...install, ...filter], {
+  fallbackFor: (failure) => (isLayoutOutdated(failure) ? install : undefined),
+});
 for (const { setup, command, env: extraEnv } of steps) {
-  if (setup !== undefined) await setUp(setup, command);
+  if (setup !== undefined) await setUp(setup, command, { extraEnv });
   else exitOnFailure(await run(command, 'inherit', extraEnv));
 }
 
@@ -63,13 +63,13 @@ async function pathWithPnpm() {
  * the script's output. The step's own output is shown only if it fails. `fallbackFor` may return
  * another command to run after a failure.
  */
-async function setUp(title, command, fallbackFor = () => undefined) {
+async function setUp(title, command, { extraEnv, fallbackFor = () => undefined } = {}) {
   console.error(`${title}...`);
   const startedMs = performance.now();
   const progress = setInterval(() => {
     console.error(`${title}... (${Math.round((performance.now() - startedMs) / 1_000)} s)`);
   }, progressIntervalMs);
-  const result = await run(command, 'pipe');
+  const result = await run(command, 'pipe', extraEnv);
   clearInterval(progress);
   const fallback = result.code === 0 ? undefined : fallbackFor(result);
   if (fallback !== undefined) return setUp(title, fallback);

@@ -23,6 +23,7 @@ const buildCode = {
 const buildServer = {
   setup: 'Building rsl-server',
   command: turbo('build:production', '--filter=@rsl/server...'),
+  env: { RSL_KEEP_DEAD_CODE: '1' },
 };
 
 const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e', 'tools/cluster');

@@ -103,7 +103,8 @@ function configureJavaScript(
     target: 'node20',
     sourcemap: true,
     // esbuild inlines the empty contracts after dropping unused code, so a second pass is needed.
-    treeshake: name === 'production',
+    // That pass takes most of the time and removes only dead code, so `npm start` skips it.
+    treeshake: name === 'production' && process.env['RSL_KEEP_DEAD_CODE'] !== '1',
     clean: true,
     silent: true,
     // Contract calls can be removed only if their package is inlined as source.
