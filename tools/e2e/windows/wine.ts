@@ -11,7 +11,7 @@ import { cachedFolder } from '../../repo/runtimes/install.ts';
 
 /** This version runs TypeScript without a flag. */
 export const nodeVersion = '22.22.2';
-const preload = fileURLToPath(new URL('./defer-keep-alive.cjs', import.meta.url));
+const preload = fileURLToPath(new URL('./work-around-wine.cjs', import.meta.url));
 /** Only ends a run that hangs. */
 const timeout = 300_000;
 

@@ -1,4 +1,5 @@
 /** A simulated disk with a POSIX file system, which keeps only what was synced for certain. */
+import { devNull } from 'node:os';
 import { parse, sep } from 'node:path';
 import type { SeededRandom } from '@rsl/testing';
 import { systemError } from './errors.ts';
@@ -10,7 +11,8 @@ export const mountPoint = '/rsl-simulated-disk';
 /** On Windows, turns an absolute path such as `C:\a\b` into `/a/b`, as the disk expects. */
 export function toPosixPath(path: string): string {
   const { root } = parse(path);
-  return sep === '/' || root === '' ? path : `/${path.slice(root.length).replaceAll(sep, '/')}`;
+  if (sep === '/' || root === '' || path === devNull) return path;
+  return `/${path.slice(root.length).replaceAll(sep, '/')}`;
 }
 
 /** A call that reaches the disk. `entry` creates, renames or removes a file. */
