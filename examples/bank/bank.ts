@@ -1,18 +1,17 @@
 /** The machine. Servers share this file, and clients need only its type. */
 import { ApplicationError, defineMachine } from '@rsl/node';
 
-class Account {
-  balance = 0n;
-  tags = new Set<string>();
-  constructor(readonly openedAt: Date) {}
+interface Account {
+  balance: bigint;
+  readonly tags: Set<string>;
+  readonly openedAt: Date;
 }
 
 export const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>() }),
-  classes: { Account },
   commands: {
     open(state, id: string, { now }) {
-      state.accounts.set(id, new Account(now));
+      state.accounts.set(id, { balance: 0n, tags: new Set(), openedAt: now });
     },
     deposit(state, { id, amount }: { id: string; amount: bigint }) {
       const account = state.accounts.get(id);

@@ -24,7 +24,7 @@ interface Row {
 }
 
 const checksumOf = ({ position, kind, slot, bytes }: Omit<Row, 'checksum'>): number =>
-  crc32(bytes, crc32(`${position} ${kind} ${slot}`));
+  crc32(`${position} ${kind} ${slot}`, crc32(bytes));
 
 export class ItemTable {
   readonly path: string;

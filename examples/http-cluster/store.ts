@@ -1,10 +1,9 @@
 /** A key-value store. */
-import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/node';
+import { ApplicationError, defineMachine } from '@rsl/node';
 import { z } from 'zod';
 
 export const store = defineMachine({
-  // A SnapshotMap is saved gradually, so a large state does not block the event loop.
-  state: () => ({ values: new SnapshotMap<string, string>() }),
+  state: () => ({ values: new Map<string, string>() }),
   schemas: { put: z.object({ key: z.string().min(1).max(100), value: z.string() }) },
   commands: {
     put({ values }, { key, value }) {

@@ -8,7 +8,6 @@ export const bank = defineMachine({
   commands: {
     transfer({ balances }, { from, to, amount }: { from: string; to: string; amount: number }) {
       const remaining = (balances.get(from) ?? 0) - amount;
-      // Validate before changing any state, because throwing does not roll changes back.
       if (remaining < 0)
         throw new ApplicationError('insufficient-funds', `${from} cannot pay ${amount}`);
       balances.set(from, remaining);

@@ -1,6 +1,6 @@
 /** Accounts and transfers in SQL tables, which may be larger than memory. */
 import { ApplicationError, defineMachine, effect } from '@rsl/node';
-import { type Row, SqliteStore } from './sqlite-store.ts';
+import { type Row, SqliteStore, savepoints } from './sqlite-store.ts';
 
 const schema = `
   CREATE TABLE IF NOT EXISTS accounts (
@@ -15,8 +15,7 @@ type Account = { id: number; name: string; balance: number };
 type Transfer = { from: number; to: number; amount: number };
 
 function addToBalance(db: SqliteStore, id: number, amount: number): void {
-  const update = db.sql('UPDATE accounts SET balance = balance + ? WHERE id = ?');
-  if (update.run(amount, id).changes === 0)
+  if (db.run('UPDATE accounts SET balance = balance + ? WHERE id = ?', amount, id) === 0)
     throw new ApplicationError('unknown', `no account ${id}`);
 }
 
@@ -26,17 +25,15 @@ export const accountsIn = (file: string) =>
     state: () => ({ db: new SqliteStore(file, schema) }),
     effects: { welcome: effect<string>() },
     commands: {
-      add: ({ db }, account: Account, { effects }) =>
-        db.atomically(() => {
-          db.sql('INSERT INTO accounts VALUES (:id, :name, :balance)').run(account);
-          effects.welcome(account.name);
-        }),
-      transfer: ({ db }, { from, to, amount }: Transfer) =>
-        db.atomically(() => {
-          db.sql('INSERT INTO transfers VALUES (NULL, ?, ?, ?)').run(from, to, amount);
-          addToBalance(db, to, amount);
-          addToBalance(db, from, -amount); // If this fails, the two changes above are undone.
-        }),
+      add({ db }, account: Account, { effects }) {
+        db.run('INSERT INTO accounts VALUES (:id, :name, :balance)', account);
+        effects.welcome(account.name);
+      },
+      transfer({ db }, { from, to, amount }: Transfer) {
+        db.run('INSERT INTO transfers VALUES (NULL, ?, ?, ?)', from, to, amount);
+        addToBalance(db, to, amount);
+        addToBalance(db, from, -amount); // If this fails, the two changes above are undone.
+      },
     },
     // A query blocks the event loop, so each one uses an index and reads a bounded number of rows.
     queries: {
@@ -56,6 +53,7 @@ export const accountsIn = (file: string) =>
     },
     open: ({ db }) => db.open(),
     commit: ({ db }, position) => db.commit(position),
+    savepoints,
     effectStore: ({ db }) => db.effects,
     save: ({ db }) => db.save(),
     load: ({ db }, rows: AsyncIterable<Row>) => db.load(rows),

@@ -2,7 +2,12 @@
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ApplicationError, type EffectStore, type StoredPosition } from '@rsl/node';
+import {
+  ApplicationError,
+  type EffectStore,
+  type Savepoints,
+  type StoredPosition,
+} from '@rsl/node';
 import Database from 'better-sqlite3';
 
 /** An item of a snapshot: the name of a table, and the columns of one row. */
@@ -12,13 +17,28 @@ const listTables = `SELECT name FROM sqlite_schema
   WHERE type = 'table' AND name NOT IN ('position', 'effects') AND name NOT GLOB 'sqlite_*'
   ORDER BY name`;
 
+/** The errors that every replica gets for the same statement on the same rows. */
+const deterministicErrors = /^SQLITE_(CONSTRAINT|MISMATCH|RANGE|TOOBIG|ERROR$)/;
+
+/** Lets the library undo a command that throws, and keep the other commands of its slot. */
+export const savepoints: Savepoints<{ readonly db: SqliteStore }> = {
+  begin: ({ db }) => void db.run('SAVEPOINT handler'),
+  release: ({ db }) => void db.run('RELEASE handler'),
+  rollBack({ db }) {
+    db.run('ROLLBACK TO handler');
+    db.run('RELEASE handler');
+  },
+  // Any other error, such as SQLITE_FULL, IOERR, CORRUPT, NOMEM or BUSY, may occur on only this
+  // node, which must then stop instead of failing the command.
+  isStoreFault: (error) =>
+    error instanceof Database.SqliteError && !deterministicErrors.test(error.code),
+};
+
 export class SqliteStore {
   readonly #file: string;
   readonly #schema: string;
   readonly #statements = new Map<string, Database.Statement>();
   #db: Database.Database | undefined;
-  /** An error that the other replicas may not have had, such as a full disk. */
-  #failure: Error | undefined;
 
   constructor(file: string, schema: string) {
     // A snapshot lacks the counters of AUTOINCREMENT, and a load would fire the triggers again.
@@ -53,52 +73,32 @@ export class SqliteStore {
     return statement as Database.Statement<unknown[], R>;
   }
 
-  /** Runs a command's statements, and undoes them if it throws. Other commands share the slot. */
-  atomically<T>(run: () => T): T {
+  /**
+   * Runs a statement, and returns the number of rows that it changed. Throws an `ApplicationError`
+   * if it violates a constraint.
+   */
+  run(source: string, ...values: unknown[]): number {
     try {
-      return this.#withSavepoint(run);
+      return this.sql(source).run(...values).changes;
     } catch (error) {
-      if (!(error instanceof Database.SqliteError)) throw error;
-      if (/^SQLITE_(CONSTRAINT|MISMATCH)/.test(error.code))
+      if (error instanceof Database.SqliteError && /^SQLITE_(CONSTRAINT|MISMATCH)/.test(error.code))
         throw new ApplicationError('constraint', error.message);
-      this.#failure ??= error;
       throw error;
-    }
-  }
-
-  #withSavepoint<T>(run: () => T): T {
-    // SQLite may have ended the transaction after the failure, so a statement would commit itself.
-    if (this.#failure !== undefined) throw this.#failure;
-    this.sql('SAVEPOINT command').run();
-    try {
-      return run();
-    } catch (error) {
-      if (this.#db?.inTransaction === true) this.sql('ROLLBACK TO command').run();
-      throw error;
-    } finally {
-      if (this.#db?.inTransaction === true) this.sql('RELEASE command').run();
     }
   }
 
   /** Holds the pending side effects. `save` omits them, as the library puts them in snapshots. */
   readonly effects: EffectStore = {
     values: () => this.sql<Uint8Array>('SELECT value FROM effects').pluck().all(),
-    set: (key, value) => this.#write('REPLACE INTO effects VALUES (?, ?)', key, value),
-    delete: (key) => this.#write('DELETE FROM effects WHERE key = ?', key),
-    clear: () => this.#write('DELETE FROM effects'),
+    set: (key, value) => void this.run('REPLACE INTO effects VALUES (?, ?)', key, value),
+    delete: (key) => void this.run('DELETE FROM effects WHERE key = ?', key),
+    clear: () => void this.run('DELETE FROM effects'),
   };
 
-  #write(source: string, ...values: unknown[]): void {
-    if (this.#failure !== undefined) throw this.#failure;
-    this.sql(source).run(...values);
-  }
-
   commit({ history, slot, version }: StoredPosition): void {
-    // Stop the node instead of storing a slot in which a command failed only here.
-    if (this.#failure !== undefined) throw this.#failure;
-    this.sql('REPLACE INTO position VALUES (1, ?, ?, ?)').run(slot, version, history ?? null);
-    this.sql('COMMIT').run();
-    this.sql('BEGIN').run();
+    this.run('REPLACE INTO position VALUES (1, ?, ?, ?)', slot, version, history ?? null);
+    this.run('COMMIT');
+    this.run('BEGIN');
   }
 
   /**

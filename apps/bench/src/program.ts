@@ -16,6 +16,7 @@ import {
 
 interface Flags {
   readonly api?: 'bytes' | 'typed';
+  readonly load?: Workload['typedLoad'];
   readonly replicas: string;
   readonly payload: number;
   readonly inFlight: number;
@@ -81,6 +82,7 @@ export function createProgram(actions: CliActions): Command {
     .addOption(
       choiceOption('--api <kind>', 'raw bytes, or defineMachine calls', ['bytes', 'typed']),
     )
+    .addOption(choiceOption('--load <kind>', 'commands of --api typed', ['deposits', 'transfers']))
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
@@ -91,6 +93,7 @@ export function createProgram(actions: CliActions): Command {
     .action((parsed: Flags, command: Command) => {
       if (parsed.api === 'typed')
         return runTyped(toTypedRunOptions(parsed, command), parsed.json === true);
+      if (parsed.load === 'transfers') command.error('error: --load requires --api typed');
       const hasInFlight = command.getOptionValueSource('inFlight') !== 'default';
       const preset = hasInFlight || parsed.preset === undefined ? {} : presets[parsed.preset];
       const flags: Flags = { ...parsed, ...preset };
@@ -215,6 +218,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     transport: flags.transport,
     host: flags.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
+    ...(flags.api === 'typed' && flags.load !== undefined && { typedLoad: flags.load }),
     ...(flags.loadInLeader && { isLoadInLeader: true }),
     clients,
     sessions: flags.sessions ?? Math.max(sessionsMin, sessionsNeededFor(inFlight / clients)),
@@ -230,6 +234,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
 /** The options that `--api typed` supports. Any other option is an error. */
 const typedApiOptions = new Set([
   'api',
+  'load',
   'replicas',
   'payload',
   'inFlight',

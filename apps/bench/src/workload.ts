@@ -29,6 +29,8 @@ export interface Workload {
   readonly isolation: 'inline' | 'thread';
   /** If set, clients send queries at this consistency level instead of commands. */
   readonly reads: (typeof readLevels)[number] | undefined;
+  /** The commands of `--api typed`. Default: `deposits`. */
+  readonly typedLoad?: 'deposits' | 'transfers';
   /** The size of each command, at least 8 bytes. */
   readonly payloadBytes: number;
   /** The number of commands that all clients together keep in flight (closed-loop load). */

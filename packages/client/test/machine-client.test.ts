@@ -7,22 +7,14 @@ import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { Cluster, type ClusterOptions, clock, until } from '../../core/test/cluster.ts';
 
-class Account {
-  balance = 0n;
-  isEmpty(): boolean {
-    return this.balance === 0n;
-  }
-}
-
-class Unlisted {
-  value = 1;
+interface Account {
+  balance: bigint;
 }
 
 let schemaRuns = 0;
 
 const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>(), total: 0 }),
-  classes: { Account },
   version: 1,
   schemas: {
     add: z
@@ -44,7 +36,11 @@ const bank = defineMachine({
       if (!account) throw new ApplicationError('no-such-account', `no account ${id}`, { id });
       return (account.balance += amount);
     },
-    open: (state, id: string) => void state.accounts.set(id, new Account()),
+    open: (state, id: string) => void state.accounts.set(id, { balance: 0n }),
+    openBadly(state, id: string) {
+      state.total += 1;
+      state.accounts.set(id, { balance: Math.abs as never });
+    },
     crash(): void {
       throw new TypeError('a bug');
     },
@@ -74,11 +70,8 @@ async function startBank(options: ClusterOptions = {}) {
     await Promise.all(clients.map((client) => client.close()));
     await cluster.close();
   });
-  const connect = (
-    classes: Parameters<typeof machineCodec>[0] = { Account },
-    overrides: Partial<ClientOptions> = {},
-  ) => {
-    const client = cluster.client({ codec: machineCodec(classes) as never, ...overrides });
+  const connect = (overrides: Partial<ClientOptions> = {}) => {
+    const client = cluster.client({ codec: machineCodec() as never, ...overrides });
     clients.push(client);
     return { client, ...machineCalls<typeof bank>(client as never) };
   };
@@ -97,34 +90,37 @@ const errorOf = (call: Promise<unknown>): Promise<RslError> =>
 const outcomeOf = (call: Promise<unknown>): Promise<unknown> =>
   call.catch(({ code }: RslError) => code);
 
-test('passes instances of listed classes, undefined and null in both directions', async () => {
+test('passes objects, undefined and null in both directions', async () => {
   const { commands, queries } = (await startBank()).connect();
-  expect(await commands.put({ id: 'a', account: new Account() })).toStrictEqual(new Account());
+  const account = { balance: 0n };
+  expect(await commands.put({ id: 'a', account })).toStrictEqual(account);
   expect(await commands.deposit({ id: 'a', amount: 2n ** 70n })).toBe(2n ** 70n);
-  expect((await queries.account('a'))?.isEmpty()).toBe(false);
+  expect(await queries.account('a')).toStrictEqual({ balance: 2n ** 70n });
   expect(await commands.open('b')).toBeUndefined();
   expect(await queries.account('c')).toBeUndefined();
   expect(await queries.nothing()).toBeNull();
 });
 
-test('a client without the classes fails only the calls that contain an instance', async () => {
-  const { commands, queries } = (await startBank()).connect({});
-  await commands.open('a');
-  expect(await errorOf(commands.put({ id: 'b', account: new Account() }))).toMatchObject({
+test('fails only the call that contains an instance of a class, before the log', async () => {
+  class Savings {
+    balance = 0n;
+  }
+  const { commands } = (await startBank()).connect();
+  const [put, add] = [errorOf(commands.put({ id: 'a', account: new Savings() })), commands.add(1)];
+  expect(await put).toMatchObject({
     code: 'RSL_UNSUPPORTED_VALUE',
     message: expect.stringContaining('args.account') as string,
   });
-  const [account, total] = [errorOf(queries.account('a')), queries.total()];
-  expect((await account).message).toMatch(/Account.*classes/);
-  expect(await total).toBe(0);
+  expect(await add).toBe(10);
 });
 
-test('rejects a class that only the client lists, before the log', async () => {
-  const { commands } = (await startBank()).connect({ Unlisted });
-  const error = await errorOf(commands.put({ id: 'a', account: new Unlisted() as never }));
-  expect([error.code, error.outcome]).toEqual(['RSL_VERSION_NOT_ACTIVE', 'not-executed']);
-  expect(error.message).toContain('class Unlisted');
-  expect(await commands.add(1)).toBe(10);
+test('gets the path of an unsupported value that a command stores, which is undone', async () => {
+  const { commands, queries } = (await startBank()).connect();
+  expect(await errorOf(commands.openBadly('a'))).toMatchObject({
+    code: 'RSL_UNSUPPORTED_VALUE',
+    message: expect.stringContaining('balance is a function') as string,
+  });
+  expect([await queries.total(), await queries.account('a')]).toEqual([0, undefined]);
 });
 
 test('proposes the output of a schema, which runs once per command', async () => {
@@ -139,7 +135,7 @@ test('proposes the output of a schema, which runs once per command', async () =>
 test('reports the rejection of a first command that waited for a redirect', async () => {
   const { cluster, connect } = await startBank();
   const addresses = [`client:${(await cluster.follower()).id}`];
-  expect(await outcomeOf(connect({}, { addresses }).commands.add(-1))).toBe('RSL_INVALID_ARGUMENT');
+  expect(await outcomeOf(connect({ addresses }).commands.add(-1))).toBe('RSL_INVALID_ARGUMENT');
 });
 
 test('a remote caller gets the same errors as a local one', async () => {
@@ -192,7 +188,7 @@ test('more rejected commands than a session window do not block the session', as
 });
 
 test('a client whose commands are all rejected keeps its session', async () => {
-  const { client, commands } = (await startBank()).connect({}, { sessionTtlMs: 1_000 });
+  const { client, commands } = (await startBank()).connect({ sessionTtlMs: 1_000 });
   await commands.add(1);
   const { session } = client;
   for (let i = 0; i < 12; i += 1) {
@@ -207,7 +203,7 @@ test('a query on a follower sees every write that completed before it', async ()
   const { cluster, connect } = await startBank();
   const writer = connect();
   const addresses = [`client:${(await cluster.follower()).id}`];
-  const reader = connect({ Account }, { addresses, connectTo: 'any' });
+  const reader = connect({ addresses, connectTo: 'any' });
   for (let i = 1; i <= 10; i += 1) {
     const earlier = reader.queries.total();
     await writer.commands.add(1);

@@ -1,5 +1,5 @@
 /** A group whose queries are watched, on its replicas and through clients. */
-import { ApplicationError, type Logger, type Replica, silentLogger } from '@rsl/core';
+import { ApplicationError, type Replica, silentLogger } from '@rsl/core';
 import { defineMachine, machineCodec, type MachineInstance, type Watches } from '@rsl/machine';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { onTestFinished } from 'vitest';
@@ -19,16 +19,19 @@ function read(state: Map<string, number>, query: string, key: string): number {
 export const counters = defineMachine({
   state: () => new Map<string, number>(),
   commands: {
-    set(state, [key, value]: [string, number], { markChanged }) {
+    set: (state, [key, value]: [string, number]) => void state.set(key, value),
+    setAndFail(state, [key, value]: [string, number]): void {
       state.set(key, value);
-      markChanged(key);
+      throw new ApplicationError('failed', 'a command that fails');
     },
-    setUnmarked: (state, [key, value]: [string, number]) => void state.set(key, value),
   },
   queries: {
     get: (state, key: string) => read(state, 'get', key),
-    keyed: (state, key: string) => read(state, 'keyed', key),
-    badKey: (state, key: string) => read(state, 'badKey', key),
+    /** Returns the counter whose key is the value of the counter `key`. */
+    indirect: (state, key: string) => read(state, 'indirect', String(state.get(key))),
+    sum: (state, keys: string[]) => keys.reduce((sum, key) => sum + (state.get(key) ?? 0), 0),
+    /** Reads the clock if the counter is positive. */
+    timed: (state, key: string) => read(state, 'timed', key) > 0 && Date.now() > 0,
     padding: (state, key: string) => 'x'.repeat(state.get(key) ?? 0),
     positive(state, key: string) {
       if ((state.get(key) ?? 0) < 0) throw new ApplicationError('negative', 'below zero');
@@ -36,7 +39,6 @@ export const counters = defineMachine({
       return state.get(key) ?? 0;
     },
   },
-  watchKeys: { keyed: (key) => key, badKey: () => ({}) as string },
 });
 
 type Instance = ReturnType<typeof counters.create>;
@@ -65,9 +67,11 @@ export class WatchedGroup {
     return (this.cluster.machines.get(id) as Instance).commands(this.cluster.replica(id) as never);
   }
 
-  watchOn(replica: Replica, logger: Logger = silentLogger): Watches<typeof counters> {
+  watchOn(replica: Replica): Watches<typeof counters> {
     const instance = this.cluster.machines.get(replica.id) as Instance;
-    return localWatches(replica, instance, { clock, logger }) as Watches<typeof counters>;
+    return localWatches(replica, instance, { clock, logger: silentLogger }) as Watches<
+      typeof counters
+    >;
   }
 
   connect(options: Partial<ClientOptions> = {}) {

@@ -1,8 +1,7 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
-import { defineMachine, type Watches } from '@rsl/machine';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { EvaluationQueue } from '../src/watches/evaluation-queue.ts';
-import { Consumer, type counters, WatchedGroup } from './watch-fixture.ts';
+import { Consumer, WatchedGroup } from './watch-fixture.ts';
 
 const limits = { commandBytesMax: 10_000, batchBytesMax: 10_000, pendingBytesMax: 100_000 };
 
@@ -17,47 +16,23 @@ test('new watches leave room for the results of running ones to grow', async () 
   await running.reach('x'.repeat(10_000));
 });
 
-const wide = defineMachine({
-  state: () => ({ count: 0 }),
-  commands: {
-    set(state, [key, marks]: [string, number], { markChanged }) {
-      state.count += 1;
-      for (let i = 0; i < marks; i += 1) markChanged(key);
-    },
-  },
-  queries: { get: ({ count }, _keys: string) => count },
-  watchKeys: { get: (keys) => keys.split(' ') },
-});
-
-async function startWide(options = {}) {
-  const group = await new WatchedGroup({ ...options, machine: () => wide.create() }).start();
-  const leader = await group.cluster.leader();
-  const watch: Pick<Watches<typeof counters>, 'get'> = group.watchOn(leader);
-  return { commands: group.commandsOn(leader), watch };
-}
-
-test('the keys of a watch count toward the limit on memory, until it ends', async () => {
-  const { watch } = await startWide({ limits });
-  const keysOf = (i: number) => Array.from({ length: 64 }, (_, k) => `${i}.${k}`).join(' ');
-  for (let round = 0; round < 3; round += 1) {
-    const watches = Array.from({ length: 20 }, (_, i) => watch.get(keysOf(i)));
+test('the reads of a watch count toward the limit on memory, until it ends', async () => {
+  const group = await new WatchedGroup({ limits }).start();
+  const watch = group.watchOn(await group.cluster.leader());
+  const countAccepted = async (keyOf: (i: number) => string): Promise<number> => {
+    const keys = Array.from({ length: 50 }, (_, i) => keyOf(i));
+    const watches = Array.from({ length: 40 }, (_, i) => watch.sum([`own ${i}`, ...keys]));
     const results = await Promise.allSettled(watches.map((one) => one.next()));
-    expect(results[0]).toMatchObject({ status: 'fulfilled' });
-    expect(results[19]).toMatchObject({ reason: { code: 'RSL_OVERLOADED' } });
     await Promise.all(watches.map((one) => one.return()));
-  }
-});
-
-test('a slot that marks a key many times visits the watches of that key once', async () => {
-  const { commands, watch } = await startWide();
-  const consumers = Array.from({ length: 200 }, (_, i) => new Consumer(watch.get(`hot ${i}`)));
-  await Promise.all(consumers.map((consumer) => consumer.reach(0)));
-  const add = vi.spyOn(Set.prototype, 'add');
-  await commands.set(['hot', 200]);
-  const addCount = add.mock.calls.length;
-  add.mockRestore();
-  await Promise.all(consumers.map((consumer) => consumer.reach(1)));
-  expect(addCount).toBeLessThan((200 * 200) / 10);
+    for (const result of results)
+      if (result.status === 'rejected') expect(result.reason.code).toBe('RSL_OVERLOADED');
+    return results.filter(({ status }) => status === 'fulfilled').length;
+  };
+  // All these queries have the same size, but differ in how many keys they read.
+  const accepted = await countAccepted((i) => String(10 + i));
+  expect(accepted).toBeGreaterThan(0);
+  expect(accepted).toBeLessThan(await countAccepted(() => '10'));
+  expect(await countAccepted((i) => String(10 + i))).toBe(accepted);
 });
 
 test("one owner's slow queries do not hold up those of other owners", () => {

@@ -1,9 +1,8 @@
 /** Watches, on a replica and through a client, in a group with simulated time. */
 import { getEventListeners } from 'node:events';
-import { silentLogger } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
 import { clock, until, wait } from '../../core/test/cluster.ts';
-import { Consumer, evaluations, WatchedGroup } from './watch-fixture.ts';
+import { Consumer, counters, evaluations, WatchedGroup } from './watch-fixture.ts';
 
 async function setUp(place: string, options?: ConstructorParameters<typeof WatchedGroup>[0]) {
   const group = await new WatchedGroup(options).start();
@@ -78,6 +77,71 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     expect(evaluations).toEqual(['get a']);
   });
 
+  test('is not evaluated after an unrelated command, or for an equal watch', async () => {
+    const { commands, watch } = await setUp(place);
+    const [a, b] = [new Consumer(watch.get('a')), new Consumer(watch.get('b'))];
+    await Promise.all([a.reach(0), b.reach(0)]);
+    evaluations.length = 0;
+    await commands.set(['c', 1]);
+    await new Consumer(watch.get('a')).reach(0);
+    await wait(2_000);
+    expect(evaluations).toEqual([]);
+    await commands.set(['b', 1]);
+    await b.reach(1);
+    expect(evaluations).toEqual(['get b']);
+  });
+
+  test('follows what its last evaluation read', async () => {
+    const { commands, watch } = await setUp(place);
+    await Promise.all([commands.set(['a', 1]), commands.set(['1', 10]), commands.set(['2', 20])]);
+    const consumer = new Consumer(watch.indirect('a'));
+    await consumer.reach(10);
+    await commands.set(['a', 2]);
+    await consumer.reach(20);
+    evaluations.length = 0;
+    await commands.set(['1', 11]).then(() => wait(100));
+    await commands.set(['2', 21]);
+    await consumer.reach(21);
+    expect(evaluations).toEqual(['indirect 2']);
+  });
+
+  test('yields nothing of a command that is undone, and sees the next one', async () => {
+    const { commands, watch } = await setUp(place);
+    const consumer = new Consumer(watch.get('a'));
+    await consumer.reach(0);
+    await expect(commands.setAndFail(['a', 1])).rejects.toMatchObject({ code: 'failed' });
+    await wait(100);
+    await commands.set(['a', 2]);
+    await consumer.reach(2);
+    expect(consumer.values).toEqual([0, 2]);
+  });
+
+  test('is evaluated after any command for as long as its query reads the clock', async () => {
+    const { commands, watch } = await setUp(place);
+    const consumer = new Consumer(watch.timed('a'));
+    await consumer.reach(false);
+    for (const value of [1, 0]) {
+      await commands.set(['a', value]);
+      await consumer.reach(value > 0);
+      evaluations.length = 0;
+      await commands.set(['b', value]).then(() => wait(100));
+      expect(evaluations).toEqual(value > 0 ? ['timed a'] : []);
+    }
+  });
+
+  test('is evaluated after any command if the machine does not track reads', async () => {
+    const machine = () =>
+      Object.defineProperty(counters.create({ checks: false }), 'changes', { value: undefined });
+    const { commands, watch } = await setUp(place, { machine });
+    const consumer = new Consumer(watch.get('a'));
+    await consumer.reach(0);
+    evaluations.length = 0;
+    await commands.set(['b', 1]).then(() => wait(100));
+    await commands.set(['a', 1]);
+    await consumer.reach(1);
+    expect(evaluations).toEqual(['get a', 'get a']);
+  });
+
   test('outlasts its timeout while nothing changes', async () => {
     const { watch } = await setUp(place);
     const consumer = new Consumer(watch.get('a', { timeoutMs: 300 }));
@@ -128,7 +192,6 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     expect(await endOf('a' as never, 'b' as never)).toBe('RSL_INVALID_OPTION');
     expect(await endOf('a' as never, { signal: 1 } as never)).toBe('RSL_INVALID_OPTION');
     expect(await endOf((() => {}) as never)).toBe('RSL_UNSUPPORTED_VALUE');
-    expect(await new Consumer(watch.badKey('a')).ended()).toBe('RSL_QUERY_FAILED');
   });
 
   test('fails once its result outgrows the limit, and frees the room', async () => {
@@ -215,20 +278,4 @@ test('a client is refused an unknown query, and watches beyond its limit', async
   expect(await new Consumer(watch.get('a')).ended()).toBe('RSL_OVERLOADED');
   await watches[0]?.return();
   await new Consumer(watch.get('a')).reach(0);
-});
-
-test('a marked key goes first, and a missing mark does not hide a change', async () => {
-  const group = await new WatchedGroup({ clientNetwork: undefined as never }).start();
-  const leader = await group.cluster.leader();
-  const warnings: object[] = [];
-  const watch = group.watchOn(leader, { ...silentLogger, warn: (f) => void warnings.push(f) });
-  const [a, b] = [new Consumer(watch.keyed('a')), new Consumer(watch.keyed('b'))];
-  await Promise.all([a.reach(0), b.reach(0)]);
-  evaluations.length = 0;
-  await group.commandsOn(leader).set(['b', 1]);
-  await b.reach(1);
-  expect([evaluations[0], warnings]).toEqual(['keyed b', []]);
-  await group.commandsOn(leader).setUnmarked(['a', 1]);
-  await a.reach(1);
-  expect(warnings).toMatchObject([{ event: 'unmarked-change', query: 'keyed' }]);
 });

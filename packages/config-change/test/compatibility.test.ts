@@ -22,8 +22,7 @@ function withFeatures(...features: string[]): Overrides {
     async rehearseUpgrade() {},
     startAudits() {},
     takeAuditRequest: () => false,
-    resultsChecksum: 0,
-    checksumState: () => undefined,
+    slotChecksum: 0,
     describeSlotsAfter: () => '',
   };
   return { stateMachine: Object.assign(new DigestMachine(), { release }) };

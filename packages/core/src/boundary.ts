@@ -93,8 +93,8 @@ export interface Application {
   execute(slot: Slot, value: Value): void;
   /** True if `takeOutcomes` would return records. */
   readonly hasOutcomes: boolean;
-  /** Returns the records of the slots executed since the last call. `isFinal` is true at close. */
-  takeOutcomes(isFinal: boolean): readonly OutcomesRecord[];
+  /** Returns the records of the slots executed since the last call. */
+  takeOutcomes(): readonly OutcomesRecord[];
   /** Called when a member that may run other code than before has connected. */
   onMemberRestarted(): void;
   /** Ends the audits of the slots up to `through`, whose results may now be delivered. */

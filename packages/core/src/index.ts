@@ -84,7 +84,7 @@ export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';
 export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
-export type { RehearsalContext, Release, StateChecksum } from './ports/release.ts';
+export type { RehearsalContext, Release } from './ports/release.ts';
 export type {
   Batch,
   CommandCodec,

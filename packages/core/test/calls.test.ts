@@ -91,41 +91,40 @@ test('closing a replica rejects pending and later calls', async () => {
 });
 
 test.each([
-  ['stop', 'RSL_STATE_MACHINE_FAILED'],
-  ['reject', 'RSL_DIVERGED'],
-] as const)(
-  'an exception on one replica stops it and is logged (%s)',
-  async (onException, code) => {
-    // The machine is deliberately nondeterministic: only replica 1 throws, so the others continue.
-    const errors: string[] = [];
-    const logger: Logger = {
-      debug() {},
-      info() {},
-      warn() {},
-      error: (_, message) => errors.push(message),
-    };
-    const machine = (id: number) =>
-      defineMachine({
-        onException,
-        state: () => ({}),
-        commands: {
-          echo(_, n: number) {
-            if (id === 1 && n === 13) throw new Error('unlucky');
-            return n;
-          },
+  ['hook', 'RSL_STATE_MACHINE_FAILED'],
+  ['command', 'RSL_DIVERGED'],
+] as const)('an exception on one replica stops it and is logged (%s)', async (place, code) => {
+  // The machine is deliberately nondeterministic: only replica 1 throws, so the others continue.
+  const errors: string[] = [];
+  const logger: Logger = {
+    debug() {},
+    info() {},
+    warn() {},
+    error: (_, message) => errors.push(message),
+  };
+  const machine = (id: number) =>
+    defineMachine({
+      state: () => ({ last: 0 }),
+      commands: {
+        echo(state, n: number) {
+          if (place === 'command' && id === 1 && n === 13) throw new Error('unlucky');
+          return (state.last = n);
         },
-      }).create();
-    cluster = await new Cluster({ machine, logger }).bootstrap();
-    const healthy = cluster.replica(2) as unknown as Replica<Invocation, number>;
-    let isStopped = false;
-    cluster.replica(1).on('stopped', () => void (isStopped = true));
-    expect(await healthy.propose({ name: 'echo', args: 13 })).toBe(13);
-    await until('replica 1 to stop', () => isStopped);
-    expect(cluster.replica(1).status()).toMatchObject({ state: 'stopped', reason: { code } });
-    expect(errors).toContain('replica failed');
-    expect(await healthy.propose({ name: 'echo', args: 14 })).toBe(14);
-  },
-);
+      },
+      endSlot({ last }) {
+        if (id === 1 && last === 13) throw new Error('unlucky');
+      },
+    }).create();
+  cluster = await new Cluster({ machine, logger }).bootstrap();
+  const healthy = cluster.replica(2) as unknown as Replica<Invocation, number>;
+  let isStopped = false;
+  cluster.replica(1).on('stopped', () => void (isStopped = true));
+  expect(await healthy.propose({ name: 'echo', args: 13 })).toBe(13);
+  await until('replica 1 to stop', () => isStopped);
+  expect(cluster.replica(1).status()).toMatchObject({ state: 'stopped', reason: { code } });
+  expect(errors).toContain('replica failed');
+  expect(await healthy.propose({ name: 'echo', args: 14 })).toBe(14);
+});
 
 test('a state machine that returns too few results stops its replica', async () => {
   const machine = () => ({ execute() {}, save: () => [], async load() {} });

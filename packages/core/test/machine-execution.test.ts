@@ -2,26 +2,26 @@
 import { ApplicationError, type Replica, type StateMachine } from '@rsl/core';
 import { defineMachine, type Invocation, type MachineInstance } from '@rsl/machine';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, until } from './cluster.ts';
+import { Cluster, clusterMode, until } from './cluster.ts';
+import { noSavepoints } from './no-savepoints.ts';
 
 let cluster: Cluster | undefined;
 
 afterEach(async () => {
   await cluster?.close();
   cluster = undefined;
+  clusterMode.useWorker = false;
 });
 
 const replicaOf = (id: number): Replica<Invocation, unknown> =>
   cluster?.replica(id) as unknown as Replica<Invocation, unknown>;
 
-/** Handles withdrawals. `attempts` also counts the ones that fail. */
-const defineAccount = (onException: 'reject' | 'stop') =>
-  defineMachine({
-    onException,
-    state: () => ({ balance: 10, attempts: 0 }),
+test('an ApplicationError fails and undoes its command, and the replicas continue', async () => {
+  const account = defineMachine({
+    state: () => ({ balance: 10, withdrawals: 0 }),
     commands: {
       withdraw(state, amount: number) {
-        state.attempts += 1;
+        state.withdrawals += 1;
         if (amount > state.balance) {
           throw new ApplicationError('insufficient-funds', `only ${state.balance} are left`, {
             missing: amount - state.balance,
@@ -29,41 +29,25 @@ const defineAccount = (onException: 'reject' | 'stop') =>
         }
         return (state.balance -= amount);
       },
-      fault() {
-        throw new Error('injected bug');
-      },
     },
   });
-
-async function startAccountCluster(onException: 'reject' | 'stop'): Promise<Cluster> {
-  const account = defineAccount(onException);
   cluster = await new Cluster({ machine: () => account.create() }).bootstrap();
-  return cluster;
-}
-
-test.each(['reject', 'stop'] as const)(
-  'an ApplicationError fails only its command, and the replicas continue (%s)',
-  async (onException) => {
-    const group = await startAccountCluster(onException);
-    const withdraw = (id: number, args: number) =>
-      replicaOf(id).propose({ name: 'withdraw', args });
-    expect(await withdraw(1, 4)).toBe(6);
-    const error = await withdraw(2, 9).catch((thrown: unknown) => thrown);
-    expect(error).toBeInstanceOf(ApplicationError);
-    expect(error).toMatchObject({
-      code: 'insufficient-funds',
-      message: 'only 6 are left',
-      data: { missing: 3 },
-    });
-    expect(await withdraw(3, 6)).toBe(0);
-    for (const id of group.ids) await replicaOf(id).barrier('linearizable');
-    // The increment before the throw is not rolled back on any replica.
-    const states = [...group.machines.values()].map(
-      (machine) => (machine as MachineInstance).state,
-    );
-    expect(states).toEqual([1, 2, 3].map(() => ({ balance: 0, attempts: 3 })));
-  },
-);
+  const withdraw = (id: number, args: number) => replicaOf(id).propose({ name: 'withdraw', args });
+  expect(await withdraw(1, 4)).toBe(6);
+  const error = await withdraw(2, 9).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(ApplicationError);
+  expect(error).toMatchObject({
+    code: 'insufficient-funds',
+    message: 'only 6 are left',
+    data: { missing: 3 },
+  });
+  expect(await withdraw(3, 6)).toBe(0);
+  for (const id of cluster.ids) await replicaOf(id).barrier('linearizable');
+  const states = [...cluster.machines.values()].map(
+    (machine) => (machine as MachineInstance).state,
+  );
+  expect(states).toEqual([1, 2, 3].map(() => ({ balance: 0, withdrawals: 2 })));
+});
 
 /** Executes `commands` as one slot and returns the results. Result 1 is marked as not wanted. */
 function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Array[]): Uint8Array[] {
@@ -91,7 +75,6 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
 
 /** Records the calls to its hooks, and each successful command. */
 const hookRecorder = defineMachine({
-  onException: 'stop',
   state: (): string[] => [],
   beginSlot: (calls, { slot }) => void calls.push(`begin ${slot}`),
   endSlot: (calls, { slot }) => void calls.push(`end ${slot}`),
@@ -99,9 +82,6 @@ const hookRecorder = defineMachine({
     record: (calls, text: string, { slot, offset }) => calls.push(`${text} ${slot}.${offset}`),
     reject() {
       throw new ApplicationError('rejected', 'the command was rejected');
-    },
-    fault() {
-      throw new Error('a fault');
     },
   },
 });
@@ -131,17 +111,38 @@ test('calls beginSlot and endSlot around every slot, even an empty one', async (
   await session.close();
 });
 
-test('does not call endSlot after an exception that stops the replica', async () => {
-  // A machine that commits a transaction in endSlot must not commit half of a slot.
-  cluster = await new Cluster({ replicas: 1, machine: () => hookRecorder.create() }).bootstrap();
-  await replicaOf(1).propose({ name: 'record', args: 'first' });
-  const slot = replicaOf(1).executedThrough + 1;
-  await expect(replicaOf(1).propose({ name: 'fault' })).rejects.toMatchObject({
-    outcome: 'unknown',
-  });
-  expect(replicaOf(1).status().reason?.message).toMatch('a fault');
-  expect(callsFrom(slot)).toEqual([`begin ${slot}`]);
-});
+test.each(['inline', 'thread'])(
+  'a fault of the store stops the replica before it commits (%s)',
+  async (isolation) => {
+    clusterMode.useWorker = isolation === 'thread';
+    const committed: number[] = [];
+    const machine = defineMachine({
+      state: () => ({}),
+      open: () => ({ slot: 0, version: 1 }),
+      commit: (_, { slot }) => void committed.push(slot),
+      savepoints: { ...noSavepoints, isStoreFault: () => true },
+      save: () => [],
+      async load() {},
+      commands: {
+        succeed() {},
+        write() {
+          throw new Error('the disk is full');
+        },
+      },
+    });
+    cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+    await replicaOf(1).propose({ name: 'succeed' });
+    const slot = replicaOf(1).executedThrough;
+    await expect(replicaOf(1).propose({ name: 'write' })).rejects.toMatchObject({
+      outcome: 'unknown',
+    });
+    await until('the replica to stop', () => replicaOf(1).status().state === 'stopped');
+    const { code, message } = replicaOf(1).status().reason ?? {};
+    expect(code).toBe('RSL_STORAGE_FAILED');
+    expect(message).toMatch(/^(?!.*skip).*the disk is full/);
+    expect(committed.at(-1)).toBe(slot);
+  },
+);
 
 test('beginSlot gets the time of the slot', () => {
   const machine = defineMachine({
@@ -175,9 +176,16 @@ test('distinguishes a result from an identical-looking error, and omits unwanted
   );
 });
 
-test('with onException stop, an exception stops every replica that executes it', async () => {
+test('an exception in a hook stops every replica that executes it', async () => {
+  const machine = defineMachine({
+    state: () => ({ isBroken: false }),
+    commands: { fault: (state) => void (state.isBroken = true) },
+    endSlot({ isBroken }) {
+      if (isBroken) throw new Error('injected bug');
+    },
+  });
+  const group = (cluster = await new Cluster({ machine: () => machine.create() }).bootstrap());
   // The third replica may never learn the decision, because the quorum is gone.
-  const group = await startAccountCluster('stop');
   const call = replicaOf(1).propose({ name: 'fault' });
   const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
   const stopped = (): number[] =>
@@ -186,7 +194,7 @@ test('with onException stop, an exception stops every replica that executes it',
   for (const id of stopped()) {
     expect(replicaOf(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
     expect(replicaOf(id).status().reason?.message).toMatch(
-      /slot \d+, in the command fault: injected bug.*skip: \[/,
+      /slot \d+, in the hook endSlot: injected bug.*skip: \[/,
     );
   }
   await group.close();
@@ -198,6 +206,7 @@ test('a persistent machine reports its slot in open, so nothing executes twice',
   const machine = defineMachine({
     state: () => ({ transaction: [] as string[] }),
     open: async () => ({ slot: disk.slot, version: 1 }),
+    savepoints: noSavepoints,
     save: () => disk.commands,
     async load({ transaction }, items: AsyncIterable<string>) {
       disk.commands = [];

@@ -36,8 +36,8 @@ const holds = defineMachine({
 async function startHolds() {
   const group = await new MachineGroup(holds, { checks: false }).bootstrap();
   const { cluster } = group;
-  const isDrained = (): boolean =>
-    [...cluster.replicas.keys()].every((id) => group.machine(id).state.deadlines.length === 0);
+  // Do not poll `state`, which copies all of it. Without a pin, a timer is set while holds remain.
+  const isDrained = (): boolean => isDone(cluster);
   return { group, cluster, leader: await cluster.leader(), isDrained };
 }
 
@@ -84,7 +84,7 @@ describe('a due timer fires', () => {
     const { group, cluster, leader, isDrained } = await startHolds();
     await group.commands(leader.id).hold({ count: 2_000, ms: 100 });
     await until('all replicas to have the holds', () =>
-      cluster.ids.every((id) => group.machine(id).state.deadlines.length > 0),
+      cluster.ids.every((id) => group.machine(id).wakeAtMs?.() !== undefined),
     );
     await cluster.stop(leader.id);
     expect(isDrained()).toBe(false);
@@ -134,7 +134,7 @@ test.each([Infinity, 2 ** 53, clock.wallMs() + 2 ** 32, null as never])(
 );
 
 test.each([1, Number.NaN])('a timer stuck at %d gets a backoff and an alarm', async (atMs) => {
-  const { group, cluster, leader, isDrained } = await startHolds();
+  const { group, cluster, leader } = await startHolds();
   const commands = group.commands(leader.id);
   const replicas = [...cluster.replicas.values()];
   await commands.pin(atMs);
@@ -145,7 +145,9 @@ test.each([1, Number.NaN])('a timer stuck at %d gets a backoff and an alarm', as
 
   // The stuck timer hides this later one, which must still fire.
   await commands.hold({ count: 1, ms: 1_000 });
-  await until('the later timer to fire', isDrained);
+  await until('the later timer to fire', () =>
+    cluster.ids.every((id) => group.machine(id).state.deadlines.length === 0),
+  );
   await advance(100);
   expect(alarmsOf(leader)).toEqual(['timer-stuck']);
 

@@ -3,18 +3,20 @@ import type { Replica } from '@rsl/core';
 import type { ApplicationLayerContext } from '@rsl/core/protocol';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import type { MemoryDisk } from '@rsl/testing';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { messageKinds } from '../src/codec/message-codec.ts';
-import { type Cluster, clusterMode, until, wait } from './cluster.ts';
+import { clock, type Cluster, clusterMode, until, wait } from './cluster.ts';
 import { at, type GroupOptions, startGroup } from './divergence/fixture.ts';
 import { createGossipLayer, GossipApplicationLayer } from './gossip-layer.ts';
 
 /** What the command `add` multiplies by, and what it adds to a field that no result shows. */
-const original = { factor: 1, hiddenStep: 1 };
+const original = { factor: 1, hiddenStep: 1, editedHook: '' };
 let code = original;
 
 const machineOf = () => {
-  const { factor, hiddenStep } = code;
+  const { editedHook, factor, hiddenStep } = code;
+  const hook = (name: string) => (state: { hidden: number }) =>
+    void (state.hidden += name === editedHook ? 2 : 1);
   return defineMachine({
     state: () => ({ total: 0, hidden: 0 }),
     commands: {
@@ -23,15 +25,18 @@ const machineOf = () => {
         return (state.total += factor * amount);
       },
     },
+    beginSlot: hook('beginSlot'),
+    endSlot: hook('endSlot'),
+    sessionEnded: hook('sessionEnded'),
+    timeReset: hook('timeReset'),
   });
 };
 
 const add = (args: number): Invocation => ({ name: 'add', args });
 const diskOf = (cluster: Cluster, id: number) => cluster.disks.get(id) as MemoryDisk;
-const mismatch = (slot: number, subject = 'outcomes') => ({
+const mismatch = (slot: number) => ({
   code: 'RSL_REPLAY_MISMATCH',
   slot,
-  subject,
   message: expect.stringContaining('command add'),
 });
 
@@ -56,17 +61,44 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
     startGroup(machineOf, { replicas: 1, useWorker, ...options });
 
   test.each([
-    ['outcomes', { factor: 2 }],
+    ['results', { factor: 2 }],
     ['state', { hiddenStep: 2 }],
-  ])('refuses code that changes the %s, and writes nothing', async (subject, changes) => {
+  ])('refuses code that changes the %s, and writes nothing', async (_, changes) => {
     const cluster = await start();
     const slot = await addOn(cluster.replica(1), 5);
     await cluster.replica(1).close();
     const records = [...diskOf(cluster, 1).records];
-    await expect(restart(cluster, 1, changes)).rejects.toMatchObject(mismatch(slot, subject));
+    await expect(restart(cluster, 1, changes)).rejects.toMatchObject(mismatch(slot));
     expect(diskOf(cluster, 1).records).toEqual(records);
     await restart(cluster, 1);
     expect(await at(cluster, 1).propose(add(1))).toBe(6);
+  });
+
+  test.each(['beginSlot', 'endSlot', 'sessionEnded', 'timeReset'])(
+    'refuses an edit of %s, although no slot has a command',
+    async (editedHook) => {
+      const cluster = await start();
+      const replica = cluster.replica(1);
+      const wallMs = vi.spyOn(clock, 'wallMs').mockReturnValue(clock.wallMs() + 3_600_000);
+      await (await replica.openSession()).close();
+      wallMs.mockRestore();
+      await replica.resetTime();
+      await replica.close();
+      await expect(restart(cluster, 1, { editedHook })).rejects.toMatchObject({
+        code: 'RSL_REPLAY_MISMATCH',
+        message: expect.stringContaining(`hook ${editedHook}`),
+      });
+      await restart(cluster, 1);
+    },
+  );
+
+  test('a replica whose writes differ from those of its peers stops', async () => {
+    const cluster = await start({ replicas: 3 });
+    const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
+    await cluster.stop(id);
+    const faulty = await restart(cluster, id, { editedHook: 'sessionEnded' });
+    await (await leader.openSession()).close();
+    await until('the verdict', () => faulty.status().reason?.code === 'RSL_DIVERGED');
   });
 
   test('close({ transfer: false }) records the last slot too', async () => {

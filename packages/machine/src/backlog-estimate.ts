@@ -3,7 +3,7 @@
  * all such work either shrinks a collection or counts a number down.
  */
 import { types } from 'node:util';
-import { isBinary, isMap, isObject } from './object-contents.ts';
+import { isObject } from './values/contents.ts';
 
 const visitedValuesMax = 10_000;
 /** Larger numbers are taken to be times, not counts. */
@@ -19,7 +19,7 @@ export function estimateBacklog(state: object): number[] {
   const visited = new Set<object>();
   for (const value of values) {
     if (Number.isInteger(value) && (value as number) < countMax) counts.push(value as number);
-    if (!isObject(value) || visited.has(value) || isBinary(value)) continue;
+    if (!isObject(value) || visited.has(value) || ArrayBuffer.isView(value)) continue;
     visited.add(value);
     const { size, items } = contentsOf(value);
     counts.push(size);
@@ -36,12 +36,12 @@ export function estimateBacklog(state: object): number[] {
 
 function contentsOf(object: object): { size: number; items: Iterable<unknown> } {
   if (Array.isArray(object)) return { size: object.length, items: object };
-  if (isMap(object) || types.isSet(object)) return { size: object.size, items: object.values() };
+  if (types.isMap(object) || types.isSet(object))
+    return { size: object.size, items: object.values() };
   const keys = Object.keys(object);
   return { size: keys.length, items: fieldsOf(object, keys) };
 }
 
-/** Does not run getters, which could have side effects. */
 function* fieldsOf(object: object, keys: readonly string[]): Iterable<unknown> {
-  for (const key of keys) yield Object.getOwnPropertyDescriptor(object, key)?.value;
+  for (const key of keys) yield Reflect.get(object, key);
 }

@@ -2,7 +2,6 @@
 import type { Invocation } from './definition.ts';
 import type { Handler, HandlerTable } from './handler-table.ts';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
-import type { ClassTable } from './values/class-table.ts';
 import { tokenCountAt, unpackFirstToken, unpackTokens } from './values/tokens.ts';
 import { readValue } from './values/value-codec.ts';
 
@@ -28,8 +27,8 @@ export function unpackCall(bytes: Uint8Array, start: number, end: number): unkno
 export const handlerOfCall = (handlers: HandlerTable, bytes: Uint8Array): Handler =>
   handlers.findEncoded(bytes, 0, bytes.length) ?? handlers.get(callNameOf(bytes));
 
-export function readCall(tokens: readonly unknown[], classes: ClassTable): Invocation {
+export function readCall(tokens: readonly unknown[]): Invocation {
   const name = tokens[0];
   if (typeof name !== 'string') throw new Error('the call has no name');
-  return { name, args: readValue(tokens, 1, classes, /* isArgument */ true) };
+  return { name, args: readValue(tokens, 1, /* isArgument */ true) };
 }

@@ -2,6 +2,7 @@
  * Turns the failure of a command into its result, and records the failure so that replicas can
  * compare it. The simulator's state machine uses the same functions. Also reports failed hooks.
  */
+import { types } from 'node:util';
 import {
   type BatchResults,
   CommandExceptionError,
@@ -12,6 +13,8 @@ import { commandUnreadableError } from '@rsl/core/protocol';
 import { backlogFullError } from './effects/outbox.ts';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 import { notActiveError } from './release/active-features.ts';
+import { StoreFaultError } from './state/transactions.ts';
+import { UnsupportedValueError } from './state/view.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
@@ -28,7 +31,7 @@ export function pushDecodeError(
   results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
 }
 
-/** Fails a command that needs `feature`, a command or class that the group does not have. */
+/** Fails a command that needs `feature`, a command that the group does not have. */
 export function pushNotActive(feature: string, codec: ResultEncoder, results: BatchResults): void {
   const error = notActiveError(feature);
   results.recordError(error.code);
@@ -42,22 +45,16 @@ export function pushBacklogFull(effect: string, codec: ResultEncoder, results: B
   results.push(codec.encodeResult(resultKinds.backlogFull, effect), error);
 }
 
-/**
- * If `exception` is an ApplicationError, fails the command and returns true. `offset` is the
- * command's position in its batch.
- */
-export function pushApplicationError(
+/** If `exception` is an ApplicationError, returns its code and the command's result. */
+export function encodeApplicationError(
   exception: unknown,
-  offset: number,
+  isWanted: boolean,
   codec: ResultEncoder,
-  results: BatchResults,
-): boolean {
+): { readonly code: string; readonly bytes: Uint8Array } | undefined {
   const fields = applicationErrorOf(exception);
-  if (fields === undefined) return false;
-  results.recordError(fields.code);
-  const kind = resultKinds.applicationError;
-  results.push(results.isWanted(offset) ? codec.encodeResult(kind, fields) : emptyBytes);
-  return true;
+  if (fields === undefined) return undefined;
+  const bytes = isWanted ? codec.encodeResult(resultKinds.applicationError, fields) : emptyBytes;
+  return { code: fields.code, bytes };
 }
 
 /** Fails a command whose handler threw something other than an ApplicationError. */
@@ -68,6 +65,11 @@ export function pushException(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
+  // `instanceof` alone would throw for a revoked proxy.
+  if (types.isNativeError(exception) && exception instanceof UnsupportedValueError) {
+    results.recordError(exception.code, exception);
+    return results.push(codec.encodeResult(resultKinds.unsupportedValue, exception.message));
+  }
   // Leave out the exception's message, which varies with the Node version and the bundler. Both the
   // result and the recorded error must be the same on all replicas: sessions cache results in the
   // replicated state, and replicas compare their errors.
@@ -84,6 +86,7 @@ export function stopOnException<T>(source: string | number, slot: Slot, run: () 
   try {
     return run();
   } catch (exception) {
+    if (types.isNativeError(exception) && exception instanceof StoreFaultError) throw exception;
     const kind = typeof source === 'number' ? 'migration to version' : 'hook';
     throw new StateMachineFailedError(slot, exception, `the ${kind} ${source}`);
   }

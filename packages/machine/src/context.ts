@@ -3,15 +3,12 @@ import type { SessionId, Slot, SlotContext } from '@rsl/core';
 import type { CommandContext, MachineContext } from './definition.ts';
 
 /** The parts of a context that belong to the machine instead of the slot. */
-export type ContextServices = Pick<
-  MachineContext<Record<string, unknown>>,
-  'effects' | 'markChanged'
->;
+export type ContextServices = Pick<MachineContext<Record<string, unknown>>, 'effects'>;
 
 /** Creates a command's context. It must be a plain object, because handlers may spread it. */
 export function createCommandContext(
   { requestSnapshot, slot, timeMs, version }: SlotContext,
-  { effects, markChanged }: ContextServices,
+  { effects }: ContextServices,
   offset: number,
   session: SessionId | undefined,
 ): CommandContext {
@@ -23,7 +20,6 @@ export function createCommandContext(
     slot,
     version,
     effects,
-    markChanged,
     requestSnapshot,
     offset,
     session,

@@ -15,19 +15,13 @@ import {
   type OptionNames,
   suggestName,
 } from '@rsl/core/internal';
-import { coreModuleUrl, messageOf, roles as allRoles } from '@rsl/core/protocol';
-import { type Classes, ClassTable } from './values/class-table.ts';
+import { coreModuleUrl, roles as allRoles } from '@rsl/core/protocol';
 import { isEncodedLosslessly } from './values/tokens.ts';
-import type { ChangeFeed } from './change-feed.ts';
-import { MachineChecks } from './checks/machine-checks.ts';
-import { SampledChecks } from './checks/sampled-checks.ts';
-import { Warnings } from './checks/warnings.ts';
 import type {
   AnyDefinition,
   CommandCalls,
   CommandHandlers,
   MachineDefinition,
-  MachineWarning,
   QueryCalls,
   QueryHandlers,
   Schema,
@@ -38,6 +32,7 @@ import { effect, type EffectHandlers, type Effects } from './effects/effect.ts';
 import { nameBytesMax } from './handler-table.ts';
 import type { Invocation } from './machine-codec.ts';
 import { RunningMachine } from './running-machine.ts';
+import type { ChangeFeed } from './state/read-sets.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and
@@ -47,11 +42,9 @@ export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
   /**
    * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
    * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
-   * RSL_INVALID_OPTION if `state()` throws, returns a shared object or varies between calls.
+   * RSL_INVALID_OPTION if `state()` throws or varies between calls.
    */
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
-  /** The definition's `classes`. A client needs them to send and receive class instances. */
-  readonly classes: Classes;
   /** The definition's `effects`. */
   readonly effects: Effects<E>;
 }
@@ -59,12 +52,10 @@ export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
 /** Options for `Machine.create`. */
 export interface CreateMachineOptions {
   /**
-   * Enables the development checks; see docs/guide/machines.md. They are slow. Defaults to true in
+   * Makes clocks and random sources throw in commands and hooks, which is slow. Defaults to true in
    * the development build (`node -C development`), and to false in the production build.
    */
   readonly checks?: boolean;
-  /** Receives the warnings of the checks, and must not throw. Defaults to `process.emitWarning`. */
-  readonly onWarning?: (warning: MachineWarning) => void;
 }
 
 /** The state machine of one replica. */
@@ -72,7 +63,7 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly codec: CommandCodec<Invocation, unknown>;
   readonly release: Release;
   readonly changes: ChangeFeed;
-  /** The current state, for tests and debugging. Do not modify it or keep references into it. */
+  /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**
    * Lets `edit` change the state in place, without replication, as `createSnapshot` does. Never
@@ -127,34 +118,24 @@ export function defineMachine<
 ): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>, E>;
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
-  const classes = new ClassTable(definition.classes);
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
     checkOptionNames(options, createOptionNames);
-    const { checks: isChecked = contractsEnabled, onWarning } = options;
-    const warnings = new Warnings(definition, onWarning);
-    const checks = isChecked ? new MachineChecks(definition, classes, warnings) : undefined;
-    // A machine that defines `save` may keep caches and handles in its state.
-    const isSampled = !isChecked && definition.save === undefined;
-    const sampledChecks = isSampled ? new SampledChecks(warnings) : undefined;
-    return new RunningMachine(definition, classes, checks, sampledChecks);
+    return new RunningMachine(definition, options.checks ?? contractsEnabled);
   };
   const { effects = {} } = definition;
-  return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {}, effects });
+  return Object.freeze({ create, coreModuleUrl, effects });
 }
 
-const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
+const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true };
 
 /** All option names. `true` marks the options that must be synchronous functions. */
 const optionNames: OptionNames<AnyDefinition> = {
   state: true,
-  classes: false,
   schemas: false,
   commands: false,
   queries: false,
-  watchKeys: false,
   effects: false,
   effectStore: true,
-  onException: false,
   version: false,
   roles: false,
   freesMemory: false,
@@ -166,6 +147,7 @@ const optionNames: OptionNames<AnyDefinition> = {
   sessionEnded: true,
   timeReset: true,
   open: false,
+  savepoints: false,
   commit: true,
   save: false,
   load: false,
@@ -174,7 +156,7 @@ const optionNames: OptionNames<AnyDefinition> = {
 
 function checkDefinition(definition: AnyDefinition): void {
   checkOptionNames(definition, optionNames);
-  const { commands, queries = {}, schemas = {}, onException = 'reject' } = definition;
+  const { commands, queries = {}, schemas = {} } = definition;
   for (const [name, isFunction] of Object.entries(optionNames)) {
     const value: unknown = definition[name as keyof AnyDefinition];
     if (isFunction === true && (value !== undefined || name === 'state'))
@@ -182,7 +164,6 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkHandlers('commands', commands);
   checkHandlers('queries', queries);
-  checkTable('classes', definition.classes ?? {}, 'class');
   checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
     checkHandlerExists(`schemas.${name}`, name, Object.keys(commands));
@@ -192,12 +173,7 @@ function checkDefinition(definition: AnyDefinition): void {
         'expected a Standard Schema, such as a Zod schema',
       );
   }
-  if (onException !== 'reject' && onException !== 'stop') {
-    const reason = `expected reject or stop, got ${messageOf(onException)}`;
-    throw new InvalidOptionError('onException', reason);
-  }
   checkVersions(definition);
-  checkWatchKeys(definition);
   checkEffects(definition);
   checkRoles(definition);
   checkFreesMemory(definition);
@@ -267,14 +243,6 @@ function checkVersions(definition: AnyDefinition): void {
   }
 }
 
-function checkWatchKeys({ queries = {}, watchKeys = {} }: AnyDefinition): void {
-  checkTable('watchKeys', watchKeys, 'function');
-  for (const [name, keysOf] of Object.entries(watchKeys)) {
-    checkHandlerExists(`watchKeys.${name}`, name, Object.keys(queries));
-    checkFunction(`watchKeys.${name}`, keysOf);
-  }
-}
-
 function checkEffects({ effects = {}, effectStore, open }: AnyDefinition): void {
   checkTable('effects', effects, 'effect()');
   for (const [name, declared] of Object.entries(effects)) {
@@ -315,7 +283,7 @@ function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
     checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
 }
 
-function checkStorage({ close, commit, load, open, save }: AnyDefinition): void {
+function checkStorage({ close, commit, load, open, save, savepoints }: AnyDefinition): void {
   for (const [name, value] of Object.entries({ open, save, load, close })) {
     if (value !== undefined && typeof value !== 'function')
       throw new InvalidOptionError(name, `expected a function, got ${typeof value}`);
@@ -328,13 +296,19 @@ function checkStorage({ close, commit, load, open, save }: AnyDefinition): void 
   }
   if (types.isGeneratorFunction(load))
     throw new InvalidOptionError('load', 'cannot be a generator; make it an async function');
-  if (
-    (open ?? commit ?? save ?? load) !== undefined &&
-    (save === undefined || load === undefined)
-  ) {
-    const reason = 'is required, because open, commit, save and load need both save and load';
-    throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+  for (const [name, value] of Object.entries({ savepoints, commit, save, load })) {
+    if (open !== undefined && value === undefined)
+      throw new InvalidOptionError(name, 'is required with `open`; see docs/guide/large-state.md');
+    if (open === undefined && value !== undefined) {
+      const reason =
+        'is only for a machine with `open`. The library saves a state in memory itself';
+      throw new InvalidOptionError(name, reason);
+    }
   }
-  if (open !== undefined && commit === undefined)
-    throw new InvalidOptionError('commit', 'is required, to store the position that open returns');
+  if (savepoints === undefined) return;
+  checkOptionNames(savepoints, savepointNames, 'savepoints.');
+  for (const name of Object.keys(savepointNames))
+    checkFunction(`savepoints.${name}`, Reflect.get(savepoints, name));
 }
+
+const savepointNames = { begin: true, release: true, rollBack: true, isStoreFault: true };

@@ -9,10 +9,6 @@ import type {
   StoredPosition,
 } from '@rsl/core';
 import type { EffectRecorders, Effects, EffectStore } from './effects/effect.ts';
-import type { Classes } from './values/class-table.ts';
-
-/** Names a part of the state for watches, such as one account; see `watchKeys`. */
-export type WatchKey = string | number;
 
 /**
  * Describes the executing slot to a hook such as `beginSlot`, in the same way on every replica. `E`
@@ -33,8 +29,6 @@ export interface MachineContext<E = unknown> {
   readonly version: number;
   /** One function for each of `effects`. If the command then throws, its effects are discarded. */
   readonly effects: EffectRecorders<E>;
-  /** Has the watches with this key, or without a key all watches, evaluated again promptly. */
-  readonly markChanged: (key?: WatchKey) => void;
   /** Makes every replica save a snapshot of the state at the end of this slot. */
   readonly requestSnapshot: () => void;
 }
@@ -102,15 +96,23 @@ export type NotPromise =
   | string
   | (object & { readonly then?: never });
 
-/** A mistake that the development checks report without failing a call. */
-export interface MachineWarning {
+/**
+ * Lets the library undo a call on a state on disk. Savepoints never nest, and each ends with
+ * `release` or `rollBack` before the next begins. If one of these three functions throws, the node
+ * stops with RSL_STORAGE_FAILED.
+ */
+export interface Savepoints<S> {
+  /** Opens a savepoint, before each command, query, hook and migration. */
+  readonly begin: (state: S) => NotPromise;
+  /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
+  readonly release: (state: S) => NotPromise;
+  /** Closes the savepoint, and discards the changes since then. Every query ends in this way. */
+  readonly rollBack: (state: S) => NotPromise;
   /**
-   * - `RSL_UNSUPPORTED_VALUE`: the state holds a value that no snapshot can save.
-   * - `RSL_PARTIAL_COMMAND`: a command changed the state and then threw.
-   * - `RSL_SHARED_OBJECT`: the states of two replicas hold the same object, such as a constant.
+   * True if a handler's exception is a fault of this node's store, such as a full disk. The other
+   * replicas would not fail the command, so this node stops with RSL_STORAGE_FAILED instead.
    */
-  readonly code: 'RSL_UNSUPPORTED_VALUE' | 'RSL_PARTIAL_COMMAND' | 'RSL_SHARED_OBJECT';
-  readonly message: string;
+  readonly isStoreFault: (exception: unknown) => boolean;
 }
 
 /**
@@ -122,16 +124,11 @@ export interface MachineWarning {
  */
 export interface MachineDefinition<S, C, Q, V, E = unknown> {
   /**
-   * Creates the initial state, at version 1. Every call must return a new object with the same
-   * data. Once a group has run, a node refuses to start if the data has changed, except for new
-   * fields that a new migration adds too.
+   * Creates the initial state, at version 1. Every call must return the same data, which the
+   * library copies. Once a group has run, a node refuses to start if the data has changed, except
+   * for new fields that a new migration adds too.
    */
   readonly state: () => S;
-  /**
-   * The classes whose instances may appear in the state, in arguments and in results. An instance
-   * is restored from its fields, without running the constructor.
-   */
-  readonly classes?: Classes;
   /**
    * Validators for the arguments of commands, by command name. A replica runs the validator before
    * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
@@ -139,35 +136,18 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
   readonly schemas?: V;
   /**
    * The functions that change the state: `(state, args, context) => result`. Throw an
-   * ApplicationError to give the caller an error. Changes made before an exception remain.
+   * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
+   * changes and its effects are undone.
    */
   readonly commands: C & Synchronous<C>;
-  /** The functions that read the state: `(state, args) => result`. They must not change it. */
+  /** The functions that read the state: `(state, args) => result`. They cannot change it. */
   readonly queries?: Q & Synchronous<Q>;
-  /**
-   * Makes watches cheaper, as in `{ balance: (account) => account }`. By default, any slot has all
-   * watched queries evaluated again. A query that is listed here is evaluated when a command or
-   * hook passes one of its keys to `markChanged`, and otherwise only in a slow background check.
-   */
-  readonly watchKeys?: {
-    readonly [K in keyof NoInfer<Q>]?: (
-      args: ArgumentOf<NoInfer<Q>[K]>,
-    ) => WatchKey | readonly WatchKey[];
-  };
   /**
    * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
    */
   readonly effects?: Effects<E>;
   /** Where a machine with both `open` and `effects` keeps its pending effects. */
   readonly effectStore?: (state: S) => EffectStore;
-  /**
-   * What happens if a command throws something other than an ApplicationError.
-   * - `reject`, the default: the caller gets RSL_COMMAND_EXCEPTION, the exception is logged, and
-   *   the replica continues.
-   * - `stop`: the replica stops with RSL_STATE_MACHINE_FAILED. One bad command then stops the whole
-   *   group, so use this only if a partly executed command is worse than an outage.
-   */
-  readonly onException?: 'reject' | 'stop';
   /**
    * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you change
    * what a command or hook does, or add a migration. See docs/guide/upgrades.md.
@@ -223,12 +203,14 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
     context: MachineContext<NoInfer<E>>,
   ) => NotPromise;
   /**
-   * Opens a state that is kept on disk. Requires `commit`, `save` and `load`. Returns the position
-   * that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history matches the log,
-   * execution resumes after its slot. Otherwise the replica replaces the state with a snapshot, or
-   * fails with RSL_WRONG_STATE if it can get none.
+   * Opens a state that is kept on disk. Requires `savepoints`, `commit`, `save` and `load`. Returns
+   * the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history matches
+   * the log, execution resumes after its slot. Otherwise the replica replaces the state with a
+   * snapshot, or fails with RSL_WRONG_STATE if it can get none.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
+  /** Makes each call on a state on disk a transaction. */
+  readonly savepoints?: Savepoints<S>;
   /**
    * Atomically stores `position` together with all changes since the previous call. Runs after each
    * slot, and before, during and after a `load`. Until a load has finished, the position is one
@@ -236,9 +218,8 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
    */
   readonly commit?: (state: S, position: StoredPosition) => NotPromise;
   /**
-   * Returns the whole state as *items* of plain data, for a snapshot. Define it if the library
-   * cannot encode the state itself, for example because the state is in a database. Every replica
-   * must return the same items in the same order.
+   * Returns a whole state on disk as *items* of plain data, for a snapshot. Every replica must
+   * return the same items in the same order.
    *
    * Return an array if the state is small. Otherwise write a generator, or return any iterable or
    * async iterable. Commands execute while it is read, so it must open a point-in-time view of its

@@ -22,8 +22,6 @@ export interface Handler {
   readonly ignoresArgument: boolean;
   /** True if the handler is known not to read its context. */
   readonly ignoresContext: boolean;
-  /** What `SampledChecks` has spent on this handler, less what the handler's calls have earned. */
-  checkCost: number;
   /** False while the group does not have this command, because some voter's code lacks it. */
   isActive: boolean;
   /** The last slot in which the command ran. */
@@ -77,7 +75,6 @@ export class HandlerTable {
         freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,
-        checkCost: 0,
         isActive: true,
         lastSlot: 0,
         auditsLeft: 0,

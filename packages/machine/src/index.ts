@@ -3,7 +3,6 @@
  *
  * @module @rsl/machine
  */
-export type { ChangeFeed } from './change-feed.ts';
 export {
   type Commands,
   type CreateMachineOptions,
@@ -22,14 +21,13 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
-  MachineWarning,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
+  Savepoints,
   Schema,
   Watch,
   WatchCalls,
-  WatchKey,
 } from './definition.ts';
 export type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
 export {
@@ -45,6 +43,7 @@ export {
 export type { Invocation } from './machine-codec.ts';
 export type { TestEffect, TestMachine, TestMachineOptions, TestSession } from './testing/api.ts';
 export { testMachine } from './testing/test-machine.ts';
-export type { Classes } from './values/class-table.ts';
-export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
+export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
+export { copyOf } from './state/view.ts';
+export { type FrozenMap, SnapshotMap } from './snapshot-map/snapshot-map.ts';
 export { machineCodec } from './machine-codec.ts';

@@ -1,18 +1,11 @@
 /** Creates the initial state of a replica, and refuses one that could make replicas differ. */
-import { types } from 'node:util';
 import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import type { ClassTable } from './values/class-table.ts';
-import { saveState, StateLoader } from './values/state-codec.ts';
-import { compareStates, entriesOf, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
+import { describeFields, findChanges } from './release/state-fields.ts';
 import { checkSynchronous } from './synchronous.ts';
+import { isObject, readContents } from './values/contents.ts';
 
-const createdStates = new WeakSet<object>();
-
-/**
- * Calls `create` and checks that it returned a new object. Unlike `createPlainState`, this function
- * makes only one call, because `create` may open a database.
- */
+/** Calls `create`, and checks that it returned an object. */
 export function createState(create: () => unknown): object {
   let state: unknown;
   try {
@@ -24,39 +17,28 @@ export function createState(create: () => unknown): object {
     const reason = `must return an object that commands can change, got ${String(state)}`;
     throw new InvalidOptionError('state', reason);
   }
-  if (createdStates.has(state)) throw sharedObjectError('state');
-  createdStates.add(state);
   return state;
 }
 
-/**
- * Creates a state that the library serializes, because the application defines no `save`. Calls
- * `create` twice, to check that the results are equal and share no mutable objects. Throws
- * RSL_UNSUPPORTED_VALUE if the state could not be saved.
- */
-export function createPlainState(create: () => unknown, classes: ClassTable): object {
-  const state = createState(create);
-  // Serialize the state and discard the output, to check that the state can be saved.
-  for (const _discardedPart of saveState({ state, version: 1 }, classes));
-  // Each pair holds the objects that the two states have at the same path.
-  const { path: diffPath, pairs } = compareStates(state, createState(create));
-  const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
-  if (shared !== undefined) throw sharedObjectError(pathOf(shared));
-  const sharesFrozenObjects = pairs.some(({ object, other }) => object === other);
-  if (diffPath === undefined) return sharesFrozenObjects ? restoredCopyOf(state, classes) : state;
-  const problem = `must return the same data on every call, but ${diffPath} varies`;
-  throw new InvalidOptionError('state', `${problem}; set that value in a command instead`);
+const createdStores = new WeakSet<object>();
+
+/** Like `createState`, for a state on disk. That is not copied, so it must be a new object. */
+export function createStore(create: () => unknown): object {
+  const store = createState(create);
+  if (createdStores.has(store)) {
+    const problem = 'returns the same object on every call, so replicas would share it';
+    throw new InvalidOptionError('state', `${problem}. Create the object inside the function`);
+  }
+  createdStores.add(store);
+  return store;
 }
 
-/**
- * Copies `state` by saving and restoring it. An initial state may refer to a frozen constant in the
- * application's code, whereas a state loaded from a snapshot holds a copy of that constant. Unless
- * both hold copies, `===` comparisons and later snapshots could differ between replicas.
- */
-function restoredCopyOf(state: object, classes: ClassTable): object {
-  const loader = new StateLoader(classes);
-  for (const part of saveState({ state, version: 1 }, classes)) loader.add(part);
-  return loader.end().state as object;
+/** Throws unless a second call of `create` returns the same data as `state`. */
+export function checkRepeatable(state: object, create: () => unknown): void {
+  const [change] = findChanges(createState(create), describeFields(state));
+  if (change === undefined) return;
+  const problem = `must return the same data on every call, but ${change.path} varies`;
+  throw new InvalidOptionError('state', `${problem}; set that value in a command instead`);
 }
 
 /**
@@ -69,9 +51,10 @@ export function checkChangedInPlace(name: string, state: unknown, result: unknow
   if (!isObject(state) || !isObject(result) || result === state) return;
   const keys = Object.keys(state);
   const hasAllKeys = keys.length > 0 && keys.every((key) => Object.hasOwn(result, key));
-  const fields = new Set(entriesOf(state).filter(isObject));
+  const fields = new Set(readContents(state).items.filter(isObject));
   const isPlain = Object.getPrototypeOf(result) === Object.prototype;
-  const hasField = isPlain && entriesOf(result).some((item) => isObject(item) && fields.has(item));
+  const hasField =
+    isPlain && readContents(result).items.some((item) => isObject(item) && fields.has(item));
   if (!(hasAllKeys || hasField) || contains(state, result)) return;
   throw new InvalidOptionError(name, 'returned a new state; change the given state in place');
 }
@@ -94,23 +77,10 @@ const functionThrewError = (option: string, cause: unknown): Error =>
 function contains(root: object, target: object): boolean {
   const reached = new Set([root]);
   for (const object of reached) {
-    if (isBinary(object)) continue;
-    for (const item of entriesOf(object)) {
+    for (const item of ArrayBuffer.isView(object) ? [] : readContents(object).items) {
       if (item === target) return true;
       if (isObject(item)) reached.add(item);
     }
   }
   return false;
 }
-
-/** True for a frozen object, unless it is of a type whose contents can change even when frozen. */
-const isImmutable = (object: object): boolean =>
-  !(isMap(object) || types.isSet(object) || types.isDate(object) || isBinary(object)) &&
-  Object.isFrozen(object);
-
-const sharedObjectError = (path: string): Error =>
-  new InvalidOptionError(
-    'state',
-    `returns the same object for ${path} on every call, so replicas would share it. Create the ` +
-      'object inside the function',
-  );

@@ -1,8 +1,7 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
 export { callNameOf } from './call-format.ts';
 export { callsByName, createCallProxy } from './calls.ts';
-export { NondeterminismError } from './checks/determinism.ts';
-export { StateChangedError } from './checks/machine-checks.ts';
+export { NondeterminismError } from './determinism.ts';
 export { pushException, pushDecodeError } from './command-errors.ts';
 export {
   Completion,
@@ -15,6 +14,5 @@ export { checkEffectHandlers } from './effects/effect-runner.ts';
 export { outboxOf } from './effects/outbox.ts';
 export { MachineCodec, resultKinds } from './machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
-export { ClassTable } from './values/class-table.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';

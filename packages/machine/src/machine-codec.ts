@@ -17,7 +17,6 @@ import {
   RslError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
-import { ClassTable, type Classes, UnknownClassError } from './values/class-table.ts';
 import {
   packTokens,
   packTokensIntoScratch,
@@ -51,8 +50,9 @@ export const resultKinds = {
   exception: 2, // The value is { command, slot }. The message is omitted: it varies by runtime.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
-  notActive: 5, // The value names the command or class that the group does not have.
+  notActive: 5, // The value names the command that the group does not have.
   backlogFull: 6, // The value names the effect whose backlog has refused the command.
+  unsupportedValue: 7, // The value says what the command could not store. It was undone.
 } as const;
 
 function checkInvocation(option: string, call: unknown): Invocation {
@@ -73,7 +73,6 @@ export class ValidatedCall implements Invocation {
 }
 
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
-  readonly #classes: ClassTable;
   /** The command handlers. Undefined in a client, which does not have the machine's definition. */
   readonly #commands: HandlerTable | undefined;
   readonly #active: ActiveFeatures | undefined;
@@ -83,11 +82,10 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   /** Defined only with a `validator`, without which a replica cannot accept multicalls. */
   declare readonly countCalls?: typeof countCalls;
 
-  constructor(classes: ClassTable, commands?: HandlerTable, active?: ActiveFeatures) {
+  constructor(commands?: HandlerTable, active?: ActiveFeatures) {
     this.#active = active;
-    this.#classes = classes;
     this.#commands = commands;
-    this.validator = commands && active && new RemoteValidator(classes, commands, active);
+    this.validator = commands && active && new RemoteValidator(commands, active);
     if (this.validator !== undefined) this.countCalls = countCalls;
   }
 
@@ -114,7 +112,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
-    return readCall(unpackCall(bytes, 0, bytes.length), this.#classes);
+    return readCall(unpackCall(bytes, 0, bytes.length));
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
@@ -130,12 +128,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     bytes: Uint8Array,
     start: number,
     end: number,
-    classes = this.#classes,
   ): Invocation | CoalescedCalls | Completion {
     const tokens = unpackCall(bytes, start, end);
     if (tokens[0] === false) return new Completion(tokens);
-    if (tokens[0] === null) return new FollowUp(readCall(tokens.slice(1), classes));
-    return (tokens[0] === multicallHeader ? readMulticall : readCall)(tokens, classes);
+    if (tokens[0] === null) return new FollowUp(readCall(tokens.slice(1)));
+    return (tokens[0] === multicallHeader ? readMulticall : readCall)(tokens);
   }
 
   encodeQuery(query: unknown): Uint8Array {
@@ -145,12 +142,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /** Returns the tokens of a call, which stay the same if `args` is modified later. */
   tokenizeCall(name: string, args: unknown): unknown[] {
-    return tokensOf(name, args, 'args', this.#classes);
+    return tokensOf(name, args, 'args');
   }
 
   /** Returns `label` and the tokens of a result. Throws RSL_UNSUPPORTED_VALUE. */
   tokenizeResult(label: number, value: unknown): unknown[] {
-    return tokensOf(label, value, 'result', this.#classes);
+    return tokensOf(label, value, 'result');
   }
 
   /**
@@ -160,7 +157,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   decodeMulticallResult(bytes: Uint8Array): LabeledValues[] {
     const tokens = unpackTokens(bytes, 0, bytes.length);
     if (typeof tokens[0] !== 'string') this.decodeResult(bytes);
-    return readValueList(tokens, this.#classes);
+    return readValueList(tokens);
   }
 
   callErrorsOf(result: Uint8Array): Iterable<[number, RslError]> {
@@ -175,7 +172,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokensIntoScratch(tokensOf(kind, value, name, this.#classes));
+      return packTokensIntoScratch(tokensOf(kind, value, name));
     } catch (error) {
       const reason = isRslError(error, 'RSL_UNSUPPORTED_VALUE')
         ? error.message
@@ -209,10 +206,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     try {
       const tokens = unpackTokens(bytes, start, end);
       kind = tokens[0];
-      value =
-        kind === resultKinds.applicationError
-          ? this.#readError(tokens)
-          : readValue(tokens, 1, this.#classes);
+      value = readValue(tokens, 1);
+      if (kind === resultKinds.applicationError) value = toApplicationError(value);
     } catch (cause) {
       throw createError((cause as Error).message, { cause });
     }
@@ -220,24 +215,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
+    if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
     if (kind === resultKinds.backlogFull) throw backlogFullError(String(value));
     const { command, slot } = (value ?? {}) as Record<string, unknown>;
     if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
       throw new CommandExceptionError(command, slot);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
-  }
-
-  #readError(tokens: readonly unknown[]): ApplicationError {
-    let fields: ErrorFields;
-    try {
-      fields = checkErrorFields(readValue(tokens, 1, this.#classes));
-    } catch (cause) {
-      if (!(cause instanceof UnknownClassError)) throw cause;
-      // The error's `data` contains an unknown class. Decode again to get the code and message.
-      const withPlainData = checkErrorFields(readValue(tokens, 1, new AnyClassTable()));
-      fields = withoutErrorData(withPlainData, cause.message);
-    }
-    return new ApplicationError(fields.code, fields.message, fields.data);
   }
 }
 
@@ -251,15 +234,15 @@ export const lostResultError = (reason: string, options?: ErrorOptions): Error =
 const unsupportedResultError = (reason: string, options?: ErrorOptions): Error =>
   new RslError('RSL_UNSUPPORTED_VALUE', reason, options);
 
-/** The codec for `connectClient`. `classes` must list the classes in arguments and results. */
-export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknown> =>
-  new MachineCodec(new ClassTable(classes));
+/** The codec for `connectClient`. */
+export const machineCodec = (): CommandCodec<Invocation, unknown> => new MachineCodec();
 
 export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
 
-function checkErrorFields(value: unknown): ErrorFields {
+function toApplicationError(value: unknown): ApplicationError {
   const { code, message, data } = (value ?? {}) as Record<string, unknown>;
-  if (typeof code === 'string' && typeof message === 'string') return { code, message, data };
+  if (typeof code === 'string' && typeof message === 'string')
+    return new ApplicationError(code, message, data);
   throw new Error('the encoded error has no code or no message');
 }
 
@@ -284,10 +267,3 @@ export const withoutErrorData = ({ code, message }: ErrorFields, reason: string)
   message: `${message} (the error's data was left out: ${reason})`,
   data: undefined,
 });
-
-/** Decodes all class instances as plain objects, so that unknown classes cause no error. */
-class AnyClassTable extends ClassTable {
-  override instantiate(): object {
-    return {};
-  }
-}

@@ -17,7 +17,6 @@ import { type ActiveFeatures, notActiveError } from './release/active-features.t
 import { applySchemaWithinLimits } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
-import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { packTokens } from './values/tokens.ts';
 import { tokensOf } from './values/value-codec.ts';
 
@@ -25,14 +24,12 @@ type SimilarCalls = CoalescedCalls[number];
 
 export class RemoteValidator {
   readonly validated = new ValidatedCommands();
-  readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
   readonly #active: ActiveFeatures;
   /** The handlers of the calls in the last multicall that `validateMulticall` has returned. */
   #last: { readonly bytes: Uint8Array; readonly handlers: Handler[] } | undefined;
 
-  constructor(classes: ClassTable, commands: HandlerTable, active: ActiveFeatures) {
-    this.#classes = classes;
+  constructor(commands: HandlerTable, active: ActiveFeatures) {
     this.#commands = commands;
     this.#active = active;
   }
@@ -42,7 +39,7 @@ export class RemoteValidator {
     const [handler, tokens, call] = decodeOrRefuse(() => {
       const found = handlerOfCall(this.#commands, bytes);
       const unpacked = unpackCall(bytes, 0, bytes.length);
-      return [found, unpacked, readCall(unpacked, this.#classes)] as const;
+      return [found, unpacked, readCall(unpacked)] as const;
     });
     const args = this.#validateArgument(handler, call.args, tokens);
     if (handler.schema === undefined) {
@@ -50,11 +47,11 @@ export class RemoteValidator {
       this.validated.add(bytes, () => call);
       return bytes;
     }
-    const validTokens = tokensOf(handler.name, args, 'args', this.#classes);
+    const validTokens = tokensOf(handler.name, args, 'args');
     this.#active.admitCall(handler, validTokens);
     if (!areSameTokens(validTokens, tokens)) return packTokens(validTokens);
     // The schema may still refer to the objects that it has seen, so build new ones.
-    this.validated.add(bytes, () => readCall(validTokens, this.#classes));
+    this.validated.add(bytes, () => readCall(validTokens));
     return bytes;
   }
 
@@ -64,7 +61,7 @@ export class RemoteValidator {
    */
   validateMulticall(bytes: Uint8Array, gate: CallGate): Uint8Array {
     const tokens = decodeOrRefuse(() => unpackCall(bytes, 0, bytes.length));
-    const calls = decodeOrRefuse(() => readMulticall(tokens, this.#classes));
+    const calls = decodeOrRefuse(() => readMulticall(tokens));
     const handlers: Handler[] = [];
     let result = bytes;
     if (calls.every((similar) => this.#passesUnchanged(similar, gate))) {
@@ -73,7 +70,7 @@ export class RemoteValidator {
     } else {
       const validTokens = this.#rewrite(calls, gate, handlers);
       if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
-      else this.validated.add(bytes, () => readMulticall(validTokens, this.#classes));
+      else this.validated.add(bytes, () => readMulticall(validTokens));
     }
     this.#last = { bytes: result, handlers };
     return result;
@@ -82,7 +79,7 @@ export class RemoteValidator {
   /** Returns the handlers that a multicall's calls need. Throws if that is unknown. */
   handlersOf(multicall: Uint8Array): readonly Handler[] {
     if (this.#last?.bytes === multicall) return this.#last.handlers;
-    const calls = readMulticall(unpackCall(multicall, 0, multicall.length), this.#classes);
+    const calls = readMulticall(unpackCall(multicall, 0, multicall.length));
     return calls.flatMap(({ label }) => (label === refusedLabel ? [] : this.#commands.get(label)));
   }
 
@@ -127,9 +124,9 @@ export class RemoteValidator {
     const handler = this.#commands.get(label);
     const refusal = gate.refusalOf(handler.role, handler.freesMemory);
     if (refusal !== undefined) throw refusal;
-    if (isUndecodable) throw refusalOfUndecodable(args);
+    if (isUndecodable) throw commandUnreadableError(args);
     const validArgs = this.#validateArgument(handler, args, entry);
-    const tokenize = (): unknown[] => tokensOf(label, validArgs, 'args', this.#classes);
+    const tokenize = (): unknown[] => tokensOf(label, validArgs, 'args');
     if (!this.#active.admitsAnyCall(handler)) this.#active.admitCall(handler, tokenize());
     if (!writer.tryAddToRun(label, validArgs)) writer.add(tokenize());
     return handler;
@@ -139,7 +136,7 @@ export class RemoteValidator {
   #validateArgument(handler: Handler, args: unknown, tokens: readonly unknown[]): unknown {
     checkArgument(handler, args);
     if (handler.schema === undefined) return args;
-    return applySchemaWithinLimits(handler, args, tokens, this.#classes);
+    return applySchemaWithinLimits(handler, args, tokens);
   }
 }
 
@@ -147,14 +144,8 @@ function decodeOrRefuse<T>(decode: () => T): T {
   try {
     return decode();
   } catch (cause) {
-    throw refusalOfUndecodable(cause);
+    throw isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
   }
-}
-
-function refusalOfUndecodable(cause: unknown): RslError {
-  if (cause instanceof UnknownClassError)
-    return notActiveError(`class ${cause.className}`, 'this replica does not list it in `classes`');
-  return isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
 }
 
 function areSameTokens(a: readonly unknown[], b: readonly unknown[]): boolean {

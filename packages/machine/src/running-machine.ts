@@ -17,12 +17,10 @@ import {
   type Slot,
   type SlotContext,
   type StateMachine,
-  StateMachineFailedError,
   type StoredPosition,
 } from '@rsl/core';
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
-import { type ClassTable, UnknownClassError } from './values/class-table.ts';
 import { copyValue } from './values/value-codec.ts';
 import { estimateBacklog } from './backlog-estimate.ts';
 import { type CoalescedCalls, isMulticall, refusedLabel } from './multicalls/multicall-format.ts';
@@ -30,12 +28,8 @@ import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
 import { callNameOf, handlerOfCall } from './call-format.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
-import { MachineChangeFeed } from './change-feed.ts';
-import { runDeterministically } from './checks/determinism.ts';
-import { type MachineChecks, StateChangedError } from './checks/machine-checks.ts';
-import type { SampledChecks } from './checks/sampled-checks.ts';
 import {
-  pushApplicationError,
+  encodeApplicationError,
   pushBacklogFull,
   pushDecodeError,
   pushException,
@@ -49,6 +43,7 @@ import {
   type HookName,
 } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
+import { runDeterministically } from './determinism.ts';
 import { Completion, FollowUp, isCompletion, isFollowUp } from './effects/effect-codec.ts';
 import {
   type EffectReplica,
@@ -58,7 +53,13 @@ import {
 } from './effects/effect-runner.ts';
 import { Outbox } from './effects/outbox.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import { checkChangedInPlace, createPlainState, createState, editState } from './initial-state.ts';
+import {
+  checkChangedInPlace,
+  checkRepeatable,
+  createState,
+  createStore,
+  editState,
+} from './initial-state.ts';
 import {
   applicationErrorOf,
   type ErrorFields,
@@ -67,11 +68,15 @@ import {
   resultKinds,
   withoutErrorData,
 } from './machine-codec.ts';
-import { InactiveFeatureError, notActiveError } from './release/active-features.ts';
-import { mixResult } from './release/checksums.ts';
+import { notActiveError } from './release/active-features.ts';
 import { MachineRelease } from './release/machine-release.ts';
 import { missingCodeError } from './release/manifest.ts';
 import type { RemoteValidator } from './remote-validator.ts';
+import { mix, mixValue } from './state/checksum.ts';
+import { ReadSets } from './state/read-sets.ts';
+import { Tracker } from './state/tracker.ts';
+import { StoreTransactions, type Transactions } from './state/transactions.ts';
+import { copyOf } from './state/view.ts';
 import { StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
 
@@ -81,6 +86,8 @@ type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 /** Decoding a larger slot can take longer than a heartbeat interval. */
 const slowSlotBytes = 128 * 1024;
 const callFailed = Symbol('call failed');
+/** The checksum of a transaction without writes and without a result. */
+const unchangedChecksum = mixValue(0, undefined);
 const emptyBytes = new Uint8Array(0);
 const hookEntries = {
   beginSlot: 'hook beginSlot',
@@ -95,7 +102,7 @@ export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   readonly release: MachineRelease;
-  readonly changes: MachineChangeFeed;
+  readonly changes: ReadSets;
   readonly outbox: Outbox;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
@@ -108,17 +115,19 @@ export class RunningMachine implements StateMachine {
   declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
   declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
   readonly #definition: AnyDefinition;
-  readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
   readonly #queries: HandlerTable;
-  /** The development checks, such as the one for determinism, if they are enabled. */
-  readonly #checks: MachineChecks | undefined;
-  /** The few checks that run while the development checks are off. */
-  readonly #sampledChecks: SampledChecks | undefined;
+  /** True if clocks and random sources throw in commands and hooks. */
+  readonly #isChecked: boolean;
   readonly #validator: RemoteValidator;
   readonly #services: ContextServices;
   readonly #storage: StateStorage;
-  #state: object;
+  readonly #transactions: Transactions;
+  /** Exactly one of these is defined: the owner of a state in memory, or a state on disk. */
+  readonly #tracker: Tracker | undefined;
+  readonly #store: object | undefined;
+  /** The slot that `release.slotChecksum` belongs to. */
+  #checksumSlot: Slot = 0;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
   /** True until the state that `state()` created has become the group's, or has been replaced. */
@@ -141,40 +150,33 @@ export class RunningMachine implements StateMachine {
    */
   #isMutatingState = false;
 
-  constructor(
-    definition: AnyDefinition,
-    classes: ClassTable,
-    checks: MachineChecks | undefined,
-    sampledChecks: SampledChecks | undefined,
-  ) {
+  constructor(definition: AnyDefinition, isChecked: boolean) {
     this.#definition = definition;
-    this.#classes = classes;
-    this.#checks = checks;
-    this.#sampledChecks = sampledChecks;
+    this.#isChecked = isChecked;
     this.version = definition.version ?? 1;
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
-    this.release = new MachineRelease(this, definition, classes, this.#commands);
-    this.codec = new MachineCodec(classes, this.#commands, this.release.active);
+    this.release = new MachineRelease(this, definition, this.#commands);
+    this.codec = new MachineCodec(this.#commands, this.release.active);
     this.#validator = this.codec.validator as RemoteValidator;
-    this.changes = new MachineChangeFeed(definition, this.codec);
-    this.outbox = new Outbox(definition, classes, () => {
+    this.changes = new ReadSets({ isTracked: definition.open === undefined });
+    this.outbox = new Outbox(definition, () => {
       if (!this.#isMutatingState) throw lateEffectError();
     });
-    this.#services = { effects: this.outbox.recorders, markChanged: this.changes.markChanged };
-    // If the state is on disk, run `state()` without the determinism check. Opening a database may
-    // read the clock without affecting the replicated data.
-    const create =
-      checks === undefined || definition.open !== undefined
-        ? () => definition.state()
-        : () => runDeterministically('state', () => definition.state());
-    const usesDefaultSave = definition.save === undefined;
-    this.#state = usesDefaultSave ? createPlainState(create, classes) : createState(create);
-    this.#storage = new StateStorage(definition, classes, checks !== undefined, {
-      outbox: this.outbox,
-      get: () => this.#state,
-      set: (state) => (this.#state = state),
-    });
+    this.#services = { effects: this.outbox.recorders };
+    const { savepoints } = definition;
+    if (savepoints === undefined) {
+      const create = (): unknown => this.#runChecked('state', () => definition.state());
+      const state = createState(create);
+      this.#transactions = this.#tracker = new Tracker(state, this.changes);
+      checkRepeatable(state, create);
+    } else {
+      // Opening a database may read the clock without affecting the replicated data.
+      this.#store = createStore(() => definition.state());
+      this.#transactions = new StoreTransactions(this.#store, savepoints);
+    }
+    const parts = { outbox: this.outbox, tracker: this.#tracker, store: this.#store };
+    this.#storage = new StateStorage(definition, isChecked, parts);
     if (definition.open !== undefined) this.open = () => this.#open();
     if (definition.close !== undefined) this.close = () => this.#storage.close();
     const roles = new Map(Object.entries(definition.roles ?? {}));
@@ -188,7 +190,23 @@ export class RunningMachine implements StateMachine {
   }
 
   get state(): unknown {
-    return this.#state;
+    return this.#store ?? this.#transactions.read(copyOf);
+  }
+
+  replaceState(edit: (state: unknown) => void): void {
+    const { state } = this;
+    edit(state);
+    this.#tracker?.replace(state as object);
+  }
+
+  #runChecked<T>(name: string, run: () => T): T {
+    return this.#isChecked ? runDeterministically(name, run) : run();
+  }
+
+  #addToChecksum({ slot }: SlotContext, checksum: number): void {
+    const { release } = this;
+    release.slotChecksum = mix(slot === this.#checksumSlot ? release.slotChecksum : 0, checksum);
+    this.#checksumSlot = slot;
   }
 
   get stateVersion(): number {
@@ -196,7 +214,7 @@ export class RunningMachine implements StateMachine {
   }
 
   createRehearsalCopy(): RunningMachine {
-    const copy = new RunningMachine(this.#definition, this.#classes, undefined, undefined);
+    const copy = new RunningMachine(this.#definition, false);
     copy.#isRehearsalCopy = true;
     return copy;
   }
@@ -206,21 +224,23 @@ export class RunningMachine implements StateMachine {
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
-    await editState(this.#state, edit);
+    const state = this.state as object;
+    await editState(state, edit);
+    this.#tracker?.replace(state);
     this.#slot ||= 1; // Slot 0 would claim that the stored state is empty.
     // The next save must commit the edit, because `save` may see only committed changes.
     this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
   }
 
   async #open(): Promise<StoredPosition> {
-    const position = { ...(await this.#definition.open?.(this.#state)) };
+    const position = { ...(await this.#definition.open?.(this.#store)) };
     const { slot = Number.NaN, version = Number.NaN, history } = position;
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
-    this.#lastBatchSlot = 0;
-    const storedEffects = this.#definition.effectStore?.(this.#state).values() ?? [];
+    this.#lastBatchSlot = this.#checksumSlot = 0;
+    const storedEffects = this.#definition.effectStore?.(this.#store).values() ?? [];
     this.outbox.load(storedEffects, { isStored: true });
     return { slot, version, history };
   }
@@ -236,11 +256,9 @@ export class RunningMachine implements StateMachine {
         ? new CallCoalescer(proposer as unknown as MulticallTarget, this.codec, this.#commands)
         : undefined;
     return callsByName(this.#commands.names, (call, options) => {
-      // Only the codec keeps an instance of an inactive class out of the log.
-      if (options === undefined && this.release.active.areAllClassesActive)
-        return coalescer?.add(call) ?? proposer.propose(call);
+      if (options === undefined) return coalescer?.add(call) ?? proposer.propose(call);
       try {
-        if (options !== undefined) checkCommandOptions(options);
+        checkCommandOptions(options);
       } catch (error) {
         return Promise.reject(error);
       }
@@ -273,7 +291,6 @@ export class RunningMachine implements StateMachine {
     this.#isMutatingState = true;
     const { count } = batch;
     this.#callCount = 0;
-    this.release.resultsChecksum = 0;
     this.codec.failures.beginSlot();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
@@ -290,7 +307,6 @@ export class RunningMachine implements StateMachine {
       const version = this.#stateVersion + 1;
       this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
       this.#stateVersion = version;
-      this.changes.markChanged();
     }
     if (this.#isInitialState) this.#isInitialState = !this.release.tryConformInitialState();
   }
@@ -306,13 +322,22 @@ export class RunningMachine implements StateMachine {
     if (hook === undefined || inactiveHooks.includes(name)) return;
     lastSlots.set(name === 'migrate' ? `migration ${index}` : hookEntries[name], slot.slot);
     const context = createHookContext(slot, this.#services, name, index);
-    const run = (): unknown => hook.call(this.#definition, this.#state, context);
+    const isChecked = this.#isChecked || (this.#isRehearsalCopy && name === 'migrate');
     this.#isMutatingState = true;
-    const isChecked = this.#checks !== undefined || (this.#isRehearsalCopy && name === 'migrate');
-    const result = stopOnException(name === 'migrate' ? index : name, slot.slot, () =>
-      checkSynchronous(name, isChecked ? runDeterministically(name, run) : run()),
-    );
-    if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, this.#state, result);
+    stopOnException(name === 'migrate' ? index : name, slot.slot, () => {
+      const state = this.#transactions.begin();
+      try {
+        const run = (): unknown => hook.call(this.#definition, state, context);
+        const result = checkSynchronous(name, isChecked ? runDeterministically(name, run) : run());
+        if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, state, result);
+        const checksum = this.#transactions.commit(undefined);
+        // A release may add a hook that does nothing.
+        if (checksum !== unchangedChecksum) this.#addToChecksum(slot, checksum);
+      } catch (exception) {
+        this.#rollBack(exception);
+        throw exception;
+      }
+    });
     if (this.outbox.hasStaged) this.outbox.commitStaged(null, slot);
     this.#isMutatingState = false;
   }
@@ -322,7 +347,7 @@ export class RunningMachine implements StateMachine {
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
-      return this.#failUndecodable(exception, batch, results);
+      return this.#failUndecodable(exception, results);
     }
     if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
     if (decoded instanceof Completion) {
@@ -340,22 +365,14 @@ export class RunningMachine implements StateMachine {
   }
 
   #decodeCommand(bytes: Uint8Array, start: number, end: number) {
-    const { areAllClassesActive, classes } = this.release.active;
-    // Validation accepts an instance of an inactive class, which execution must refuse.
-    const kept = areAllClassesActive
-      ? this.#validator.validated.take(bytes, start, end)
-      : undefined;
-    return kept ?? this.codec.decodeAny(bytes, start, end, classes);
+    return (
+      this.#validator.validated.take(bytes, start, end) ?? this.codec.decodeAny(bytes, start, end)
+    );
   }
 
-  /** Fails a call for which decoding has thrown `exception`. Throws if this code lacks a class. */
-  #failUndecodable(exception: unknown, { slot }: Batch, results: BatchResults): void {
-    if (exception instanceof UnknownClassError)
-      throw missingCodeError(`slot ${slot}`, `class ${exception.className}`);
+  #failUndecodable(exception: unknown, results: BatchResults): void {
     this.#callCount += 1;
-    if (exception instanceof InactiveFeatureError)
-      pushNotActive(exception.feature, this.codec, results);
-    else pushDecodeError(exception, this.codec, results);
+    pushDecodeError(exception, this.codec, results);
   }
 
   #executeMulticall(
@@ -367,7 +384,7 @@ export class RunningMachine implements StateMachine {
     const position = { i, slot: batch.slot, offset: this.#callCount };
     const results = new MulticallResults(this.codec, batchResults, position);
     for (const { isUndecodable, label, values } of calls) {
-      if (isUndecodable) this.#failUndecodable(values[0], batch, results);
+      if (isUndecodable) this.#failUndecodable(values[0], results);
       else if (label === refusedLabel) {
         this.#callCount += values.length;
         for (const code of values) results.pushRefusal(typeof code === 'string' ? code : '');
@@ -412,7 +429,7 @@ export class RunningMachine implements StateMachine {
 
   /**
    * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
-   * pushes the error to `results` and returns `callFailed`.
+   * undoes its changes, pushes the error to `results` and returns `callFailed`.
    *
    * Do not encode the result inside this `try`. Replicas compare the errors caught here to detect
    * divergence. Only the replicas that need a result encode it, so only they would record an
@@ -433,34 +450,44 @@ export class RunningMachine implements StateMachine {
       pushBacklogFull(fullBacklog, this.codec, results);
       return callFailed;
     }
-    const watch = batch.live ? this.#sampledChecks?.watch(handler, this.#state) : undefined;
+    const state = this.#transactions.begin();
     try {
-      const result = checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
-      this.release.resultsChecksum = mixResult(this.release.resultsChecksum, result);
+      const result = checkSynchronous(
+        handler.name,
+        this.#runCommand(handler, state, args, batch, i),
+      );
+      this.#addToChecksum(batch, this.#transactions.commit(result));
       if (outbox.hasStaged) outbox.commitStaged(handler.name, batch);
       return result;
     } catch (exception) {
-      outbox.discardStaged();
-      if (batch.live) this.#sampledChecks?.onCommandThrew(handler, watch);
-      if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
-      if (this.#definition.onException === 'stop')
-        throw new StateMachineFailedError(batch.slot, exception, `the command ${handler.name}`);
-      pushException(exception, handler.name, batch.slot, this.codec, results);
+      // Encode an ApplicationError first, because its data may be a part of the state.
+      const refusal = encodeApplicationError(exception, results.isWanted(i), this.codec);
+      this.#rollBack(exception);
+      if (refusal === undefined)
+        pushException(exception, handler.name, batch.slot, this.codec, results);
+      else {
+        results.recordError(refusal.code);
+        results.push(refusal.bytes);
+      }
       return callFailed;
     }
   }
 
-  #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {
-    const checks = this.#checks;
+  #rollBack(exception: unknown): void {
+    this.outbox.discardStaged();
+    this.#transactions.rollBack(exception);
+  }
+
+  #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i: number): unknown {
     const offset = this.#callCount;
     this.#callCount += 1;
     // Do not create an unused context, which often takes longer than running the handler.
-    if (handler.ignoresContext && checks === undefined)
-      return (handler.run as ContextFreeHandler)(this.#state, args);
+    if (handler.ignoresContext && !this.#isChecked)
+      return (handler.run as ContextFreeHandler)(state, args);
     const context = createCommandContext(batch, this.#services, offset, batch.session(i));
-    return checks === undefined
-      ? handler.run(this.#state, args, context)
-      : checks.runCommand(handler, this.#state, args, context);
+    return this.#isChecked
+      ? runDeterministically(`the command ${handler.name}`, () => handler.run(state, args, context))
+      : handler.run(state, args, context);
   }
 
   wakeAtMs(): number | undefined {
@@ -469,21 +496,19 @@ export class RunningMachine implements StateMachine {
     if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
       return undefined;
     if (this.outbox.isOverrun) return undefined;
-    const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
-    return stopOnException('wakeAtMs', this.#slot, () =>
-      this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read),
-    );
+    const read = (state: object) =>
+      this.#runChecked('wakeAtMs', () => definition.wakeAtMs?.(state));
+    return stopOnException('wakeAtMs', this.#slot, () => this.#transactions.read(read));
   }
 
   backlog(): readonly number[] {
-    const { backlog, save } = this.#definition;
-    if (backlog === undefined) {
-      // A state that needs `save` may keep any amount of work where the estimate cannot see it.
-      return [save === undefined ? 0 : Infinity, ...estimateBacklog(this.#state)];
-    }
-    const read = (): number => backlog.call(this.#definition, this.#state);
-    const check = (): number => this.#checks?.runReadOnly('backlog', this.#state, read) ?? read();
-    return [stopOnException('backlog', this.#slot, check)];
+    const { backlog } = this.#definition;
+    // A state on disk may keep any amount of work where the estimate cannot see it.
+    const read = (state: object): number[] =>
+      backlog === undefined
+        ? [this.#store === undefined ? 0 : Infinity, ...estimateBacklog(state)]
+        : [backlog.call(this.#definition, state)];
+    return stopOnException('backlog', this.#slot, () => this.#transactions.read(read));
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
@@ -495,14 +520,11 @@ export class RunningMachine implements StateMachine {
   }
 
   endSlot(slot: SlotContext): void {
-    const { outbox, release } = this;
     this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
-    const effectsChecksum = outbox.checksumOf(slot.slot);
-    if (effectsChecksum !== 0)
-      release.resultsChecksum = mixResult(release.resultsChecksum, effectsChecksum);
+    this.#addToChecksum(slot, this.outbox.checksumOf(slot.slot));
+    this.#transactions.endSlot();
     if (this.#definition.commit !== undefined)
       stopOnException('commit', slot.slot, () => this.#storage.commit(slot));
-    this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
@@ -526,7 +548,7 @@ export class RunningMachine implements StateMachine {
       propose: (call, callOptions) => replica.propose(new FollowUp(call), callOptions),
     });
     const { effects = {} } = this.#definition;
-    const machine = { outbox, classes: this.#classes, commands, effects };
+    const machine = { outbox, commands, effects };
     return new LeaderEffectRunner(replica, machine, options);
   }
 
@@ -546,10 +568,10 @@ export class RunningMachine implements StateMachine {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
       checkArgument(this.#queries.get(name), args);
-      const call = { name, args: copyValue(args, 'args', this.#classes) };
+      const call = { name, args: copyValue(args, 'args') };
       await replica.barrier(level, callOptions);
       // The caller gets a copy, so that it can neither change the state nor see it change.
-      return copyValue(this.#runQuery(call), 'result', this.#classes);
+      return this.#runQuery(call, (result) => copyValue(result, 'result'));
     };
     return callsByName(this.#queries.names, invoke);
   }
@@ -559,7 +581,7 @@ export class RunningMachine implements StateMachine {
     const call = this.codec.decodeCommand(bytes);
     checkArgument(handler, call.args);
     try {
-      return this.codec.encodeResult(resultKinds.value, this.#runQuery(call));
+      return this.#runQuery(call, (result) => this.codec.encodeResult(resultKinds.value, result));
     } catch (error) {
       const fields = applicationErrorOf(error);
       if (fields === undefined) throw error;
@@ -567,9 +589,9 @@ export class RunningMachine implements StateMachine {
     }
   }
 
-  #runQuery({ name, args }: Invocation): unknown {
-    const handler = this.#queries.get(name);
-    const { run } = handler;
+  /** `detach` must turn the result into a value that holds no part of the state. */
+  #runQuery<T>({ name, args }: Invocation, detach: (result: unknown) => T): T {
+    const run = this.#queries.get(name).run as ContextFreeHandler;
     this.#storage.checkReadable();
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
@@ -578,32 +600,28 @@ export class RunningMachine implements StateMachine {
     // A new query may need the migrated state.
     if (this.#stateVersion < this.version && !this.release.active.has(`query ${name}`))
       throw notActiveError(`query ${name}`, `it still runs version ${this.#stateVersion}`);
-    try {
-      const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
-      return checkSynchronous(name, this.#runReadOnly(handler, read));
-    } catch (cause) {
-      if (cause instanceof StateChangedError) this.release.isStateTainted = true;
-      const fields = applicationErrorOf(cause);
-      if (fields === undefined)
-        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, {
-          cause,
-          query: name,
-        });
-      const { code, message, data } = this.#copyError(fields);
-      throw new ApplicationError(code, message, data);
-    }
+    return this.#transactions.read((state) => {
+      let result: unknown;
+      try {
+        result = checkSynchronous(name, run(state, args));
+      } catch (cause) {
+        throw this.#queryErrorOf(name, cause);
+      }
+      return detach(result);
+    });
   }
 
-  #runReadOnly(query: Handler, read: () => unknown): unknown {
-    if (this.#sampledChecks !== undefined)
-      return this.#sampledChecks.runQuery(query, this.#state, read);
-    if (this.#checks === undefined) return read();
-    return this.#checks.runReadOnly(`the query ${query.name}`, this.#state, read);
+  #queryErrorOf(query: string, cause: unknown): Error {
+    const fields = applicationErrorOf(cause);
+    if (fields === undefined)
+      return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });
+    const { code, message, data } = this.#copyError(fields);
+    return new ApplicationError(code, message, data);
   }
 
   #copyError(fields: ErrorFields): ErrorFields {
     try {
-      return { ...fields, data: copyValue(fields.data, 'error.data', this.#classes) };
+      return { ...fields, data: copyValue(fields.data, 'error.data') };
     } catch (error) {
       return withoutErrorData(fields, (error as Error).message);
     }
@@ -618,13 +636,11 @@ export class RunningMachine implements StateMachine {
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { slot = this.#slot, version } = await this.#storage.load(chunks);
-    this.changes.markChanged();
     this.#slot = slot;
     this.#isMutatingState = false;
     this.#isInitialState = false;
-    this.#lastBatchSlot = 0;
+    this.#lastBatchSlot = this.#checksumSlot = 0;
     this.#stateVersion = version;
-    this.#checks?.onLoaded();
   }
 }
 

@@ -2,7 +2,8 @@
 import { type Context, createContext, Script } from 'node:vm';
 import { type ArgumentIssue, InvalidArgumentError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { ClassTable } from './values/class-table.ts';
+import { tags } from './values/tokens.ts';
+import { plainBuilder } from './values/value-reader.ts';
 import { propertyPath } from './values/contents.ts';
 import { readValue } from './values/value-codec.ts';
 import { checkArgument, type Handler } from './handler-table.ts';
@@ -90,19 +91,20 @@ export function applySchemaWithinLimits(
   handler: Handler,
   args: unknown,
   tokens: readonly unknown[],
-  classes: ClassTable,
 ): unknown {
   const apply = tokens.length > untimedTokensMax ? applySchemaInTime : applySchema;
   let binaryBytes = 0;
   for (const token of tokens) if (token instanceof Uint8Array) binaryBytes += token.length;
   if (binaryBytes > listedElementsMax) {
-    const standIns = new BinaryStandIns(classes);
+    let listedElements = 0;
+    const wrap = (tag: number, object: object): object =>
+      tag === tags.binary ? standInFor(object, (count) => (listedElements += count)) : object;
     try {
-      apply(handler, readValue(tokens, 1, standIns, /* isArgument */ true));
+      apply(handler, readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap }));
     } catch {
       // The schema may have recognized a stand-in. Its verdict on the real argument follows.
     }
-    if (standIns.listedElements > listedElementsMax)
+    if (listedElements > listedElementsMax)
       throw tooExpensiveError(handler, 'would check each byte of binary data as a property');
   }
   return apply(handler, args);
@@ -137,35 +139,21 @@ function applySchemaInTime(handler: Handler, args: unknown): unknown {
 }
 
 /**
- * Decodes each binary value as a proxy that counts its elements instead of listing them. A time
+ * Returns a proxy for a binary value that counts its elements instead of listing them. A time
  * limit would not help, because V8 cannot be interrupted while it lists a million keys.
  */
-class BinaryStandIns extends ClassTable {
-  listedElements = 0;
-  readonly #classes: ClassTable;
-
-  constructor(classes: ClassTable) {
-    super();
-    this.#classes = classes;
-  }
-
-  override instantiate(name: string): object {
-    return this.#classes.instantiate(name);
-  }
-
-  override adaptBinary(binary: object): object {
-    // With `binary` as its target, the proxy would list the elements to check the trap's result.
-    return new Proxy(Object.create(Object.getPrototypeOf(binary) as object) as object, {
-      get(_, key) {
-        const value: unknown = Reflect.get(binary, key);
-        return typeof value === 'function' && key !== 'constructor' ? value.bind(binary) : value;
-      },
-      ownKeys: () => {
-        this.listedElements += (binary as Partial<Uint8Array>).length ?? 0;
-        return [];
-      },
-    });
-  }
+function standInFor(binary: object, onListed: (count: number) => void): object {
+  // With `binary` as its target, the proxy would list the elements to check the trap's result.
+  return new Proxy(Object.create(Object.getPrototypeOf(binary) as object) as object, {
+    get(_, key) {
+      const value: unknown = Reflect.get(binary, key);
+      return typeof value === 'function' && key !== 'constructor' ? value.bind(binary) : value;
+    },
+    ownKeys: () => {
+      onListed((binary as Partial<Uint8Array>).length ?? 0);
+      return [];
+    },
+  });
 }
 
 const tooExpensiveError = ({ name }: Handler, problem: string): RslError =>

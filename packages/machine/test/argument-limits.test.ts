@@ -80,7 +80,7 @@ test.each<[string, () => unknown]>([
   ['args[0] has a key of more than', () => [new Map([[longKey, 0]])]],
   ['args is a bigint', () => 1n << 70_000n],
   ['args.a is a bigint', () => ({ a: 1n << 70_000n })],
-  ['args is a SnapshotMap', () => new SnapshotMap()],
+  ['args is an instance of SnapshotMap', () => new SnapshotMap()],
 ])('%#: the caller is told: %s', async (message, args) => {
   const error = errorWith('RSL_UNSUPPORTED_VALUE', message);
   expect(() => encode(args())).toThrow(error);
@@ -126,11 +126,9 @@ test('an object that occurs twice in an argument arrives as two copies', () => {
   expect(copy[0]).not.toBe(copy[1]);
 });
 
-test.each([
-  ['a frozen object', [null, tags.integrity, 3, null, tags.array, 0]],
-  ['a token that should be a name', [null, tags.object, 4, 'a', 0, 0, 0]],
-])('%s, which only a snapshot has, is refused', (message, tokens) => {
-  expect(() => validate(encodeCall('take', tokens))).toThrow(message);
+test('a number in place of a name, which only a snapshot has, is refused', () => {
+  const command = encodeCall('take', [null, tags.object, 4, 'a', 0, 0, 0]);
+  expect(() => validate(command)).toThrow('a token that should be a name');
 });
 
 test('the name and the role of a call are known without decoding its argument', () => {

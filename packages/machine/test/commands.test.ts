@@ -7,17 +7,11 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
-class Account {
-  balance = 2n ** 80n;
-  tags = new Set(['b', 'a']);
-  deposit(amount: bigint): bigint {
-    return (this.balance += amount);
-  }
-}
+const createAccount = () => ({ balance: 2n ** 80n, tags: new Set(['b', 'a']) });
+type Account = ReturnType<typeof createAccount>;
 
 const store = defineMachine({
   state: () => ({ values: new Map<string, unknown>() }),
-  classes: { Account },
   commands: {
     put(state, { key, value }: { key: string; value: unknown }) {
       state.values.set(key, value);
@@ -28,7 +22,8 @@ const store = defineMachine({
       state.values.set('kept', bytes);
       new Uint8Array(bytes.buffer).fill(0);
     },
-    deposit: (state, key: string) => (state.values.get(key) as Account).deposit(1n),
+    deposit: (state, key: string) => ((state.values.get(key) as Account).balance += 1n),
+    alias: ({ values }, key: string) => void values.set(key, values.get('a')),
     fail(_, data: unknown) {
       throw new ApplicationError('refused', 'not today', data);
     },
@@ -42,7 +37,7 @@ const sample = () => ({
     [{ a: 1 }, undefined],
   ]),
   set: new Set([3, 1, 2]),
-  account: new Account(),
+  account: createAccount(),
   floats: new Float64Array([1.5, -0, Number.NaN, 1e300]),
   date: new Date(5),
   missing: undefined,
@@ -60,10 +55,10 @@ test('values survive a command, its result and a snapshot', async () => {
   expect(restored.save()).toEqual(live.save());
 });
 
-test('a restored instance has its methods, and a shared reference stays shared', async () => {
+test('a shared reference stays shared, also after a restore', async () => {
   const live = new Solo(store.create());
-  await live.commands.put({ key: 'a', value: new Account() });
-  live.machine.state.values.set('b', live.machine.state.values.get('a'));
+  await live.commands.put({ key: 'a', value: createAccount() });
+  await live.commands.alias('b');
   const restored = await new Solo(store.create()).restoreFrom(live);
   for (const { commands } of [live, restored]) {
     await commands.deposit('a');
@@ -120,9 +115,9 @@ describe('arguments', () => {
   });
 
   test('a result is not affected by a later command of its slot', () => {
-    const account = { name: 'put', args: { key: 'a', value: new Account() } };
+    const account = { name: 'put', args: { key: 'a', value: createAccount() } };
     const results = new Solo(store.create()).execute(account, { name: 'deposit', args: 'a' });
-    expect(results[0]).toStrictEqual(new Account());
+    expect(results[0]).toStrictEqual(createAccount());
   });
 
   test('misspelt and misplaced options are refused before the command is sent', async () => {
@@ -252,10 +247,5 @@ describe('code that lacks a command', () => {
     expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow(
       errorWith('RSL_INCOMPATIBLE', 'slot 1 holds the command clear, which this code lacks'),
     );
-  });
-
-  test('stops at an instance of a class that it does not list', () => {
-    const bytes = store.create().codec.encodeCommand({ name: 'put', args: new Account() });
-    expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow('the class Account');
   });
 });

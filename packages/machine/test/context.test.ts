@@ -4,6 +4,7 @@ import type { StoredPosition } from '@rsl/core';
 import { defineMachine, type MachineContext } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const dice = defineMachine({
@@ -15,8 +16,8 @@ const dice = defineMachine({
       return numbers;
     },
     describe(_state, _args, context) {
-      const { markChanged, random, requestSnapshot, ...rest } = { ...context };
-      return { ...rest, functions: [markChanged, random, requestSnapshot].map((f) => typeof f) };
+      const { random, requestSnapshot, ...rest } = { ...context };
+      return { ...rest, functions: [random, requestSnapshot].map((f) => typeof f) };
     },
     spoilNow: (_state, _args, { now }) => now.setTime(0),
   },
@@ -28,7 +29,7 @@ test('now and random are equal on all replicas and in a replay, and vary by comm
   const startMs = clock.wallMs();
   const calls = Array.from({ length: 30 }, (_, i) => group.commands(1 + (i % 3)).roll());
   expect(new Set((await Promise.all(calls)).flat()).size).toBe(60);
-  const [first] = structuredClone(await group.states());
+  const [first] = await group.states();
   expect(Math.abs(Number(first?.rolls[0]?.now) - startMs)).toBeLessThan(1_000);
   await group.restart(2);
   expect(await group.states()).toEqual([first, first, first]);
@@ -88,7 +89,7 @@ test("the context can be spread, and one command cannot change another's time", 
     now,
     offset: 1,
     effects: {},
-    functions: ['function', 'function', 'function'],
+    functions: ['function', 'function'],
   });
 });
 
@@ -164,6 +165,7 @@ function machineOnDisk(disk: { committed: Disk }) {
     },
     migrate: { 2: ({ database }) => database.events.push('migrated') },
     sessionEnded: ({ database }, session) => database.events.push(`ended ${session}`),
+    savepoints: noSavepoints,
     commit({ database }, { slot, version }) {
       disk.committed = { slot, version, events: [...database.events] };
     },
@@ -219,6 +221,7 @@ test.each([
 ])('refuses a wrong %s', async (text, position) => {
   const storage = {
     open: () => position as StoredPosition,
+    savepoints: noSavepoints,
     commit() {},
     save: () => [],
     async load() {},

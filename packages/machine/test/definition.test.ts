@@ -1,10 +1,22 @@
 /** Tests that mistakes in a definition fail when it is defined, or when a replica is created. */
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const define = (overrides: object) =>
   defineMachine({ state: () => ({}), commands: { add() {} }, ...overrides });
+const onDisk = {
+  open: () => ({ slot: 0, version: 1 }),
+  savepoints: noSavepoints,
+  commit() {},
+  save: () => [],
+  async load() {},
+};
+const withSavepoints = (overrides: object) => ({
+  ...onDisk,
+  savepoints: { ...noSavepoints, ...overrides },
+});
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
 
 test.each<[string, object]>([
@@ -35,15 +47,21 @@ test.each<[string, object]>([
   ['migrate.2: is above version 1', { migrate: { 2() {} } }],
   ['migrate.1', { version: 2, migrate: { 1() {} } }],
   ['migrate: expected functions by version', { version: 2, migrate() {} }],
-  ['onException: expected reject or stop', { onException: 'ignore' }],
-  ['load: is required', { save() {} }],
-  ['save: is required', { open() {} }],
-  ['save: is required', { commit() {} }],
-  ['commit: is required', { open() {}, save() {}, load() {} }],
-  ['commit: must be synchronous', { async commit() {}, save() {}, load() {} }],
-  ['save: cannot be async', { async save() {}, load() {} }],
-  ['save: cannot be async', { async *save() {}, load() {} }],
-  ['load: cannot be a generator', { save() {}, *load() {} }],
+  ...(['savepoints', 'commit', 'save', 'load'] as const).flatMap((name): [string, object][] => [
+    [`${name}: is required with \`open\``, { ...onDisk, [name]: undefined }],
+    [`${name}: is only for a machine with \`open\``, { [name]: onDisk[name] }],
+  ]),
+  ...Object.keys(noSavepoints).flatMap((name): [string, object][] => [
+    [`savepoints.${name}: expected a function`, withSavepoints({ [name]: undefined })],
+    [`savepoints.${name}: must be synchronous`, withSavepoints({ async [name]() {} })],
+  ]),
+  ['savepoints.rollback: unknown option; did you mean', withSavepoints({ rollback() {} })],
+  ['savepoints: expected an object', { ...onDisk, savepoints: null }],
+  ['savepoints: expected an object', { ...onDisk, savepoints: true }],
+  ['commit: must be synchronous', { ...onDisk, async commit() {} }],
+  ['save: cannot be async', { ...onDisk, async save() {} }],
+  ['save: cannot be async', { ...onDisk, async *save() {} }],
+  ['load: cannot be a generator', { ...onDisk, *load() {} }],
   ['close: expected a function', { close: true }],
 ])('refuses a definition with "%s"', (text, overrides) => {
   expect(() => define(overrides)).toThrow(invalid(text));
@@ -55,15 +73,9 @@ test('refuses an unknown option of create', () => {
   );
 });
 
-const shared = { users: new Map<string, number>(), tags: ['a'] };
 let calls = 0;
 
 test.each<[string, () => unknown]>([
-  ['the same object for state on', () => shared],
-  ['the same object for state.users on', () => ({ ...shared })],
-  ['the same object for state.a[0] on', () => ({ a: [shared.tags] })],
-  ['the same object for state.a on', ((a) => () => ({ a }))(Object.freeze(new Set()))],
-  ['the same object for state.a.b on', ((a) => () => ({ a }))(Object.freeze({ b: [] }))],
   ['but state.id varies', () => ({ id: (calls += 1) })],
   ['must return an object', () => 0],
 ])('refuses to create a replica whose state() is wrong: %s', (text, state) => {
@@ -75,12 +87,29 @@ test('accepts a frozen constant in the initial state', () => {
   expect(define({ state: () => ({ limits }) }).create().state).toEqual({ limits });
 });
 
-test('calls state() once for a machine that saves its own state, and refuses a shared one', () => {
-  const database = { opens: 0 };
-  const state = () => ((database.opens += 1), database);
-  const machine = define({ state, save() {}, load() {} });
+test('replicas whose state() returns a constant do not share it', async () => {
+  const constant = { users: new Map<string, number>(), tags: Object.freeze(['a']) as string[] };
+  const machine = defineMachine({
+    state: () => constant,
+    commands: { add: ({ tags, users }) => void users.set('b', tags.push('b')) },
+  });
+  const [changed, other] = [new Solo(machine.create()), new Solo(machine.create())];
+  await changed.commands.add();
+  expect(changed.machine.state).toEqual({ users: new Map([['b', 2]]), tags: ['a', 'b'] });
+  for (const state of [other.machine.state, constant])
+    expect(state).toEqual({ users: new Map(), tags: ['a'] });
+});
+
+test('calls state() once for a state on disk', () => {
+  let opens = 0;
+  define({ state: () => ({ opens: (opens += 1) }), ...onDisk }).create();
+  expect(opens).toBe(1);
+});
+
+test('refuses a state on disk that another instance has', () => {
+  const database = {};
+  const machine = define({ state: () => database, ...onDisk });
   machine.create();
-  expect(database.opens).toBe(1);
   expect(() => machine.create()).toThrow(invalid('replicas would share it'));
 });
 

@@ -88,5 +88,5 @@ test('effects from the time reset of a skipped slot stay out of the next checksu
   source.machine.timeReset?.(source.timeMs + 1, source.context);
   const restored = await new Solo(steps.create()).restoreFrom(source);
   for (const solo of [source, restored]) solo.execute();
-  expect(restored.machine.release.resultsChecksum).toBe(source.machine.release.resultsChecksum);
+  expect(restored.machine.release.slotChecksum).toBe(source.machine.release.slotChecksum);
 });

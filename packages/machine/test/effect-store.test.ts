@@ -3,8 +3,8 @@ import { silentLogger } from '@rsl/core';
 import { defineMachine, effect } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { decodeEffect, payloadOf } from '../src/effects/effect-codec.ts';
-import { ClassTable } from '../src/values/class-table.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 import { createDisk, storedMailerOn } from './stored-mailer.ts';
 
@@ -13,11 +13,9 @@ async function open(disk = createDisk()) {
   await solo.machine.open?.();
   solo.slot = disk.position.slot;
   const stored = (): unknown[] =>
-    [...disk.data.effects.values()].map((bytes) => payloadOf(decodeEffect(bytes), classes));
+    [...disk.data.effects.values()].map((bytes) => payloadOf(decodeEffect(bytes)));
   return { disk, solo, stored };
 }
-
-const classes = new ClassTable(undefined);
 
 test('a restart executes nothing again, and still runs the pending effects', async () => {
   const disks = [createDisk(), createDisk(), createDisk()];
@@ -65,6 +63,7 @@ test('a release cannot drop stored effects by removing `effects` and `effectStor
     endSlot() {},
     timeReset() {},
     open: () => disk.position,
+    savepoints: noSavepoints,
     commit() {},
     save: () => [],
     async load() {},
@@ -107,7 +106,7 @@ test('an effect from a skipped slot that resets the time is committed with a sav
 
 test('`effectStore` is required with `open` and `effects`, and refused without `open`', () => {
   const base = { state: () => ({}), commands: {}, effects: { send: effect() } };
-  const storage = { commit() {}, save: () => [], async load() {} };
+  const storage = { savepoints: noSavepoints, commit() {}, save: () => [], async load() {} };
   const openStore = () => ({ slot: 0, version: 1 });
   expect(() => defineMachine({ ...base, ...storage, open: openStore })).toThrow(
     errorWith('RSL_INVALID_OPTION', 'effectStore: is required'),

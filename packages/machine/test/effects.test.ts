@@ -45,6 +45,58 @@ describe('recording', () => {
     expect(tested.effects).toMatchObject([{ payload: 'b' }]);
   });
 
+  const undone = defineMachine({
+    state: () => ({ values: [] as unknown[] }),
+    effects: { send: effect<string>({ backlogMax: 2 }) },
+    commands: {
+      run({ values }, how: 'succeed' | 'refuse' | 'crash' | 'write' | 'commit', { effects }) {
+        effects.send(how);
+        values.push(how);
+        if (how === 'refuse') throw new ApplicationError('no', 'no');
+        if (how === 'crash') throw new TypeError('broken');
+        if (how === 'write') values.push(() => {});
+        if (how === 'commit') values.push({ run() {} });
+      },
+    },
+    endSlot({ values }, { effects }) {
+      if (values.length < 2) return;
+      effects.send('hook');
+      throw new TypeError('broken');
+    },
+  });
+
+  test.each([
+    ['refuse', 'no'],
+    ['crash', 'RSL_COMMAND_EXCEPTION'],
+    ['write', 'RSL_UNSUPPORTED_VALUE'],
+    ['commit', 'RSL_UNSUPPORTED_VALUE'],
+  ] as const)(
+    'an undo drops the effects, which take no room in the backlog: %s',
+    async (how, code) => {
+      const tested = await testMachine(undone);
+      for (let i = 0; i < 3; i += 1)
+        await expect(tested.commands.run(how)).rejects.toMatchObject({ code });
+      await tested.commands.run('succeed');
+      await expect(tested.commands.run(how)).rejects.toMatchObject({ code });
+      expect(tested.effects).toMatchObject([{ payload: 'succeed' }]);
+      expect(tested.state.values).toEqual(['succeed']);
+    },
+  );
+
+  test('an undo keeps the effects of the other commands of its slot', () => {
+    const solo = new Solo(undone.create());
+    const encode = (args: string) => solo.machine.codec.encodeCommand({ name: 'run', args });
+    solo.executeBytes(['commit', 'succeed', 'crash'].map(encode));
+    expect([pendingOf(solo.machine), solo.machine.state.values]).toEqual([1, ['succeed']]);
+  });
+
+  test('discards the effects of a hook that throws', async () => {
+    const { commands, machine } = new Solo(undone.create());
+    await commands.run('succeed');
+    await expect(commands.run('succeed')).rejects.toThrow('the hook endSlot');
+    expect(pendingOf(machine)).toBe(2);
+  });
+
   test('refuses an effect after its command has returned', async () => {
     let record = (): void => {};
     const machine = defineMachine({
@@ -102,7 +154,7 @@ describe('recording', () => {
     const checksumOf = async (text: string): Promise<number> => {
       const solo = new Solo(mailerWith().create());
       await solo.commands.send(text);
-      return solo.machine.release.resultsChecksum;
+      return solo.machine.release.slotChecksum;
     };
     expect(await checksumOf('a')).not.toBe(await checksumOf('b'));
     expect(await checksumOf('a')).toBe(await checksumOf('a'));

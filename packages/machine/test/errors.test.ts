@@ -129,7 +129,6 @@ test.each([
   ['the hook wakeAtMs', { wakeAtMs: fail }],
   ['the hook backlog', { backlog: fail }],
   ['the migration to version 2', { migrate: { 2: fail } }],
-  ['the command run', { commands: { run: fail }, onException: 'stop' as const }],
 ])('the error that stops a replica names %s', (source, part) => {
   const definition = { state: () => ({}), commands: { run() {} }, version: 2, ...part };
   const solo = new Solo(defineMachine(definition as never).create());
@@ -148,7 +147,7 @@ test.each([
   expect(error?.cause).toBeInstanceOf(TypeError);
 });
 
-test('the errors of the development checks have a code', async () => {
+test("the errors for a handler's mistakes have a code", async () => {
   const careless = defineMachine({
     state: () => ({ count: 0 }),
     commands: { roll: () => Math.random(), wait: () => Promise.resolve() as never },

@@ -4,7 +4,6 @@ import { type Invocation, type Machine, machineCodec, type MachineInstance } fro
 import { type Client, type ClientOptions, machineCalls } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished } from 'vitest';
-import type { Classes } from '../src/values/class-table.ts';
 import { Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
 
 /** Executes slots on one instance, without consensus. */
@@ -131,11 +130,12 @@ export class MachineGroup<S, C, Q> {
     return this.machine(id).queries(this.replica(id));
   }
 
-  connect(
-    classes?: Classes,
-    options: Partial<ClientOptions> = {},
-  ): { readonly commands: C; readonly queries: Q; readonly client: Client } {
-    const client = this.cluster.client({ ...options, codec: machineCodec(classes) } as never);
+  connect(options: Partial<ClientOptions> = {}): {
+    readonly commands: C;
+    readonly queries: Q;
+    readonly client: Client;
+  } {
+    const client = this.cluster.client({ ...options, codec: machineCodec() } as never);
     this.#clients.push(client);
     return { ...machineCalls<Machine<S, C, Q>>(client as never), client } as never;
   }

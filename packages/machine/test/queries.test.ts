@@ -87,26 +87,30 @@ test.each<[string, unknown, unknown]>([
   );
 });
 
-test.each(['command', 'hook'])(
-  'a query does not see a slot that a %s has broken off',
-  async (at) => {
-    const breakOff = (state: { n: number }): never => {
-      state.n = 1;
-      throw new Error('halfway');
-    };
-    const machine = defineMachine({
-      state: () => ({ n: 0 }),
-      commands: { breakOff },
-      queries: { n: (state) => state.n },
-      onException: 'stop',
-      ...(at === 'hook' ? { beginSlot: breakOff } : {}),
-    });
-    const solo = new Solo(machine.create({ checks: false }));
-    const read = solo.queries.n();
-    expect(() => solo.execute({ name: 'breakOff' })).toThrow('halfway');
-    await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));
-  },
-);
+const breakOff = (state: { n: number }): never => {
+  state.n = 1;
+  throw new Error('halfway');
+};
+const halfway = {
+  state: () => ({ n: 0 }),
+  commands: { breakOff },
+  queries: { n: (state: { n: number }) => state.n },
+};
+
+test('a query does not see the changes of a command that has thrown', async () => {
+  const { commands, queries } = new Solo(defineMachine(halfway).create());
+  const read = queries.n();
+  await expect(commands.breakOff()).rejects.toThrow('halfway');
+  expect(await read).toBe(0);
+});
+
+test('a query does not see a slot that a hook has broken off', async () => {
+  const solo = new Solo(defineMachine({ ...halfway, beginSlot: breakOff }).create());
+  const read = solo.queries.n();
+  expect(() => solo.execute()).toThrow('halfway');
+  await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));
+  expect(solo.machine.state).toEqual({ n: 0 });
+});
 
 test('a query does not see the empty state that a broken-off load leaves', async () => {
   const source = new Solo(list.create({ checks: false }));

@@ -10,15 +10,10 @@ import { multicallHeader } from '../src/multicalls/multicall-format.ts';
 import { packTokens, tags } from '../src/values/tokens.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
 
-class Known {
-  n = 1;
-}
-class ServerOnly {}
-class ClientOnly {}
+class Unsupported {}
 
 const recorder = defineMachine({
   state: () => ({ log: [] as unknown[] }),
-  classes: { Known, ServerOnly },
   schemas: {
     strict: z.object({ n: z.number().int() }),
     trimmed: z.object({ text: z.string().trim(), tag: z.string().default('none') }),
@@ -39,7 +34,7 @@ const recorder = defineMachine({
     clear: ({ log }) => log.splice(0).length,
     fail(_state, kind: 'application' | 'exception' | 'result' | 'class') {
       if (kind === 'result') return { f() {} };
-      if (kind === 'class') return new ServerOnly();
+      if (kind === 'class') return new Unsupported();
       throw kind === 'application' ? new ApplicationError('no', 'refused', 7n) : new TypeError('a');
     },
   },
@@ -53,12 +48,12 @@ const outcomesOf = (calls: readonly Promise<unknown>[]): Promise<unknown[]> =>
   Promise.all(calls.map((call) => call.catch(({ code }: { code: string }) => code)));
 
 type GroupOptions = ConstructorParameters<typeof MachineGroup>[1];
-type ClientOptions = Parameters<MachineGroup<unknown, unknown, unknown>['connect']>[1];
+type ClientOptions = Parameters<MachineGroup<unknown, unknown, unknown>['connect']>[0];
 
 /** Starts a group and a client. A client coalesces calls only once it knows a replica's limits. */
 async function start(groupOptions?: GroupOptions, clientOptions?: ClientOptions) {
   const group = await new MachineGroup(recorder, groupOptions).bootstrap();
-  const { client, commands } = group.connect({ ClientOnly, Known }, clientOptions);
+  const { client, commands } = group.connect(clientOptions);
   await commands.noArgument();
   const leader = await group.cluster.leader();
   const machine = group.machine(leader.id);
@@ -75,7 +70,7 @@ test('a burst executes in order, in few commands, and in the session', async () 
   const { client, commands, commandsExecuted, group } = await start();
   const shapes = [
     (i: number) => ({ id: `a${i % 2}`, amount: i }),
-    (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, new Known()]])] }),
+    (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, { n: 1 }]])] }),
     (i: number) => (i % 100 === 0 ? 'large'.repeat(3_000) : undefined),
   ];
   const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
@@ -102,7 +97,7 @@ test('each call gets the result or error that it would get on its own', async ()
   const calls: [string, unknown][] = [
     ['echo', Uint8Array.of(1)],
     ['echo', () => {}],
-    ['echo', new ClientOnly()],
+    ['echo', new Unsupported()],
     ['strict', { n: 1.5 }],
     ['trimmed', { text: ' a ' }],
     ['trimmed', { text: 'a', tag: 'b' }],

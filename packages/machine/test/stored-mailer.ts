@@ -12,7 +12,7 @@ export const storedMailerOn = (disk: ReturnType<typeof createDisk>) =>
   defineMachine({
     state() {
       disk.openCount += 1;
-      return { data: structuredClone(disk.data) };
+      return { data: structuredClone(disk.data), saved: { sent: 0, hasReceipt: false } };
     },
     effects: { send: effect<string>() },
     commands: {
@@ -30,6 +30,13 @@ export const storedMailerOn = (disk: ReturnType<typeof createDisk>) =>
     timeReset: (_, __, { effects }) => effects.send('reset'),
     effectStore: ({ data }) => data.effects,
     open: () => disk.position,
+    savepoints: {
+      begin: ({ data: { sent, hasReceipt }, saved }) =>
+        void Object.assign(saved, { sent, hasReceipt }),
+      release() {},
+      rollBack: ({ data, saved }) => void Object.assign(data, saved),
+      isStoreFault: () => false,
+    },
     commit: ({ data }, position) =>
       void Object.assign(disk, { position, data: structuredClone(data) }),
     // Like a second connection to a database, this sees only committed changes.

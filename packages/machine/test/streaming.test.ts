@@ -4,12 +4,11 @@ import type { StoredPosition } from '@rsl/core';
 import { ImageStream } from '@rsl/core/internal';
 import { defineMachine, type MachineDefinition } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { errorWith, Solo } from './fixture.ts';
 
 type Row = { id: number; text: string };
-type Overrides = Partial<
-  Pick<MachineDefinition<{ rows: Row[] }, {}, {}, {}>, 'load' | 'open' | 'save'>
->;
+type Overrides = Partial<Pick<MachineDefinition<{ rows: Row[] }, {}, {}, {}>, 'load' | 'save'>>;
 
 /** A table of `count` rows of about 1 KiB. `counts.views` is the number of open views. */
 function table(count: number, overrides: Overrides = {}, { checks = false, isAsync = false } = {}) {
@@ -38,6 +37,8 @@ function table(count: number, overrides: Overrides = {}, { checks = false, isAsy
     },
     queries: { count: ({ rows }) => rows.length },
     wakeAtMs: () => 1,
+    open: () => ({ slot: 0, version: 1 }),
+    savepoints: noSavepoints,
     commit: ({ rows }, position) => commits.push({ ...position, rows: rows.length }),
     save: ({ rows }) => (isAsync ? slowView(rows) : view(rows)),
     async load(state, rows: AsyncIterable<Row>) {
@@ -118,7 +119,7 @@ describe.each([
 });
 
 test('a save from disk reads only as far ahead as its reader', async () => {
-  const { beginSave, counts } = table(5_000, { open: () => ({ slot: 0, version: 1 }) });
+  const { beginSave, counts } = table(5_000);
   const image = beginSave();
   for (let i = 0; i < 5; i += 1) await image.next();
   expect(counts.reads).toBeLessThan(500);
@@ -150,8 +151,8 @@ describe('a save that reads the live state is discarded', () => {
     await expect(readAll(image)).rejects.toEqual(unstable);
   });
 
-  test.each([false, true])('even if only its last row changes (checks: %s)', async (checks) => {
-    const { beginSave, machine } = table(300, { save }, { checks });
+  test('even if only its last row changes, with the development checks', async () => {
+    const { beginSave, machine } = table(300, { save }, { checks: true });
     const image = beginSave();
     (machine.state.rows[299] as Row).text = 'later';
     await expect(readAll(image)).rejects.toEqual(unstable);
@@ -249,7 +250,7 @@ describe('a load', () => {
   test('of a foreign snapshot leaves the stored position alone', async () => {
     const { commits, machine } = table(2);
     const plain = new Solo(defineMachine({ state: () => ({}), commands: {} }).create());
-    await expect(machine.load(split(plain.save()), 1)).rejects.toThrow('without `save`');
+    await expect(machine.load(split(plain.save()), 1)).rejects.toThrow('without `open`');
     expect(commits).toEqual([]);
   });
 
@@ -270,6 +271,8 @@ test('a commit that fails does not only advise skipping the slot', () => {
   const machine = defineMachine({
     state: () => ({}),
     commands: {},
+    open: () => ({ slot: 0, version: 1 }),
+    savepoints: noSavepoints,
     commit,
     save: () => [],
     async load() {},

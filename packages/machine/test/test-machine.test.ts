@@ -19,15 +19,13 @@ const leases = defineMachine({
   schemas: { take: z.object({ key: z.string().trim(), ms: z.number() }) },
   effects: { expired: effect<string>(), taken: effect<{ at: Date }>({ backlogMax: 3 }) },
   commands: {
-    take({ held }, { key, ms }, { effects, markChanged, now, session, timeMs }) {
+    take({ held }, { key, ms }, { effects, now, session, timeMs }) {
       if (held.has(key)) throw new ApplicationError('held', `${key} is held`, { key });
       held.set(key, { untilMs: timeMs + ms, session });
       effects.taken({ at: now });
-      markChanged(key);
       return held.get(key);
     },
     note: ({ log }, text: string) => void log.push(text),
-    dropUnmarked: ({ held }, key: string) => void held.delete(key),
     roll: (_, __: undefined, { random }) => random(),
     crash: () => JSON.parse('{') as unknown,
     returnFunction: () => () => {},
@@ -43,15 +41,13 @@ const leases = defineMachine({
     log: ({ log }) => log,
     crash: () => JSON.parse('{') as unknown,
   },
-  watchKeys: { isHeld: (key) => key },
   wakeAtMs: ({ held }) => Math.min(...Array.from(held.values(), ({ untilMs }) => untilMs)),
-  beginSlot({ held, log }, { effects, markChanged, timeMs }) {
+  beginSlot({ held, log }, { effects, timeMs }) {
     for (const [key, { untilMs }] of held) {
       if (untilMs > timeMs) continue;
       held.delete(key);
       log.push(`${key} at ${timeMs - startMs}`);
       effects.expired(key);
-      markChanged(key);
     }
   },
   sessionEnded({ held }, ended) {
@@ -64,13 +60,16 @@ const leases = defineMachine({
 
 describe('calls', () => {
   test('run on the migrated state, with schemas, and return copies', async () => {
-    const { commands, queries, state } = await testMachine(leases);
+    const tested = await testMachine(leases);
+    const { commands, queries } = tested;
     expectTypeOf(commands).toEqualTypeOf<Commands<typeof leases>>();
     const lease = await commands.take({ key: ' a ', ms: 5 });
     expect(lease).toEqual({ untilMs: startMs + 5, session: undefined });
-    expect(lease).not.toBe(state.held.get('a'));
+    Object.assign(lease ?? {}, { untilMs: 0 });
+    expect(tested.state.held.get('a')?.untilMs).toBe(startMs + 5);
+    tested.state.log.push('changed');
     (await queries.log()).push('changed');
-    expect([await queries.isHeld('a'), state.log]).toEqual([true, ['migrated']]);
+    expect([await queries.isHeld('a'), tested.state.log]).toEqual([true, ['migrated']]);
   });
 
   test('fail as they do in a group', async () => {
@@ -90,6 +89,8 @@ describe('calls', () => {
         commands.crash(),
         commands.returnFunction(),
         commands.readClock(),
+        commands.changeAndThrow(),
+        commands.storeFunction(),
         queries.crash(),
         queries.log(undefined, { signal }),
         queries.log(undefined, { consistency: 'any' as never }),
@@ -128,37 +129,16 @@ describe('calls', () => {
 
 describe('mistakes', () => {
   test.each([
-    ['changeAndThrow', 'RSL_PARTIAL_COMMAND'],
+    ['changeAndThrow', 'late'],
     ['storeFunction', 'RSL_UNSUPPORTED_VALUE'],
-  ] as const)('the warning for %s fails that call and all later ones', async (name, code) => {
+  ] as const)('%s fails only its own call, and is undone', async (name, code) => {
     const { commands, queries } = await testMachine(leases);
-    await expect(commands[name]()).rejects.toEqual(mistake(code));
-    await expect(queries.isHeld('a')).rejects.toEqual(mistake(code));
-  });
-
-  test('`onWarning` receives a warning instead', async () => {
-    const codes: string[] = [];
-    const { commands } = await testMachine(leases, { onWarning: ({ code }) => codes.push(code) });
-    await expect(commands.changeAndThrow()).rejects.toMatchObject({ code: 'late' });
-    expect(codes).toEqual(['RSL_PARTIAL_COMMAND']);
-  });
-
-  test('a change to a queried result must mark its key', async () => {
-    const tested = await testMachine(leases);
-    await tested.queries.isHeld('a');
-    await tested.commands.take({ key: 'a', ms: 1 });
-    await tested.advanceTime(1);
-    await tested.commands.take({ key: 'a', ms: 1 });
-    await expect(tested.commands.dropUnmarked('a')).rejects.toEqual(
-      mistake('the command dropUnmarked changed the result of the query isHeld'),
-    );
+    await expect(commands[name]()).rejects.toMatchObject({ code });
+    expect(await queries.log()).toEqual(['migrated']);
   });
 
   test('`checks: false` turns the checks off', async () => {
-    const { commands, queries } = await testMachine(leases, { checks: false });
-    await commands.take({ key: 'a', ms: 1 });
-    await queries.isHeld('a');
-    await commands.dropUnmarked('a');
+    const { commands } = await testMachine(leases, { checks: false });
     expect(await commands.readClock()).toBeGreaterThan(0);
   });
 
@@ -293,14 +273,13 @@ describe('effects', () => {
 describe('restarts', () => {
   test('keep the state, the time and the effects, and refuse calls meanwhile', async () => {
     const tested = await testMachine(leases, { edit: ({ log }) => log.push('edited') });
-    const { commands, state } = tested;
+    const { commands } = tested;
     await commands.take({ key: 'a', ms: 10 });
     await tested.advanceTime(9);
-    const { effects } = tested;
+    const { effects, state } = tested;
     const restarted = tested.restart();
     await expect(commands.roll()).rejects.toThrow('await restart() first');
     await restarted;
-    expect(tested.state).not.toBe(state);
     expect([tested.state, tested.effects]).toEqual([state, effects]);
     await tested.advanceTime(1);
     await commands.note('end');

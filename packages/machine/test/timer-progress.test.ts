@@ -1,5 +1,5 @@
 /** Which machines that stay due count as making progress, and which count as stuck. */
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { TimerMonitor } from '@rsl/core/internal';
 import { Solo } from './fixture.ts';
@@ -34,7 +34,7 @@ describe('a machine runs to the end without a backoff', () => {
 
   test('if a nested collection shrinks', () => {
     const result = run({
-      state: () => ({ users: new SnapshotMap([['ann', { jobs: range(count).map(String) }]]) }),
+      state: () => ({ users: new Map([['ann', { jobs: range(count).map(String) }]]) }),
       beginSlot: ({ users }) => void users.get('ann')?.jobs.pop(),
       wakeAtMs: ({ users }) => dueIf(users.get('ann')?.jobs.length !== 0),
     });

@@ -6,10 +6,11 @@ import {
   startReplica,
   type StateMachine,
 } from '@rsl/core';
-import { defineMachine, machineCodec, type MachineWarning } from '@rsl/machine';
+import { defineMachine, machineCodec } from '@rsl/machine';
 import type { LogStore } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
@@ -30,7 +31,6 @@ describe('an ApplicationError', () => {
   };
   const machine = defineMachine({
     state: () => ({}),
-    classes: { Limit },
     commands: { refuse },
     queries: { refuse },
   });
@@ -53,9 +53,8 @@ describe('an ApplicationError', () => {
     for (const calls of [group.commands(), group.queries(), remote.commands, remote.queries]) {
       await expect(calls.refuse('function')).rejects.toMatchObject(refusal('error.data.f is a fu'));
       await expect(calls.refuse('getter')).rejects.toMatchObject(refusal('error.data.f is a get'));
-    }
-    for (const calls of [remote.commands, remote.queries])
       await expect(calls.refuse('class')).rejects.toMatchObject(refusal('instance of Limit'));
+    }
   });
 });
 
@@ -78,23 +77,23 @@ describe('a constant', () => {
     expect(restored.save()).toEqual(live.save());
   });
 
-  test('that a command stores on two replicas is reported once', async () => {
+  test('that a command stores is copied, so that nothing shares it', async () => {
     const defaults = { theme: 'dark' };
     const machine = defineMachine({
-      state: () => ({ users: new Map<string, object>() }),
+      state: () => ({ users: new Map<string, typeof defaults>() }),
       commands: {
-        addCopy: ({ users }, id: string) => void users.set(id, { ...defaults }),
         add: ({ users }, id: string) => void users.set(id, defaults),
+        lighten: ({ users }, id: string) =>
+          void Object.assign(users.get(id) ?? {}, { theme: 'light' }),
       },
     });
-    const warnings: MachineWarning[] = [];
-    const create = () => machine.create({ checks: true, onWarning: (w) => void warnings.push(w) });
-    const replicas = [new Solo(create()), new Solo(create())];
-    for (const id of 'ab') for (const { commands } of replicas) await commands.addCopy(id);
-    expect(warnings).toEqual([]);
-    for (const id of 'cde') for (const { commands } of replicas) await commands.add(id);
-    const message = expect.stringContaining('state.users.get("c") is also in');
-    expect(warnings).toEqual([{ code: 'RSL_SHARED_OBJECT', message }]);
+    const [changed, other] = [new Solo(machine.create()), new Solo(machine.create())];
+    for (const id of 'ab') for (const { commands } of [changed, other]) await commands.add(id);
+    await changed.commands.lighten('a');
+    const themesOf = ({ machine }: typeof other) =>
+      Array.from(machine.state.users.values(), ({ theme }) => theme);
+    expect(themesOf(changed)).toEqual(['light', 'dark']);
+    expect([...themesOf(other), defaults.theme]).toEqual(['dark', 'dark', 'dark']);
   });
 });
 
@@ -105,7 +104,9 @@ test('a query that freezes a part of the state is caught', async () => {
     queries: { items: (state) => Object.freeze(state.items) },
   });
   const { queries } = new Solo(machine.create({ checks: true }));
-  await expect(queries.items()).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'state.items,'));
+  await expect(queries.items()).rejects.toEqual(
+    errorWith('RSL_QUERY_FAILED', 'state.items is part of the state'),
+  );
 });
 
 test('an instance that is reused for a restart does not execute the log again', async () => {
@@ -180,46 +181,25 @@ describe('without the development checks', () => {
 
   test('a query that changes the state fails, even after many correct calls', async () => {
     const { queries } = new Solo(shop.create({ checks: false }));
-    await expect(queries.last(true)).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'ranking[0]'));
+    const failure = errorWith('RSL_QUERY_FAILED', 'cannot change state.ranking,');
+    await expect(queries.last(true)).rejects.toEqual(failure);
     for (let i = 0; i < 2_000; i += 1) await queries.last(false);
-    const calls = await Promise.allSettled(Array.from({ length: 4_000 }, () => queries.last(true)));
-    // Only a small sample is checked by now.
-    const failures = calls.filter(({ status }) => status === 'rejected');
-    expect(failures.length).toBeGreaterThan(0);
-    expect(failures.length).toBeLessThan(10);
+    for (let i = 0; i < 100; i += 1) await expect(queries.last(true)).rejects.toEqual(failure);
   });
 
-  test('a command that changes the state and then throws is reported once', async () => {
-    const warnings: string[] = [];
-    const onWarning = ({ message }: { message: string }): void => {
-      warnings.push(message);
-      throw new Error('this must not change the outcome');
-    };
-    const { commands } = new Solo(shop.create({ checks: false, onWarning }));
+  test('a command that changes the state and then throws is undone', async () => {
+    const { commands, machine } = new Solo(shop.create({ checks: false }));
     for (const isBroken of [false, true, true])
       await expect(commands.take(isBroken)).rejects.toMatchObject({ code: 'sold-out' });
-    expect(warnings).toEqual([expect.stringContaining('take changed state.stock and then threw')]);
+    expect(machine.state.stock).toBe(1);
   });
 
-  test('a check does not visit the values of a large object', async () => {
-    let visits = 0;
-    const isExtensible = (): boolean => (visits += 1) > 0;
-    const ids = Array.from({ length: 5_000 }, (_, id) => id);
-    const users = Object.fromEntries(ids.map((id) => [id, new Proxy({}, { isExtensible })]));
-    const machine = defineMachine({
-      state: () => ({ users: {} }),
-      commands: { fill: (state) => void (state.users = users) },
-      queries: { one: () => 1 },
-    });
-    const { commands, queries } = new Solo(machine.create({ checks: false }));
-    await commands.fill();
-    await queries.one();
-    expect(visits).toBe(0);
-  });
-
-  test('a state that cannot be inspected does not fail a command', async () => {
-    const { commands } = new Solo(shop.create({ checks: false }));
-    await commands.detach();
+  test('a command that detaches a buffer of the state fails, and is undone', async () => {
+    const { commands, machine } = new Solo(shop.create({ checks: false }));
+    await expect(commands.detach()).rejects.toEqual(
+      errorWith('RSL_UNSUPPORTED_VALUE', 'state.buffer has a detached buffer'),
+    );
+    expect(machine.state.buffer.byteLength).toBe(1);
     expect(await commands.count()).toBe(2);
   });
 });
@@ -233,18 +213,23 @@ test.each<[string, unknown]>([
   await expect(started).rejects.toEqual(invalid(text));
 });
 
-test('a snapshot is refused by a release that has added or removed save and load', async () => {
+test('a release that moves the state between memory and disk refuses a snapshot', async () => {
   const definition = { state: () => ({ count: 0 }), commands: {} };
   const plain = new Solo(defineMachine(definition).create());
-  const storage = { save: (state: object) => [state], load: () => expect.unreachable() };
+  const storage = {
+    open: () => ({ slot: 0, version: 1 }),
+    savepoints: noSavepoints,
+    commit() {},
+    save: (state: object) => [state],
+    load: () => expect.unreachable(),
+  };
   const custom = new Solo(defineMachine({ ...definition, ...storage }).create());
-  await expect(plain.restoreFrom(custom)).rejects.toThrow('saved by a machine with `save`');
-  await expect(custom.restoreFrom(plain)).rejects.toThrow('saved by a machine without `save`');
+  await expect(plain.restoreFrom(custom)).rejects.toThrow('saved by a machine with `open`');
+  await expect(custom.restoreFrom(plain)).rejects.toThrow('saved by a machine without `open`');
 });
 
 test.each<[string, object]>([
-  ['classes: expected a plain object', { classes: [class A {}] }],
-  ['classes: expected a plain object', { classes: new Map([['A', class A {}]]) }],
+  ['queries: expected a plain object', { queries: [() => {}] }],
   ['migrate: expected a plain object', { version: 2, migrate: new Map([[2, () => {}]]) }],
 ])('a list or map in place of names is refused with "%s"', (text, overrides) => {
   const definition = { state: () => ({}), commands: {}, ...overrides };

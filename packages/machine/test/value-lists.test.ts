@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { readValueList, ValueListWriter } from '../src/multicalls/value-lists.ts';
 import { packTokens, tags, unpackTokens } from '../src/values/tokens.ts';
 import { tokensOf } from '../src/values/value-codec.ts';
-import { classes, describeValue } from './values/fixture.ts';
+import { describeValue } from './values/fixture.ts';
 
 const bytesMax = 1_000_000;
 const scalar = fc.oneof(
@@ -35,11 +35,11 @@ test('any list of values is restored exactly, and is no larger than the writer e
       const writer = new ValueListWriter(true, bytesMax);
       for (const [label, value] of groups.flat()) {
         if (writer.tryAddToRun(label, value)) valuesInRuns += 1;
-        else writer.add(tokensOf(label, value, 'result', classes));
+        else writer.add(tokensOf(label, value, 'result'));
       }
       const bytes = packTokens(writer.end());
       expect(bytes.length).toBeLessThanOrEqual(bytesMax - writer.freeBytes);
-      const restored = readValueList(unpackTokens(bytes, 0, bytes.length), classes).flatMap(
+      const restored = readValueList(unpackTokens(bytes, 0, bytes.length)).flatMap(
         ({ label, values }) => values.map((value) => [label, describeValue(value)]),
       );
       expect(restored).toEqual(
@@ -64,7 +64,7 @@ test.each([
   ['too many bytes', { a: 1, b: 'x'.repeat(bytesMax) }],
 ])('a run refuses an object with %s, and stays unchanged', (_, object) => {
   const writer = new ValueListWriter(true, bytesMax);
-  writer.add(tokensOf('x', { a: 0, b: 0 }, 'args', classes));
+  writer.add(tokensOf('x', { a: 0, b: 0 }, 'args'));
   for (let runLength = 0; runLength < 2; runLength += 1) {
     const before = [writer.freeBytes, ...writer.tokens];
     expect(writer.tryAddToRun('x', object)).toBe(false);
@@ -84,13 +84,13 @@ test.each([
   ['the key __proto__', [6, 'x', null, tags.object, 2, '__proto__', 0, true, 1, 0]],
   ['empty objects', [4, 'x', null, tags.object, 0, true, 2 ** 30]],
 ])('a run with %s is malformed', (_, tokens) => {
-  expect(() => readValueList(['header', 2, ...tokens], classes)).toThrow('malformed');
+  expect(() => readValueList(['header', 2, ...tokens])).toThrow('malformed');
 });
 
 test('a Proxy is encoded like its target, so that replicas with equal results agree', () => {
   const encode = (value: object): unknown[] => {
     const writer = new ValueListWriter(0, Infinity);
-    writer.add(tokensOf(0, value, 'result', classes));
+    writer.add(tokensOf(0, value, 'result'));
     return [writer.tryAddToRun(0, value), ...writer.tokens];
   };
   expect(encode(new Proxy({ a: 1 }, {}))).toEqual(encode({ a: 1 }));

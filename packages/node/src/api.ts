@@ -118,8 +118,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly renewsLostStores?: boolean;
   /**
-   * Looks for mistakes in a machine from `defineMachine`, such as a command that reads the clock.
-   * The checks are slow. Defaults to true under `node -C development`, and to false otherwise.
+   * Makes clocks and random sources throw in the handlers of a machine from `defineMachine`, and
+   * compares two saves of a state on disk. Defaults to true under `node -C development` only.
    */
   readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */

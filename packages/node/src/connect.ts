@@ -2,7 +2,6 @@
 import { type CallOptions, InvalidOptionError, type ReplicaStatus } from '@rsl/core';
 import type { ClientConnector } from '@rsl/core/protocol';
 import {
-  type Classes,
   type Commands,
   type Invocation,
   type Machine,
@@ -28,12 +27,7 @@ export interface ConnectOptions<M extends Machine = Machine>
   extends Omit<ClientOptions, 'codec' | 'connector' | 'group'> {
   /** The name of the group. Defaults to `default`, as in `startNode`. */
   readonly group?: string;
-  /** The classes whose instances appear in arguments or results, as in the machine's definition. */
-  readonly classes?: Classes;
-  /**
-   * The machine's definition, which supplies the types of the calls and the `classes`. The client
-   * never creates the machine's state.
-   */
+  /** The machine's definition, which only supplies the types of the calls. */
   readonly machine?: M;
   /**
    * TLS options, as in `{ key, cert, ca }`. The client accepts only a node whose certificate
@@ -74,7 +68,6 @@ export interface RslClient<M extends Machine = Machine> extends TlsControl {
 const optionNames: OptionNames<ConnectOptions> = {
   addresses: true,
   group: true,
-  classes: true,
   machine: true,
   tls: true,
   resolve: true,
@@ -98,14 +91,11 @@ const optionNames: OptionNames<ConnectOptions> = {
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);
   checkNoDuplicateCore({ ...options });
-  const { classes, group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
+  const { group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
-  if (machine !== undefined && classes !== undefined)
-    throw new InvalidOptionError('classes', 'cannot be combined with `machine`, which lists them');
-  const codec = machineCodec(classes ?? machine?.classes);
   const { connector, tlsControls } = resolveConnector({ ...rest, resolve, tls }, transport);
-  const client = connectClient({ ...rest, group, codec, connector });
+  const client = connectClient({ ...rest, group, codec: machineCodec(), connector });
   return {
     ...combineTlsControls(tlsControls),
     ...machineCalls<M>(client),

@@ -61,11 +61,11 @@ export {
 // Every type is needed, because the declarations of an application's machine may refer to it.
 export {
   type Call,
-  type Classes,
   type CommandCalls,
   type CommandContext,
   type CommandHandlers,
   type Commands,
+  copyOf,
   type CreateMachineOptions,
   defineMachine,
   type Effect,
@@ -83,11 +83,11 @@ export {
   type MachineContext,
   type MachineDefinition,
   type MachineInstance,
-  type MachineWarning,
   type Queries,
   type QueryCallOptions,
   type QueryCalls,
   type QueryHandlers,
+  type Savepoints,
   type Schema,
   SnapshotMap,
   type State,
@@ -99,7 +99,6 @@ export {
   type Watch,
   type WatchCalls,
   type Watches,
-  type WatchKey,
 } from '@rsl/machine';
 export type { Snapshots } from '@rsl/snapshot';
 export type { RestoredBackup, UpgradeProblem, UpgradeReport } from '@rsl/snapshot/offline';

@@ -3,7 +3,6 @@ import {
   defaultLimits,
   type Heap,
   InvalidOptionError,
-  type Logger,
   type PeerAddress,
   processHeap,
   type StateMachine,
@@ -139,7 +138,7 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
+export function resolveMachine({ checks, machine }: NodeOptions): ResolvedMachine {
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
@@ -147,10 +146,7 @@ export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger)
     const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
     throw new InvalidOptionError('machine', reason);
   }
-  const instance = (machine as Machine).create({
-    ...(checks === undefined ? {} : { checks }),
-    onWarning: ({ code, message }) => logger.warn({ code }, message),
-  });
+  const instance = (machine as Machine).create(checks === undefined ? {} : { checks });
   return { stateMachine: instance, instance };
 }
 

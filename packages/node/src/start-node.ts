@@ -76,7 +76,7 @@ export async function assembleNode(
   const ownsLog = dataDir !== undefined && shared === undefined;
   if (ownsLog) await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   // Create the machine last. It may open a database, which only `startReplica` would close.
-  const { instance, stateMachine } = resolveMachine(options, logger);
+  const { instance, stateMachine } = resolveMachine(options);
   const replica = await startReplica<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,

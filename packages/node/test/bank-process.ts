@@ -14,7 +14,6 @@ const instructions: Record<string, () => Promise<unknown>> = {
   async report() {
     const account = await node.queries.account('alice', { timeoutMs: 60_000 });
     return {
-      kind: account?.constructor.name,
       balance: String(account?.balance),
       tags: [...(account?.tags ?? [])],
       openedAtMs: account?.openedAt.getTime(),

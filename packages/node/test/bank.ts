@@ -2,22 +2,17 @@
 import { ApplicationError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 
-export class Account {
-  balance = 0n;
-  tags = new Set<string>();
+export interface Account {
+  balance: bigint;
+  readonly tags: Set<string>;
   readonly openedAt: Date;
-
-  constructor(openedAt: Date) {
-    this.openedAt = openedAt;
-  }
 }
 
 export const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>() }),
-  classes: { Account },
   commands: {
     open(state, id: string, { now }) {
-      state.accounts.set(id, new Account(now));
+      state.accounts.set(id, { balance: 0n, tags: new Set(), openedAt: now });
     },
     deposit(state, { id, amount }: { id: string; amount: bigint }) {
       const account = state.accounts.get(id);

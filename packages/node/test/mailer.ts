@@ -2,13 +2,15 @@
 import { defineMachine, effect } from '../src/index.ts';
 
 export const mailer = defineMachine({
-  state: () => ({ receipts: [] as string[] }),
+  state: () => ({ receipts: [] as string[], isBroken: false }),
   effects: { send: effect<string>() },
-  onException: 'stop',
   commands: {
     send: (_, text: string, { effects }) => effects.send(text),
     confirm: ({ receipts }, receipt: string) => void receipts.push(receipt),
-    crash: () => JSON.parse('{') as unknown,
+    crash: (state) => void (state.isBroken = true),
+  },
+  endSlot({ isBroken }) {
+    if (isBroken) throw new Error('crashed');
   },
   queries: { receipts: ({ receipts }) => receipts },
 });

@@ -70,7 +70,6 @@ test.each<[object, RegExp]>([
   [{ addresses: '127.0.0.1:7001' }, /^addresses: expected an array/],
   [{ addresses: ['localhost'] }, /^addresses: expected host:port/],
   [{ machine: {} }, /^machine: /],
-  [{ machine: bank, classes: {} }, /^classes: /],
   [{ transport: { deadAfterMs: -1 } }, /^transport\.deadAfterMs: /],
 ])('connect rejects %o', (options, message) => {
   const all = { addresses: ['127.0.0.1:7001'], ...options } as ConnectOptions;

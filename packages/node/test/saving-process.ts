@@ -3,15 +3,14 @@
  * command. It takes its options as JSON, and needs `--expose-gc`.
  */
 import { processHeap, type Heap } from '@rsl/core';
-import { defineMachine, SnapshotMap, startNode } from '../src/index.ts';
+import { defineMachine, startNode } from '../src/index.ts';
 
 const machine = defineMachine({
-  state: () => ({ values: new SnapshotMap<number, unknown>() }),
+  state: () => ({ values: new Map<number, unknown>() }),
   commands: {
     add({ values }, count: number) {
       for (let x = 0; x < count; x += 1) values.set(values.size, { a: { b: { c: { x } } } });
     },
-    clear: (state) => void (state.values = new SnapshotMap()),
   },
 });
 const node = await startNode<typeof machine>({ ...JSON.parse(process.argv[2] ?? ''), machine });
@@ -24,16 +23,14 @@ function measureLiveShare(): number {
   return heap.measure().oldBytes / heap.sizeBytes;
 }
 
-while (measureLiveShare() < 0.35) await add(15_000);
+while (measureLiveShare() < 0.35) await add(5_000);
+const shareBefore = measureLiveShare();
 await node.snapshots.saveNow();
-const isOverLimit = measureLiveShare() > 0.4;
+const growth = measureLiveShare() - shareBefore;
 // The replica needs two collections to find that its heap is full.
 for (let i = 0; i < 4; i += 1) {
   await add(0);
   await heap.collectGarbage();
 }
-await node.commands.clear(undefined, { timeoutMs: 60_000 });
-// The allowance for the save must end with the objects, or a new state could exceed the limit.
-while ((heap.saveBytes ?? 0) > heap.sizeBytes / 100) await heap.collectGarbage();
-console.log(JSON.stringify({ isOverLimit }));
+console.log(JSON.stringify({ growth, saveBytes: heap.saveBytes }));
 await node.close();

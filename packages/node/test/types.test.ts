@@ -35,19 +35,17 @@ test('calls have the types of the handlers', () => {
 const shop = defineMachine({
   state: () => ({ stock: new Map<string, number>() }),
   commands: {
-    order(state, item: string, { effects, markChanged }) {
+    order(state, item: string, { effects }) {
       effects.sendEmail({ to: 'ann', item });
       effects.ping();
       // @ts-expect-error: the payload lacks a field.
       effects.sendEmail({ to: 'ann' });
       // @ts-expect-error: the effect does not exist.
       effects.sendFax();
-      markChanged(item);
       return state.stock.size;
     },
   },
   queries: { stock: (state, item: string) => state.stock.get(item), size: (s) => s.stock.size },
-  watchKeys: { stock: (item) => item.toLowerCase() },
   beginSlot: (_, { effects }) => effects.ping(),
   effects: { sendEmail: effect<{ to: string; item: string }>(), ping: effect() },
 });

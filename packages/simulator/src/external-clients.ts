@@ -1,7 +1,6 @@
 /** Simulates clients on hosts of their own, which reach the group through `connect`. */
 import { ApplicationError, RslError, silentLogger, type StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Classes } from '@rsl/machine';
 import { connect, type RslClient } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
 import { slotQuery } from './application/topic-machine.ts';
@@ -24,8 +23,6 @@ export interface RemoteWorkload {
    * random running replica, and must not be modified.
    */
   command(random: SeededRandom, stateMachine: StateMachine): Uint8Array | undefined;
-  /** The classes whose instances appear in results. */
-  readonly classes?: Classes | undefined;
 }
 
 export interface ExternalClientsOptions {
@@ -114,7 +111,6 @@ export class ExternalClients {
       connect({
         group: groupName,
         logger: silentLogger,
-        classes: workload?.classes ?? {},
         addresses,
         // Keep-alives must be rare enough for the group to go idle between them.
         sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),

@@ -2,13 +2,12 @@
  * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
  * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
  * an *instruction*, which makes the command throw, require a version, set a timer, or behave
- * differently on some replicas. An inner `TopicMachine` adds side effects and watch keys.
+ * differently on some replicas. An inner `TopicMachine` adds side effects and tracked state.
  */
 import type { Batch, BatchResults, ReplicaId, Slot, StateMachine } from '@rsl/core';
-import type { ChangeFeed } from '@rsl/machine';
+import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import {
   callNameOf,
-  ClassTable,
   MachineCodec,
   pushDecodeError,
   pushException,
@@ -65,7 +64,7 @@ function readInstruction(
   return JSON.parse(text) as Instruction;
 }
 
-const codec = new MachineCodec(new ClassTable());
+const codec = new MachineCodec();
 const timersMax = 8;
 const emptyBytes = new Uint8Array(0);
 
@@ -84,11 +83,12 @@ export interface SimMachineOptions {
 export class SimMachine implements StateMachine {
   readonly version: number;
   readonly topics: TopicMachine;
-  readonly changes: ChangeFeed;
+  readonly changes: ChangeFeed = { createReadSet: (onChange) => this.#createReadSet(onChange) };
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
   /** The replicated times at which the pending timers are due. */
   #timersMs: readonly number[] = [];
+  #slotQueryCount = 0;
   deviation: Deviation | undefined;
   /** The first slot whose outcomes `isEdited` has changed. */
   editedSlot: Slot | undefined;
@@ -97,7 +97,6 @@ export class SimMachine implements StateMachine {
     this.#options = options;
     this.version = options.version;
     this.topics = new TopicMachine(options.observer);
-    this.changes = this.topics.instance.changes;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -181,7 +180,29 @@ export class SimMachine implements StateMachine {
   query(bytes: Uint8Array): Uint8Array {
     if (callNameOf(bytes) !== slotQuery.name)
       return this.topics.instance.query?.(bytes) as Uint8Array;
+    this.#slotQueryCount += 1;
     return codec.encodeResult(resultKinds.value, this.#digest.slot);
+  }
+
+  /** The slot is not part of the inner machine's tracked state, so a query of it is polled. */
+  #createReadSet(onChange: () => void): ReadSet {
+    const reads = this.topics.instance.changes.createReadSet(onChange);
+    let hasReadSlot = false;
+    return {
+      record: (query) => {
+        const countBefore = this.#slotQueryCount;
+        const result = reads.record(query);
+        hasReadSlot = this.#slotQueryCount > countBefore;
+        return result;
+      },
+      get isPolled() {
+        return hasReadSlot || reads.isPolled;
+      },
+      get bytes() {
+        return reads.bytes;
+      },
+      clear: () => reads.clear(),
+    };
   }
 
   /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */

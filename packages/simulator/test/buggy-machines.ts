@@ -4,17 +4,13 @@ import { ApplicationError } from '@rsl/core';
 import { defineMachine, type State } from '@rsl/machine';
 import { type SimulateMachineOptions, SimulationFailedError } from '@rsl/simulator';
 
-class Account {
-  balance = 100n;
-  readonly payees = new Set<string>();
-}
+const createAccount = () => ({ balance: 100n, payees: new Set<string>() });
 
 const names = ['anna', 'ben', 'cora'];
 
 export const createBank = ({ allowsOverdraft }: { readonly allowsOverdraft: boolean }) =>
   defineMachine({
-    state: () => ({ accounts: new Map(names.map((name) => [name, new Account()])) }),
-    classes: { Account },
+    state: () => ({ accounts: new Map(names.map((name) => [name, createAccount()])) }),
     commands: {
       transfer(state, { from, to, amount }: { from: string; to: string; amount: bigint }) {
         const [payer, payee] = [state.accounts.get(from), state.accounts.get(to)];

@@ -12,7 +12,7 @@ interface Counter {
 }
 
 type Definition = Parameters<typeof defineMachine<Counter, never, never>>[0];
-type Hooks = Partial<Pick<Definition, 'beginSlot' | 'endSlot' | 'onException' | 'wakeAtMs'>>;
+type Hooks = Partial<Pick<Definition, 'beginSlot' | 'endSlot' | 'wakeAtMs'>>;
 
 /** A machine whose only command counts its calls, and then calls `run`. */
 const machineWith = (run: (state: Counter) => {} | void, hooks: Hooks = {}) =>
@@ -36,7 +36,7 @@ const fail = (): never => {
 
 test('a correct machine passes, and its replicas restore and exchange snapshots', async () => {
   const report = await simulateMachine(bank, { ...bankOptions, seeds: 1 });
-  expect(report).toMatchObject({ seeds: [1], warnings: [] });
+  expect(report).toMatchObject({ seeds: [1] });
   const { succeeded, rejected } = report.commands.transfer;
   const { queries, restores, transfers } = report;
   expect(Math.min(succeeded, rejected, queries, restores, transfers)).toBeGreaterThan(0);
@@ -81,7 +81,6 @@ describe('an invariant that fails', () => {
 
 test.each([
   ['a command', () => bugIn(({ count }) => count > 5 && fail()), 'The command add(1) threw'],
-  ['a command that stops the replica', () => bugIn(fail, { onException: 'stop' }), 'or command'],
   ['a hook', () => bugIn(() => {}, { endSlot: fail }), 'endSlot, in slot'],
   ['wakeAtMs', () => bugIn(() => {}, { wakeAtMs: fail }), 'wakeAtMs threw'],
 ])('finds an exception in %s', async (_, run, text) => {
@@ -95,6 +94,12 @@ test('finds a timer that stays due', async () => {
   const { kind, message } = await bugIn(() => {}, { wakeAtMs: () => 1 });
   expect(kind).toBe('timer');
   expect(message).toContain('wakeAtMs returns 1');
+});
+
+test('finds a wakeAtMs that changes the state', async () => {
+  const { kind, message } = await bugIn(() => {}, { wakeAtMs: (state) => void (state.count += 1) });
+  expect(kind).toBe('query');
+  expect(message).toMatch(/^wakeAtMs tried to change the state/);
 });
 
 test('finds a result that cannot be sent', async () => {
@@ -148,30 +153,41 @@ describe('finds nondeterminism', () => {
   });
 });
 
-test('finds a value that no snapshot can save, even if the next command removes it', async () => {
+test('finds an unsupported value in the state, even if the next command removes it', async () => {
   const { kind, message } = await bugIn((state) => {
     state.items = state.count % 2 === 1 ? [() => {}] : [];
   });
-  expect(kind).toBe('snapshot');
-  expect(message).toContain('state.items[0] is a function');
+  expect(kind).toBe('exception');
+  expect(message).toMatch(/^The command add\(1\) .*items\[0] is a function/);
+});
+
+test('finds a write through a reference that was kept from an earlier command', async () => {
+  let kept: unknown[] | undefined;
+  const { kind, message } = await bugIn((state) => {
+    kept?.push(1);
+    kept ??= state.items;
+  });
+  expect(kind).toBe('exception');
+  expect(message).toMatch(/^The command add\(1\) threw .*kept/);
 });
 
 describe('finds a query', () => {
   const bugInQuery = (read: (state: Counter) => {}) => {
     const machine = defineMachine({
-      state: (): Counter => ({ count: 0, items: [] }),
+      state: (): Counter => ({ count: 0, items: [{ hits: 0 }] }),
       commands: { add: (state, amount: number) => (state.count += amount) },
       queries: { read },
     });
     return failureOf(simulateMachine(machine, { command, query: () => ({ name: 'read' }) }));
   };
 
-  test('that changes the state', async () => {
-    const { kind, message } = await bugInQuery((state) => (state.count += 1));
+  test.each<[string, (state: Counter) => {}]>([
+    ['state', (state) => (state.count += 1)],
+    ['state.items[0]', ({ items }) => ((items[0] as { hits: number }).hits += 1)],
+  ])('that changes %s', async (path, read) => {
+    const { kind, message } = await bugInQuery(read);
     expect(kind).toBe('query');
-    expect(message).toMatch(
-      /read\(\) changed the state: state\.count is \d+ before, but \d+ after/,
-    );
+    expect(message).toContain(`The query read() tried to change the state: cannot change ${path}`);
   });
 
   test('that throws', async () => {
@@ -205,7 +221,6 @@ test.each<[object, string]>([
   [{ command: () => ({ name: 'add', arg: 1 }) }, 'must return { name, args }'],
   [{ command: () => ({ name: 'add', args: fail }) }, 'args is a function'],
   [{ invariant: async () => fail() }, 'must be synchronous'],
-  [{ invariant: ({ items }: Counter) => items.push(1) }, 'The invariant changed the state'],
 ])('reports a mistake in the test itself: %#', async (options, text) => {
   const run = simulateMachine(
     machineWith(() => {}),

@@ -1,7 +1,6 @@
 /** Tests snapshots of a machine from `defineMachine` in a group. */
-import { silentLogger } from '@rsl/core';
 import { defineMachine, type MachineInstance, type State } from '@rsl/machine';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { Group } from './group.ts';
 
 const machine = defineMachine({
@@ -11,7 +10,6 @@ const machine = defineMachine({
     draw: ({ values }, key: string, { now, random }) =>
       values.set(key, [now, Float64Array.of(random())]).size,
     storeFunction: ({ values }) => values.set('bad', { onChange() {} }).size,
-    delete: ({ values }, key: string) => values.delete(key),
   },
   migrate: { 2: (state) => (state.migrations += 1) },
 });
@@ -42,22 +40,15 @@ test('a replica that restarts from a snapshot continues exactly like the others'
   expect(await stateAt(2)).toMatchObject({ migrations: 1, values: { size: 3 } });
 });
 
-test('an unsupported value fails snapshots loudly, and the log keeps every command', async () => {
-  const error = vi.fn();
-  group = new Group({ machine: create });
-  group.overrides.set(1, { logger: { ...silentLogger, error } });
-  await group.bootstrap();
+test('an unsupported value fails its command, so that snapshots go on working', async () => {
+  group = await new Group({ machine: create }).bootstrap();
   await commandsAt(1).draw('kept');
-  await commandsAt(1).storeFunction();
-
-  const path = 'state.values.get("bad").onChange is a function';
-  await expect(group.layer(1).saveNow()).rejects.toThrow(path);
-  expect(error).toHaveBeenCalledWith(expect.anything(), expect.stringContaining(path));
+  await expect(commandsAt(1).storeFunction()).rejects.toThrow(
+    'state.values.get("bad").onChange is a function',
+  );
+  await expect(group.layer(1).saveNow()).resolves.toHaveProperty('location');
   await group.stop(1);
   await group.start(1);
   await group.leader();
-  expect([...(await stateAt(1)).values.keys()]).toEqual(['kept', 'bad']);
-
-  await commandsAt(1).delete('bad');
-  await expect(group.layer(1).saveNow()).resolves.toHaveProperty('location');
+  expect([...(await stateAt(1)).values.keys()]).toEqual(['kept']);
 });

@@ -1,6 +1,6 @@
 /** Tests snapshots that a command requests (`requestSnapshot`), and `fetchNow`. */
 import { type Batch, type BatchResults, DivergedError, type Membership } from '@rsl/core';
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import { MemorySnapshotDisk } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { RequestedSaves } from '../src/service/requested-saves.ts';
@@ -17,7 +17,7 @@ class RequestingMachine extends KeyValueMachine {
 }
 
 const counter = defineMachine({
-  state: () => ({ values: new SnapshotMap<string, { count: number }>() }),
+  state: () => ({ values: new Map<string, { count: number }>() }),
   commands: {
     add({ values }, key: string) {
       const value = values.get(key) ?? { count: 0 };

@@ -1,6 +1,7 @@
 /** State machines that keep a list of their commands in a simulated file. */
 import type { StateMachine, StoredPosition } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
+import { noSavepoints } from '../../core/test/no-savepoints.ts';
 
 /** The content of a machine's storage. It survives restarts. */
 export class StateFile {
@@ -67,6 +68,7 @@ function definedKind(storesHistory: boolean): StoredMachineKind {
       commit(_state, { history, slot, version }) {
         file.position = storesHistory ? { slot, version, history } : { slot, version };
       },
+      savepoints: noSavepoints,
       save: () => [...file.commands],
       async load(_state, items: AsyncIterable<string>) {
         const commands = [];

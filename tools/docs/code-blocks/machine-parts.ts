@@ -26,10 +26,15 @@ export function transfer(state: Balances, payment: Payment & { to: string }): vo
 
 export type Row = [key: string, value: string];
 
-/** Stands for the reader's database. The suite never crashes it, so it needs no transactions. */
+export class SqliteError extends Error {
+  readonly code: string = 'SQLITE_ERROR';
+}
+
+/** Stands for the reader's database. The suite never crashes it, so it needs only savepoints. */
 export class Database {
   readonly path: string;
   #rows = new Map<string, string>();
+  #rowsAtSavepoint = this.#rows;
   #position: StoredPosition | undefined;
 
   constructor(path: string) {
@@ -41,6 +46,10 @@ export class Database {
   }
   commit(position: StoredPosition): void {
     this.#position = position;
+  }
+  exec(sql: string): void {
+    if (sql.startsWith('SAVEPOINT')) this.#rowsAtSavepoint = new Map(this.#rows);
+    else if (sql.startsWith('ROLLBACK TO')) this.#rows = this.#rowsAtSavepoint;
   }
   put(key: string, value: string): void {
     this.#rows.set(key, value);

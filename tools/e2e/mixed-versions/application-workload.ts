@@ -3,7 +3,7 @@
  * client bundles, and a query. It then watches for the outcome of a side effect.
  */
 import assert from 'node:assert/strict';
-import { connect, defineMachine, effect, SnapshotMap } from '@rsl/node';
+import { connect, defineMachine, effect } from '@rsl/node';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import type { Writer, WriterOptions, WriterState } from './subject.ts';
 
@@ -31,7 +31,7 @@ export interface Receipt {
 export const journal = defineMachine({
   state: () => ({
     entries: new Map<string, Entry[]>(),
-    counts: new SnapshotMap<string, number>(),
+    counts: new Map<string, number>(),
     confirmed: new Map<string, number>(),
   }),
   effects: { confirm: effect<Receipt>() },

@@ -13,10 +13,9 @@ export const machine = defineMachine({
   }),
   effects: { runJob: effect<number>() },
   commands: {
-    append({ lists }, write: { list: string; number: number; padding: string }, { markChanged }) {
+    append({ lists }, write: { list: string; number: number; padding: string }) {
       const tail = [...(lists.get(write.list) ?? []), write.number].slice(-tailLength);
       lists.set(write.list, tail);
-      markChanged(write.list);
       return tail;
     },
     register: ({ sessions }, _: undefined, { session }) => void sessions.add(session),
@@ -35,6 +34,5 @@ export const machine = defineMachine({
     isPending: ({ jobs }, job: number) => jobs.has(job),
     leftovers: ({ jobs, sessions }) => jobs.size + sessions.size,
   },
-  watchKeys: { highest: ({ list }) => list },
   sessionEnded: ({ sessions }, session) => void sessions.delete(session),
 });

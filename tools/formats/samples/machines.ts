@@ -7,14 +7,13 @@ import { encodeCompletion, FollowUp } from '../../../packages/machine/src/effect
 import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
 import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { ClassTable } from '../../../packages/machine/src/values/class-table.ts';
 import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
 import { wordsOf, writes } from '../server-fixtures.ts';
-import { plainValues, Point } from '../values.ts';
+import { plainValues } from '../values.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
 
 function machineSamples(): Samples {
-  const codec = new MachineCodec(new ClassTable({ Point }));
+  const codec = new MachineCodec();
   const encodeValue = (create: () => unknown): Uint8Array[] => [
     codec.encodeCommand({ name: 'put', args: create() }),
     Uint8Array.from(codec.encodeResult(resultKinds.value, create())),

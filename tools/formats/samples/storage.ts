@@ -44,11 +44,7 @@ const logRecords: ByKind<LogRecord> = {
   vote: stored.vote(5),
   decided: stored.decided(6),
   'decided-through': recordOf('decided-through'),
-  outcomes: encodeOutcomes(
-    3,
-    { last: 9, checksums: [4, 5], state: { valuesMax: 6, checksum: 7 }, jsRuntime: 'Node 20' },
-    8,
-  ),
+  outcomes: encodeOutcomes(3, { last: 9, checksums: [4, 5], jsRuntime: 'Node 20' }, 8),
   configuration: { kind: 'configuration', membership: { ...membership, cookie: 'blue' } },
   bootstrap: recordOf('bootstrap'),
   start: recordOf('start'),

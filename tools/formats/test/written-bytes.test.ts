@@ -12,7 +12,7 @@ import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../../../apps/server/src/key-value-machine.ts';
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
 import { clientMessageKinds } from '../../../packages/client/src/client-messages.ts';
-import { binaryTypes } from '../../../packages/machine/src/values/class-table.ts';
+import { binaryTypes } from '../../../packages/machine/src/values/object-types.ts';
 import { tags, unpackTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { directoryNameOf } from '../../../packages/node/src/host/directory-names.ts';
 import { readArchive } from '../archive.ts';
@@ -76,15 +76,17 @@ describe('the newest fixtures are complete; if not, add those of the next releas
     expect(kinds).toEqual(new Set(Object.keys(clientMessageKinds)));
   });
 
-  test('they have every type of value', () => {
+  test('they have every type of value', async () => {
     const values = { ...plainValues, ...stateValues };
     const stored = contentsOf(copyFixture(newest, 'node-file'));
     expect([...stored.plainValues, ...stored.stateValues]).toEqual(Object.keys(values));
     expect(Object.keys(values)).toEqual(expect.arrayContaining([...binaryTypes.keys()]));
 
     const machine = valuesMachine.create({ checks: false });
-    for (const [name, create] of Object.entries(values))
-      machine.state.values.push({ phase: '', name, value: create() });
+    await machine.editOffline((state) => {
+      for (const [name, create] of Object.entries(values))
+        state.values.push({ phase: '', name, value: create() });
+    });
     const part = Buffer.concat([...(machine.save(1) as Iterable<Uint8Array>)]);
     const tokens = unpackTokens(part, /* after its length */ 4, part.length);
     const used = new Set(tokens.filter((_, i) => tokens[i - 1] === null));

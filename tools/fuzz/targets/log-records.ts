@@ -123,36 +123,25 @@ const log: Decoder = {
 
 /** The contents of an `outcomes` record. The collector ignores a malformed one. */
 const outcomeRun: Decoder = {
-  seeds: () =>
-    [undefined, { valuesMax: 2_048, checksum: 4 }].map(
-      (state) =>
-        recorded.encodeOutcomes(
-          1,
-          { last: 1_025, checksums: [5, 6, 7], state, jsRuntime: 'Node' },
-          0,
-        ).bytes,
-    ),
+  seeds: () => [
+    recorded.encodeOutcomes(1, { last: 1_025, checksums: [5, 6, 7], jsRuntime: 'Node' }, 0).bytes,
+  ],
   run(bytes, measure) {
     const collector = new recorded.OutcomeCollector();
-    const { generation, pages, states, through } = measure(() => {
+    const { generation, pages, through } = measure(() => {
       collector.add({ kind: 'outcomes', slot: Number.MAX_SAFE_INTEGER, bytes });
       return collector.outcomes;
     });
-    if (through === 0) return deepStrictEqual([generation, pages.size, states.size], [0, 0, 0]);
+    if (through === 0) return deepStrictEqual([generation, pages.size], [0, 0]);
     const last = Number(Buffer.from(bytes).readBigUInt64LE(4));
-    const textEnd = 21 + (bytes[20] ?? 0);
-    const jsRuntime = Buffer.from(bytes).toString('latin1', 21, textEnd);
+    const textEnd = 13 + (bytes[12] ?? 0);
+    const jsRuntime = Buffer.from(bytes).toString('latin1', 13, textEnd);
     const count = (bytes.length - textEnd) / 4;
     const found = collector.outcomes;
     const checksums = Array.from({ length: count }, (_, i) =>
       recorded.recordedChecksumOf(found, last - count + 1 + i),
     );
-    // A checksum of the state is ignored if it covers no values.
-    const state = states.get(last) ?? {
-      valuesMax: 0,
-      checksum: Buffer.from(bytes).readUInt32LE(16),
-    };
-    const again = recorded.encodeOutcomes(generation, { last, checksums, state, jsRuntime }, 0);
+    const again = recorded.encodeOutcomes(generation, { last, checksums, jsRuntime }, 0);
     deepStrictEqual(Buffer.from(again.bytes), Buffer.from(bytes));
   },
 };

@@ -8,20 +8,11 @@ import {
   resultKinds,
 } from '../../../packages/machine/src/machine-codec.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { UnknownClassError } from '../../../packages/machine/src/values/class-table.ts';
-import { SnapshotMap } from '../../../packages/machine/src/values/snapshot-map.ts';
 import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
-import {
-  Base,
-  classes,
-  Derived,
-  describeValue,
-  load,
-  save,
-} from '../../../packages/machine/test/values/fixture.ts';
+import { describeValue, load, save } from '../../../packages/machine/test/values/fixture.ts';
 import { type Decoder, type FuzzTarget, type Measure, oneOf } from '../target.ts';
 
-const codec = new MachineCodec(classes);
+const codec = new MachineCodec();
 
 const argumentSeeds = (): unknown[] => [
   'text',
@@ -29,7 +20,7 @@ const argumentSeeds = (): unknown[] => [
   [null, undefined, -0, Number.NaN, 1n, 2n ** 70n, '\ud800', 'é€😀', 'x'.repeat(70)],
   [Object.assign([], { length: 2 }), new Date(5), new Date(Number.NaN)],
   [Buffer.of(7), Float64Array.of(1), new DataView(new ArrayBuffer(2)), new ArrayBuffer(1)],
-  [Object.assign(new Derived(), { a: 1 }), Object.create(null), JSON.parse('{"__proto__":1}')],
+  [Object.create(null), JSON.parse('{"__proto__":1}')],
   new Map<unknown, unknown>([['a', new Set([1, {}])]]),
   new Set(Array.from({ length: 70 }, (_, i) => [i, i, i, i, i, i + 0.5, BigInt(i)][i % 7])),
   { 0: 'a', 10: 'b' },
@@ -39,8 +30,7 @@ const argumentSeeds = (): unknown[] => [
 function stateSeeds(): unknown[] {
   const cycle: unknown[] = [];
   cycle.push(cycle, cycle);
-  const restricted = [Object.freeze({ a: 1 }), Object.seal([{ a: 2 }])];
-  return [...argumentSeeds(), cycle, restricted, new SnapshotMap([['a', 1]])];
+  return [...argumentSeeds(), cycle];
 }
 
 const assertSame = (actual: unknown, expected: unknown, kind: 'message' | 'state'): void =>
@@ -91,7 +81,6 @@ const multicalls: Decoder = {
 
 const machine = defineMachine({
   state: () => ({}),
-  classes: { Base, Derived },
   schemas: {
     b: { '~standard': { version: 1, vendor: 'fuzz', validate: (value: unknown) => ({ value }) } },
   },
@@ -148,7 +137,7 @@ const states: Decoder = {
 /** The decoders throw plain errors, which their callers wrap. A TypeError would be a bug. */
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  const types = [RslError, ApplicationError, UnknownClassError];
+  const types = [RslError, ApplicationError];
   const isKnown = error.constructor === Error || types.some((type) => error instanceof type);
   return isKnown && (error.cause === undefined || isRefusal(error.cause));
 }

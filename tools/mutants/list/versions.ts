@@ -33,7 +33,7 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V5: accepts a replay with other results',
     file: 'packages/core/src/application/outcome-journal.ts',
-    find: 'if (expected !== 0 && expected !== checksum) {',
+    find: 'if (expected !== 0) {',
     replace: 'if (expected < 0) {',
     killer: 'packages/core/src/application/outcome-journal.test.ts',
   },

@@ -24,6 +24,7 @@ const names = [
   'set',
   'snapshot-save',
   'snapshot-transfer',
+  'tracking',
   'system-calls',
   'targets',
   'watches',

@@ -1,5 +1,5 @@
 /** Declares the subcommand of each scenario. A scenario's code is loaded only when it runs. */
-import { Argument, type Command } from 'commander';
+import { Argument, type Command, Option } from 'commander';
 import { choiceOption, decimalParser, integerParser } from '../option-parsers.ts';
 import type { Verdict } from '../verdict.ts';
 import { standardWorkloads } from './targets/targets.ts';
@@ -30,6 +30,7 @@ const loaders = {
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
   block: () => import('./block/main.ts'),
   groups: () => import('./groups/main.ts'),
+  tracking: () => import('./tracking.ts'),
   watches: () => import('./watches/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
 
@@ -70,12 +71,20 @@ function addThroughputScenarios(add: AddScenario): void {
     .option('--rounds <n>', 'how often to repeat each measurement', integerParser(1, 101), 5)
     .option('--c-raft <script>', "the script that measures Canonical's C raft library")
     .option(...smallOption);
+  add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
+    ...smallOption,
+  );
   add('system-calls', 'Checks the number of system calls per command.');
   const dimensions = ['state', 'replicas', 'connections', 'log'];
   add('scaling', 'Measures how costs grow with the state, the replicas and the connections.')
     .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))
     .option('--state-mb <numbers>', 'sizes of the state (default: 10,100,1000)', (text) =>
       text.split(',').map(integerParser(1, 100_000)),
+    )
+    .addOption(
+      new Option('--small-entries <n>', 'fill the state with this many small entries instead')
+        .argParser(integerParser(1, 100_000_000))
+        .conflicts('stateMb'),
     )
     .option('--charts <directory>', 'write an SVG chart of each dimension')
     .option(...smallOption);
@@ -146,7 +155,6 @@ function addWatchScenario(add: AddScenario): void {
   add('watches', 'Measures how soon 10,000 watches deliver the results of writes.')
     .option(...smallOption)
     .addOption(choiceOption('--queries <kind>', queriesHelp, ['distinct', 'equal']))
-    .option('--without-keys', 'define the machine without watchKeys')
     .addOption(choiceOption('--connect-to <node>', connectHelp, ['leader', 'any']))
     .option('--per-second <n>', 'writes per second (default: 1000)', integerParser(1, 20_000))
     .option('--warm-up <n>', 'seconds of warm-up (default: 10)', decimalParser(0, 600))

@@ -1,7 +1,7 @@
 /** The state machine for `rsl-bench --api typed`, and the callers that generate its load. */
 import { type Commands, defineMachine, type Queries } from '@rsl/machine';
-import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';
+import { type Callers, measureCallers } from './callers.ts';
 
 export const ledger = defineMachine({
   state: () => ({ balances: new Map<string, number>() }),
@@ -34,7 +34,7 @@ interface Account {
 }
 
 /** Runs concurrent callers. Each uses a separate account, so it can predict every result. */
-export class LedgerCallers {
+export class LedgerCallers implements Callers {
   readonly #accounts: readonly Account[];
 
   /** Spreads `count` callers evenly over `targets`. */
@@ -51,7 +51,7 @@ export class LedgerCallers {
     return this.#accounts.flatMap(({ id, balance }) => (balance === 0 ? [] : [[id, balance]]));
   }
 
-  measureDeposits(ms: number): Promise<Measurement> {
+  measureWrites(ms: number): Promise<Measurement> {
     return this.#measure(ms, (account) => {
       const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
@@ -63,20 +63,9 @@ export class LedgerCallers {
     return this.#measure(ms, ({ calls, id }) => calls.queries.balance(id));
   }
 
-  /** Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. */
-  async #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
-    const stats = new LoadStats();
-    const endMs = performance.now() + ms;
-    const runCaller = async (account: Account): Promise<void> => {
-      let nowMs = performance.now();
-      do {
-        if ((await call(account)) !== account.balance)
-          throw new Error(`the balance of ${account.id} was not ${account.balance}`);
-        nowMs = stats.recordSuccess(nowMs);
-      } while (nowMs < endMs);
-    };
-    const recordError = (error: unknown): void => stats.recordError(String(error));
-    await Promise.all(this.#accounts.map((account) => runCaller(account).catch(recordError)));
-    return stats.measurement;
+  #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
+    return measureCallers(this.#accounts, ms, call, ({ balance, id }, result) => {
+      if (result !== balance) throw new Error(`the balance of ${id} was not ${balance}`);
+    });
   }
 }

@@ -12,7 +12,9 @@ import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-genera
 import { RandomCommands } from '../load/random-commands.ts';
 import { profilerFunctions } from '../processes/profiler.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import { LedgerCallers, type LedgerCalls, ledger } from './ledger.ts';
+import { BankCallers, bank, readBalances } from './bank.ts';
+import type { Callers } from './callers.ts';
+import { LedgerCallers, ledger } from './ledger.ts';
 
 const connectsAtOnceMax = 100;
 
@@ -123,42 +125,63 @@ export function bytesClientFunctions({ members, workload }: ProcessSetup): LoadS
   return bytesLoadSource(Promise.resolve(send), workload);
 }
 
+async function startTypedNode(setup: ProcessSetup) {
+  const { inFlight, typedLoad } = setup.workload;
+  if (typedLoad === 'transfers') {
+    const node = await start(bank, setup);
+    return { node, callers: new BankCallers([node], inFlight), balances: () => readBalances(node) };
+  }
+  const node = await start(ledger, setup);
+  const callers = new LedgerCallers([node], `node${setup.id}-`, inFlight);
+  return { node, callers, balances: () => node.queries.balances() };
+}
+
 export function typedNodeFunctions(setup: ProcessSetup): NodeProcess {
-  const { id, workload } = setup;
-  const started = start(ledger, setup);
-  const callers = started.then(
-    (node) => new LedgerCallers([node], `node${id}-`, workload.inFlight),
-  );
+  const started = startTypedNode(setup);
   return {
     ...profilerFunctions,
-    ...commonNodeFunctions(started),
-    measureWrites: async (ms) => (await callers).measureDeposits(ms),
-    acknowledgedTotals: async () => (await callers).balances,
-    state: async () => ({ totals: await (await started).queries.balances() }),
+    ...commonNodeFunctions(started.then(({ node }) => node)),
+    measureWrites: async (ms) => (await started).callers.measureWrites(ms),
+    acknowledgedTotals: async () => (await started).callers.balances,
+    state: async () => ({ totals: await (await started).balances() }),
   };
 }
 
+interface BalanceClient {
+  readonly queries: { balance(id: string, options: { timeoutMs: number }): Promise<number> };
+}
+
 /** Connects in small groups, because one process cannot complete 1,000 handshakes in time. */
-async function connectClients({ members, workload }: ProcessSetup): Promise<LedgerCalls[]> {
-  const clients: LedgerCalls[] = [];
-  while (clients.length < workload.sessions) {
-    const length = Math.min(connectsAtOnceMax, workload.sessions - clients.length);
-    const added = Array.from({ length }, () =>
-      connect({ machine: ledger, addresses: Object.values(members) }),
-    );
+async function connectClients<C extends BalanceClient>(
+  count: number,
+  connectOne: () => C,
+): Promise<C[]> {
+  const clients: C[] = [];
+  while (clients.length < count) {
+    const length = Math.min(connectsAtOnceMax, count - clients.length);
+    const added = Array.from({ length }, connectOne);
     await Promise.all(added.map(({ queries }) => queries.balance('', { timeoutMs: 60_000 })));
     clients.push(...added);
   }
   return clients;
 }
 
+async function connectCallers({ members, workload }: ProcessSetup): Promise<Callers> {
+  const { inFlight, sessions, typedLoad } = workload;
+  const addresses = Object.values(members);
+  if (typedLoad === 'transfers') {
+    const clients = await connectClients(sessions, () => connect({ machine: bank, addresses }));
+    return new BankCallers(clients, inFlight);
+  }
+  const clients = await connectClients(sessions, () => connect({ machine: ledger, addresses }));
+  return new LedgerCallers(clients, 'client-', inFlight);
+}
+
 export function typedClientFunctions(setup: ProcessSetup): ClientProcess {
-  const callers = connectClients(setup).then(
-    (clients) => new LedgerCallers(clients, 'client-', setup.workload.inFlight),
-  );
+  const callers = connectCallers(setup);
   return {
     ...profilerFunctions,
-    measureWrites: async (ms) => (await callers).measureDeposits(ms),
+    measureWrites: async (ms) => (await callers).measureWrites(ms),
     measureQueries: async (ms) => (await callers).measureQueries(ms),
     acknowledgedTotals: async () => (await callers).balances,
   };

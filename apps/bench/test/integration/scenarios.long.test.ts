@@ -34,7 +34,15 @@ test('scaling measures states, replicas and connections, and draws their charts'
     expect(readFileSync(join(charts, `scaling-${name}.svg`), 'utf8')).toMatch(/^<svg (?!.*NaN)/s);
 }, 300_000);
 
-test.each(['--queries=distinct', '--queries=equal --without-keys --connect-to=any'])(
+test('scaling measures the longest pause in a save of small entries', async () => {
+  const { code, stdout } = await runBench('scaling', 'state', '--small', '--small-entries', '2500');
+  const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
+  expect(report).toMatchObject({ state: [{ savePauseMs: expect.any(Number) }] });
+  expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);
+  expect(code).toBe(exitCodeOf(report));
+}, 120_000);
+
+test.each(['--queries=distinct', '--queries=equal --connect-to=any'])(
   'watches %s accounts for ten deliveries of each write',
   async (options) => {
     const { code, stdout } = await runBench('watches', '--small', ...options.split(' '));

@@ -3,20 +3,24 @@ import { expect, test } from 'vitest';
 import { typedLoadNames, type TypedSummary } from '../../src/typed/summary.ts';
 import { parseLastJsonLine, quickRunFlags, runBench } from './program.ts';
 
-test('measures all five loads, and its exit code matches its verdict', async () => {
-  const flags = ['--api', 'typed', '--runs', '1', '--in-flight', '50', ...quickRunFlags];
-  const { code, stdout } = await runBench(...flags);
-  const summary = parseLastJsonLine(stdout) as TypedSummary;
-  expect(summary).toMatchObject({ errors: 0, isCorrect: true });
-  for (const name of typedLoadNames) {
-    const { clientCpuUs, commandsPerSecond, leaderCpuUs } = summary.loads[name];
-    expect(commandsPerSecond.median).toBeGreaterThan(0);
-    expect(leaderCpuUs?.median).toBeGreaterThan(0);
-    expect(clientCpuUs !== undefined).toBe(name.startsWith('remote'));
-  }
-  expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7]);
-  expect(code).toBe(summary.isFast ? 0 : 3);
-}, 120_000);
+test.each(['deposits', 'transfers'])(
+  'measures %s, and its exit code matches its verdict',
+  async (load) => {
+    const flags = ['--api', 'typed', '--runs', '1', '--in-flight', '50', ...quickRunFlags];
+    const { code, stdout } = await runBench(...flags, '--load', load);
+    const summary = parseLastJsonLine(stdout) as TypedSummary;
+    expect(summary).toMatchObject({ errors: 0, isCorrect: true });
+    for (const name of typedLoadNames) {
+      const { clientCpuUs, commandsPerSecond, leaderCpuUs } = summary.loads[name];
+      expect(commandsPerSecond.median).toBeGreaterThan(0);
+      expect(leaderCpuUs?.median).toBeGreaterThan(0);
+      expect(clientCpuUs !== undefined).toBe(name.startsWith('remote'));
+    }
+    expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7]);
+    expect(code).toBe(summary.isFast ? 0 : 3);
+  },
+  120_000,
+);
 
 test('refuses an option that it would ignore', async () => {
   const { code, stderr } = await runBench('--api', 'typed', '--rate', '100');

@@ -29,16 +29,10 @@ export class EvaluationQueue<Entry extends { readonly owner: unknown }> {
     else entries.add(entry);
   }
 
-  /** Returns true if `entry` was in the queue. */
-  delete(entry: Entry): boolean {
+  delete(entry: Entry): void {
     const entries = this.#entriesByOwner.get(entry.owner);
-    if (entries?.delete(entry) !== true) return false;
-    if (entries.size === 0) this.#entriesByOwner.delete(entry.owner);
-    return true;
-  }
-
-  *[Symbol.iterator](): Iterator<Entry> {
-    for (const entries of this.#entriesByOwner.values()) yield* entries;
+    entries?.delete(entry);
+    if (entries?.size === 0) this.#entriesByOwner.delete(entry.owner);
   }
 
   /**

@@ -26,7 +26,7 @@ export function watchHubOf(
   if (machine?.query === undefined) return undefined;
   const query = withExceptionLog(machine.query.bind(machine), logger, clock);
   const hub =
-    hubs.get(replica) ?? new WatchHub({ replica, query, changes: machine.changes, clock, logger });
+    hubs.get(replica) ?? new WatchHub({ replica, query, changes: machine.changes, clock });
   hubs.set(replica, hub);
   return hub;
 }

@@ -1,19 +1,18 @@
 /**
  * Keeps the results of all watched queries on one replica current, for local and remote watchers.
- * Equal queries share one *entry*, which is evaluated at most once per slot. The hub reads the
- * state only after a read barrier, like any query. See docs/decisions/0068-watches.md.
+ * Equal queries share one *entry*, which is evaluated again after a slot has written something that
+ * it read. The hub reads the state only after a read barrier, like any query. See
+ * docs/decisions/0068-watches.md.
  */
 import {
   type Clock,
-  type Logger,
   OverloadedError,
   type Replica,
   RslError,
   type Slot,
   type StateMachine,
 } from '@rsl/core';
-import type { ChangeFeed, WatchKey } from '@rsl/machine';
-import { callNameOf } from '@rsl/machine/internal';
+import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import { copyBytes } from '@rsl/bytes';
 import { asQueryError, checkQueryResult } from '../query-batch.ts';
 import { EvaluationQueue } from './evaluation-queue.ts';
@@ -22,10 +21,9 @@ import { confirmIntervalMs, type Subscriber } from './watchers.ts';
 export interface WatchHubOptions {
   readonly replica: Pick<Replica, 'barrier' | 'ended' | 'executedThrough' | 'limits'>;
   readonly query: NonNullable<StateMachine['query']>;
-  /** Says which results a slot may have changed. Without it, every slot may change all of them. */
+  /** Tracks what each query reads. Without it, every slot may change every result. */
   readonly changes: ChangeFeed | undefined;
   readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 interface Entry {
@@ -34,11 +32,13 @@ interface Entry {
   readonly text: string;
   /** The client that watched the query first, or undefined for this process. */
   readonly owner: symbol | undefined;
-  /** Empty if any slot may change the result. Undefined until the first evaluation. */
-  keys: readonly WatchKey[] | undefined;
+  /** What the last evaluation read. */
+  readonly reads: ReadSet;
   result: Uint8Array | undefined;
-  /** The slot that `result` reflects. */
-  slot: Slot;
+  /** The slot of the last evaluation. Undefined if there is none, or its reads have changed. */
+  slot: Slot | undefined;
+  /** The memory that is charged for this entry. */
+  bytes: number;
   /** All subscriptions, including those that have no result yet. */
   readonly subscriptions: Set<Subscription>;
   /** The subscriptions whose first result is due. */
@@ -51,34 +51,33 @@ interface Subscription {
   hasResult: boolean;
 }
 
-/** The estimated memory of an entry, apart from its query and its result. */
+/** The estimated memory of an entry, apart from its query, its reads and its result. */
 const entryOverheadBytes = 256;
-const keyOverheadBytes = 256;
 const barrierTimeoutMs = 10_000;
+const untrackedReads: ReadSet = {
+  record: (query) => query(),
+  isPolled: true,
+  bytes: 0,
+  clear() {},
+};
 
 export class WatchHub {
   readonly #options: WatchHubOptions;
   readonly #entries = new Map<string, Entry>();
-  readonly #entriesByKey = new Map<WatchKey, Set<Entry>>();
-  /** The keys that slots have marked since the last evaluation. Undefined stands for all keys. */
-  readonly #markedKeys = new Set<WatchKey | undefined>();
-  /** Entries that are new, or that a slot has marked as changed. */
-  readonly #marked = new EvaluationQueue<Entry>(1 / 2);
-  /** Entries without keys, in the order of their last evaluation. */
-  readonly #unkeyed = new EvaluationQueue<Entry>(1 / 3);
-  /** Entries with keys, in the same order. They are checked slowly, in case a mark is missing. */
-  readonly #keyed = new EvaluationQueue<Entry>(1 / 50);
+  /** Entries that have a starting subscription, or whose reads have changed. */
+  readonly #due = new EvaluationQueue<Entry>(1 / 2);
+  /** Entries that any slot may change, in the order of their last evaluation. */
+  readonly #polled = new EvaluationQueue<Entry>(1 / 3);
   /** Subscriptions that wait for the next confirmation to begin, so that they start up to date. */
   readonly #unconfirmed = new Set<Subscription>();
   #subscriptionCount = 0;
   #bytes = 0;
-  /** Stops the timer and the change feed. Defined while there are entries. */
-  #deactivate: (() => void) | undefined;
+  /** Defined while there are entries. */
+  #stopConfirming: (() => void) | undefined;
   #cancelRest: (() => void) | undefined;
   #isConfirming = false;
   #isAwaitingSlot = false;
   #isEvaluationScheduled = false;
-  #hasWarnedOfMissingMark = false;
   /** Called whenever a quorum has confirmed that this replica's state is current. */
   readonly confirmationListeners = new Set<() => void>();
   /** Why the last confirmation failed, if it did. */
@@ -101,7 +100,7 @@ export class WatchHub {
     const subscription = { entry, subscriber, hasResult: false };
     entry.subscriptions.add(subscription);
     this.#subscriptionCount += 1;
-    this.#deactivate ??= this.#activate();
+    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => void this.#confirm());
     if (this.#unconfirmed.size === 0) clock.defer(() => void this.#confirm());
     this.#unconfirmed.add(subscription);
     return () => this.#cancel(subscription);
@@ -111,28 +110,37 @@ export class WatchHub {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const existing = this.#entries.get(text);
     if (existing !== undefined) return existing;
-    this.#charge(entryOverheadBytes + 2 * text.length, { isNew: true });
+    // This runs inside a slot, so it must take constant time.
+    const onChange = (): void => {
+      entry.slot = undefined;
+      this.#due.add(entry);
+    };
     const entry: Entry = {
       query: new Uint8Array(bytes),
       text,
       owner,
-      keys: undefined,
+      reads: this.#options.changes?.createReadSet(onChange) ?? untrackedReads,
       result: undefined,
-      slot: -1,
+      slot: undefined,
+      bytes: 0,
       subscriptions: new Set(),
       starting: new Set(),
     };
+    this.#charge(entry, /* resultBytes */ 0);
     this.#entries.set(text, entry);
     return entry;
   }
 
   /** New entries are refused once half of the room is used, so that running watches can grow. */
-  #charge(bytes: number, { isNew }: { readonly isNew: boolean }): void {
+  #charge(entry: Entry, resultBytes: number): void {
     const { pendingBytesMax } = this.#options.replica.limits;
-    const isClosedToEntry = isNew && this.#bytes > pendingBytesMax / 2;
-    if (bytes > 0 && (isClosedToEntry || this.#bytes + bytes > pendingBytesMax))
+    const bytes = entryOverheadBytes + 2 * entry.text.length + entry.reads.bytes + resultBytes;
+    const addedBytes = bytes - entry.bytes;
+    const isClosedToEntry = entry.result === undefined && this.#bytes > pendingBytesMax / 2;
+    if (addedBytes > 0 && (isClosedToEntry || this.#bytes + addedBytes > pendingBytesMax))
       throw overloadedError('pendingBytesMax', pendingBytesMax, 'has no room for watched results');
-    this.#bytes += bytes;
+    this.#bytes += addedBytes;
+    entry.bytes = bytes;
   }
 
   #cancel(subscription: Subscription): void {
@@ -143,32 +151,20 @@ export class WatchHub {
     this.#subscriptionCount -= 1;
     if (entry.subscriptions.size > 0) return;
     this.#entries.delete(entry.text);
-    this.#bytes -= entryOverheadBytes + 2 * entry.text.length + (entry.result?.length ?? 0);
-    for (const queue of [this.#marked, this.#unkeyed, this.#keyed]) queue.delete(entry);
-    for (const key of entry.keys ?? []) {
-      this.#bytes -= keyOverheadBytes;
-      const entries = this.#entriesByKey.get(key);
-      entries?.delete(entry);
-      if (entries?.size === 0) this.#entriesByKey.delete(key);
-    }
+    this.#bytes -= entry.bytes;
+    this.#suspend(entry);
     if (this.#entries.size > 0) return;
-    this.#deactivate?.();
-    this.#deactivate = undefined;
+    this.#stopConfirming?.();
+    this.#stopConfirming = undefined;
+    this.#cancelRest?.();
   }
 
-  #activate(): () => void {
-    const { changes, clock } = this.#options;
-    // This runs inside a slot, and often for the same key, so it must not visit the key's entries.
-    const unsubscribe = changes?.subscribe((key) => {
-      if (key === undefined || this.#entriesByKey.has(key)) this.#markedKeys.add(key);
-    });
-    const stopTicks = clock.everyMs(confirmIntervalMs, () => void this.#confirm());
-    return () => {
-      unsubscribe?.();
-      this.#markedKeys.clear();
-      stopTicks();
-      this.#cancelRest?.();
-    };
+  /** Stops evaluating `entry` until another subscription to it is confirmed. */
+  #suspend(entry: Entry): void {
+    entry.reads.clear();
+    entry.slot = undefined;
+    this.#due.delete(entry);
+    this.#polled.delete(entry);
   }
 
   /** Runs one linearizable barrier at a time. After a failure, the next tick tries again. */
@@ -188,7 +184,7 @@ export class WatchHub {
     for (const subscription of starting) {
       if (!this.#unconfirmed.delete(subscription)) continue;
       subscription.entry.starting.add(subscription);
-      this.#marked.add(subscription.entry);
+      this.#due.add(subscription.entry);
     }
     for (const listener of this.confirmationListeners) listener();
     this.#scheduleEvaluation();
@@ -231,18 +227,11 @@ export class WatchHub {
     } finally {
       this.#isEvaluationScheduled = false;
     }
-    for (const key of this.#markedKeys) {
-      const entries = key === undefined ? this.#keyed : this.#entriesByKey.get(key);
-      for (const entry of entries ?? []) this.#marked.add(entry);
-    }
-    this.#markedKeys.clear();
     const slot = replica.executedThrough;
     const refresh = (entry: Entry): void => this.#refresh(entry, slot);
-    const isStale = (entry: Entry): boolean => entry.slot !== slot;
     const restMs = Math.min(
-      this.#marked.run(clock, () => true, refresh),
-      this.#unkeyed.run(clock, isStale, refresh),
-      this.#keyed.run(clock, isStale, refresh),
+      this.#due.run(clock, () => true, refresh),
+      this.#polled.run(clock, (entry) => entry.slot !== slot, refresh),
     );
     this.#awaitNextSlot();
     this.#cancelRest?.();
@@ -254,25 +243,16 @@ export class WatchHub {
     this.#cancelRest = cancel;
   }
 
-  /**
-   * Brings an entry up to `slot`, notifies its subscribers, and moves it to the end of its queue.
-   */
+  /** Brings an entry up to `slot`, and notifies its subscribers. */
   #refresh(entry: Entry, slot: Slot): void {
-    const wasMarked = this.#marked.delete(entry);
+    this.#due.delete(entry);
+    const isStale = entry.reads.isPolled ? entry.slot !== slot : entry.slot === undefined;
     let hasChanged: boolean;
     try {
-      hasChanged = entry.slot !== slot && this.#updateResult(entry);
-      entry.keys ??= this.#index(entry);
+      hasChanged = isStale && this.#updateResult(entry, slot);
     } catch (error) {
       return this.#fail(entry, asQueryError(error));
     }
-    if (entry.slot !== slot) {
-      entry.slot = slot;
-      const queue = entry.keys.length === 0 ? this.#unkeyed : this.#keyed;
-      queue.delete(entry);
-      queue.add(entry);
-    }
-    if (hasChanged && !wasMarked && entry.keys.length > 0) this.#warnOfMissingMark(entry);
     for (const subscription of entry.starting) subscription.hasResult = true;
     for (const { hasResult, subscriber } of hasChanged ? entry.subscriptions : entry.starting)
       if (hasResult) subscriber.onResult(entry.result as Uint8Array);
@@ -280,44 +260,27 @@ export class WatchHub {
   }
 
   /** Returns true if the result has changed. */
-  #updateResult(entry: Entry): boolean {
-    const result = checkQueryResult(this.#options.query(entry.query));
+  #updateResult(entry: Entry, slot: Slot): boolean {
+    const result = checkQueryResult(entry.reads.record(() => this.#options.query(entry.query)));
+    this.#charge(entry, result.length);
+    entry.slot = slot;
+    this.#polled.delete(entry);
+    if (entry.reads.isPolled) this.#polled.add(entry);
     if (entry.result !== undefined && Buffer.compare(result, entry.result) === 0) return false;
-    const isNew = entry.result === undefined;
-    this.#charge(result.length - (entry.result?.length ?? 0), { isNew });
     entry.result = copyBytes(result, 0, result.length);
     return true;
-  }
-
-  #index(entry: Entry): readonly WatchKey[] {
-    const keys = this.#options.changes?.keysOf(entry.query) ?? [];
-    this.#charge(keys.length * keyOverheadBytes, { isNew: false });
-    for (const key of keys)
-      this.#entriesByKey.set(key, (this.#entriesByKey.get(key) ?? new Set<Entry>()).add(entry));
-    return keys;
   }
 
   /**
    * Spares the subscriptions that are not confirmed yet, since the state may be too old for them.
    */
   #fail(entry: Entry, error: RslError): void {
-    for (const queue of [this.#unkeyed, this.#keyed]) queue.delete(entry);
-    entry.slot = -1;
+    this.#suspend(entry);
     for (const subscription of entry.subscriptions) {
       if (this.#unconfirmed.has(subscription)) continue;
       this.#cancel(subscription);
       subscription.subscriber.onError(error);
     }
-  }
-
-  #warnOfMissingMark({ keys, query }: Entry): void {
-    if (this.#hasWarnedOfMissingMark) return;
-    this.#hasWarnedOfMissingMark = true;
-    this.#options.logger.warn(
-      { event: 'unmarked-change', query: callNameOf(query), keyCount: keys?.length },
-      'a watched result changed without a call of context.markChanged for any of its keys, so ' +
-        'its watchers saw the change late; mark the key wherever the result can change',
-    );
   }
 }
 

@@ -111,7 +111,6 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #exceptionLogLimit = new ExceptionLogLimit();
   #timerAlarm: Alarm | undefined;
   #overloadLoggedAtMs = -Infinity;
-  #confirmedThrough: Slot = 0;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
@@ -456,7 +455,7 @@ export class LocalApplication implements Application, ProposalSink {
   onMemberRestarted(): void {
     const { clock, stateMachine } = this.#options;
     stateMachine.release?.startAudits();
-    // The slots that the member has missed were not audited. Audit the state that they led to.
+    // The slots that the member has missed were not audited. A later audit covers them too.
     if (!this.leadership.isLeading || stateMachine.release?.takeAuditRequest() !== true) return;
     const tag = { session: controlMarker, isAudited: true } as const;
     try {
@@ -468,25 +467,19 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onConfirmed(through: Slot): void {
-    this.#confirmedThrough = through;
     this.#runner.onConfirmed(through);
   }
 
   describeSlotsAfter(slot: Slot): string | undefined {
-    // An audit finds a difference in the state, which any slot since the last audit may have made.
-    const after =
-      this.#runner.auditedThrough > slot ? Math.min(slot, this.#confirmedThrough) : slot;
-    return this.#options.stateMachine.release?.describeSlotsAfter(after);
+    return this.#options.stateMachine.release?.describeSlotsAfter(slot);
   }
 
   get hasOutcomes(): boolean {
     return this.#runner.journal.hasPending;
   }
 
-  takeOutcomes(isFinal: boolean): readonly OutcomesRecord[] {
-    const { executedThrough, isExecuting, journal } = this.#runner;
-    const stateSlot = isExecuting || this.isLoading ? undefined : executedThrough;
-    return journal.take(this.#options.clock.nowMs(), stateSlot, isFinal);
+  takeOutcomes(): readonly OutcomesRecord[] {
+    return this.#runner.journal.take();
   }
 
   onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {

@@ -1,29 +1,21 @@
 /** Tests how a replica records what its slots produce, and verifies a replay against the record. */
 import { describe, expect, test, vi } from 'vitest';
-import { OutcomeCollector, periodicValuesMax } from '../codec/recorded-outcomes.ts';
+import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Release } from '../ports/release.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 import { type JournalOptions, OutcomeJournal, skippedSlotHash as skip } from './outcome-journal.ts';
 
-/** One run of a replica, whose state is a number. It appends its records to `log`. */
+/** One run of a replica. It appends its records to `log`. */
 class Run {
   readonly journal: OutcomeJournal;
   readonly #log: OutcomesRecord[];
-  /** The limit of each state checksum that was computed. */
-  readonly checksumLimits: number[] = [];
   slot = 0;
-  state = 0;
-  work = 1;
 
   constructor(log: OutcomesRecord[], options: JournalOptions = {}) {
     const collector = new OutcomeCollector();
     for (const record of log) collector.add(record);
-    const release: Pick<Release, 'checksumState' | 'describeSlotsAfter'> = {
-      checksumState: (valuesMax) => {
-        this.checksumLimits.push(valuesMax);
-        return { checksum: this.state, work: this.work, isComplete: this.work < valuesMax };
-      },
+    const release: Pick<Release, 'describeSlotsAfter'> = {
       describeSlotsAfter: (slot) => `what follows ${slot}`,
     };
     const recorded = collector.outcomes;
@@ -32,22 +24,16 @@ class Run {
   }
 
   execute(...hashes: number[]): this {
-    for (const hash of hashes) this.journal.onExecuted((this.slot += 1), hash, false);
+    for (const hash of hashes) this.journal.onExecuted((this.slot += 1), hash);
     return this;
   }
 
-  /** Writes the pending records. With `nowMs`, they may include a checksum of the state. */
-  write(nowMs?: number): this {
-    const stateSlot = nowMs === undefined ? undefined : this.slot;
-    this.#log.push(...this.journal.take(nowMs ?? 0, stateSlot, /* isFinal */ false));
+  write(): this {
+    this.#log.push(...this.journal.take());
     return this;
   }
 
-  close(): void {
-    this.#log.push(...this.journal.take(0, this.slot, /* isFinal */ true));
-  }
-
-  with(fields: Partial<Pick<Run, 'slot' | 'state' | 'work'>>): this {
+  with(fields: Pick<Run, 'slot'>): this {
     return Object.assign(this, fields);
   }
 }
@@ -58,11 +44,10 @@ function logOf(...hashes: number[]): OutcomesRecord[] {
   return log;
 }
 
-const mismatch = (slot: number, subject = 'outcomes', text = ''): unknown =>
+const mismatch = (slot: number, text = ''): unknown =>
   expect.objectContaining({
     code: 'RSL_REPLAY_MISMATCH',
     slot,
-    subject,
     message: expect.stringContaining(text),
   });
 
@@ -88,13 +73,6 @@ describe('the error of a replay', () => {
     expect(() => runOn('A', log).execute(1, 2, 3, 9)).toThrow(noChange);
   });
 
-  test('names the runtime that recorded the state', () => {
-    const log: OutcomesRecord[] = [];
-    runOn('A', log).execute(1).close();
-    expect(() => runOn('B', log).with({ state: 1 }).execute(1)).toThrow(change('A', 'B'));
-    expect(() => runOn('A', log).with({ state: 1 }).execute(1)).toThrow(noChange);
-  });
-
   test('names the original runtime of a slot before an accepted mismatch', () => {
     const log: OutcomesRecord[] = [];
     runOn('A', log).execute(5, 2).write();
@@ -115,7 +93,7 @@ describe('a replay', () => {
 
   test.each([0, 21])('is refused at the first slot with other outcomes (%i)', (hash) => {
     const run = new Run(logOf(10, 20, 30)).execute(10);
-    expect(() => run.execute(hash)).toThrow(mismatch(2, 'outcomes', 'ran what follows 1'));
+    expect(() => run.execute(hash)).toThrow(mismatch(2, 'ran what follows 1'));
     expect(run.journal.hasPending).toBe(false);
   });
 
@@ -125,26 +103,6 @@ describe('a replay', () => {
     expect(() => new Run(log).execute(10, 20, 30, 41)).toThrow(mismatch(4));
     expect(new Run(log).execute(10, 20, 30, 40).write().journal.verifiedSlots).toBe(2);
     expect(() => new Run(log).execute(10, 20, 31)).toThrow(mismatch(3));
-  });
-
-  test.each([
-    { work: 1, suspects: 'Slots 3 to 4 ran what follows 2' },
-    { work: periodicValuesMax, suspects: 'Slots 1 to 4 ran what follows 0' },
-  ])('with another state suspects the slots since a full match: $suspects', (expected) => {
-    const log: OutcomesRecord[] = [];
-    new Run(log).with({ state: -1 }).execute(10, 20).write(0).execute(30, 40).close();
-    const run = new Run(log).with({ state: -1, work: expected.work }).execute(10, 20, 30);
-    expect(() => run.with({ state: 2 }).execute(40)).toThrow(
-      mismatch(4, 'state', expected.suspects),
-    );
-  });
-
-  test('suspects no slot that its snapshot includes', () => {
-    const log: OutcomesRecord[] = [];
-    new Run(log).execute(10, 20, 30, 40).close();
-    const run = new Run(log).with({ slot: 2, state: 1 });
-    run.journal.onSnapshotInstalled(2);
-    expect(() => run.execute(30, 40)).toThrow(mismatch(4, 'state', 'Slots 3 to 4'));
   });
 });
 
@@ -180,13 +138,6 @@ describe('a new record', () => {
     expect(() => new Run(log).execute(10, 20)).toThrow(mismatch(2));
   });
 
-  test('drops the checksums of the old state', () => {
-    const log: OutcomesRecord[] = [];
-    new Run(log).execute(10).write(0).execute(20).close();
-    new Run(log, { acceptMismatchAt: 1 }).with({ state: 1 }).execute(10, 20).write();
-    expect(new Run(log).with({ state: 1 }).execute(10, 20).journal.verifiedSlots).toBe(2);
-  });
-
   test('supersedes the old one even after the log is truncated', () => {
     // The second run stops early. If its record went with slot 1, the old one would apply again.
     const log = logOf(10, 20, 30);
@@ -199,55 +150,6 @@ describe('a new record', () => {
   });
 });
 
-describe('state checksums', () => {
-  test('are paced by the work that they take', () => {
-    const run = new Run([]).with({ work: 20_000 });
-    const counts = [0, 0, 1_999, 2_000, 3_999].map(
-      (ms) => run.execute(10).write(ms).checksumLimits.length,
-    );
-    // The first one is paid for by the idle time before it.
-    expect(counts).toEqual([1, 2, 2, 3, 3]);
-  });
-
-  test('end after one that would block the thread, except for the one at close', () => {
-    const run = new Run([]).with({ work: 100_001 }).execute(10).write(0);
-    run.journal.onExecuted((run.slot += 1), 20, /* isSaved */ true);
-    run.execute(30).write(1e12).close();
-    expect(run.checksumLimits).toEqual([periodicValuesMax, 2_000_000]);
-  });
-
-  test('are taken in a slot that is saved, before the next slot changes the state', () => {
-    const log: OutcomesRecord[] = [];
-    const run = new Run(log).with({ slot: 1, state: 1 });
-    run.journal.onExecuted(1, 10, /* isSaved */ true);
-    run.with({ state: 2 }).execute(20).write();
-    expect(() => new Run(log).with({ state: 2 }).execute(10)).toThrow(mismatch(1, 'state'));
-    expect(new Run(log).with({ state: 1 }).execute(10, 20).journal.verifiedSlots).toBe(2);
-  });
-
-  test('are not attributed to a slot that a snapshot has overtaken', () => {
-    const log: OutcomesRecord[] = [];
-    new Run(log).execute(10).with({ slot: 5, state: 5 }).write(0);
-    new Run(log).execute(10, 20).with({ slot: 5, state: 5 }).close();
-    expect(new Run(log).execute(10, 20).journal.verifiedSlots).toBe(2);
-  });
-
-  test('are taken at close even if every slot has been written', () => {
-    const log: OutcomesRecord[] = [];
-    new Run(log).execute(10).write().close();
-    expect(() => new Run(log).with({ state: 1 }).execute(10)).toThrow(mismatch(1, 'state'));
-  });
-
-  test('are not taken at close if the state is changing, or if no slot is new', () => {
-    const log: OutcomesRecord[] = [];
-    const run = new Run(log).execute(10);
-    log.push(...run.journal.take(0, undefined, /* isFinal */ true));
-    new Run(log).execute(10).close();
-    expect(run.checksumLimits).toEqual([]);
-    expect(log).toHaveLength(1);
-  });
-});
-
 test('bounds the size and the number of pending records, and keeps the newest', () => {
   const log: OutcomesRecord[] = [];
   const run = new Run(log);
@@ -255,7 +157,7 @@ test('bounds the size and the number of pending records, and keeps the newest', 
   run.write();
   expect(log).toHaveLength(256);
   expect(new Set(log.map(({ bytes }) => bytes.length))).toEqual(
-    new Set([21 + jsRuntime.describe().length + 4 * 1_024]),
+    new Set([13 + jsRuntime.describe().length + 4 * 1_024]),
   );
   expect(log.at(-1)?.slot).toBe(run.slot);
 });

@@ -1,7 +1,7 @@
 /**
  * Verifies each executed slot against what this replica recorded when it first executed the slot,
- * and records the slots that have no record yet. A slot's *outcomes* are its results and errors.
- * Many changes show in neither, so the records also hold checksums of the state at some slots.
+ * and records the slots that have no record yet. A slot's *outcomes* are its results and errors
+ * and, for a machine from `defineMachine`, its effects and its writes to the state in memory.
  *
  * Without this check, a restart with an edited handler would silently rewrite history. Comparing
  * checksums with peers cannot find that, because all peers may have the same edit.
@@ -11,7 +11,6 @@ import {
   encodeOutcomes,
   noOutcomes,
   type OutcomeRun,
-  periodicValuesMax,
   recordedChecksumOf,
   type RecordedOutcomes,
   recordedRuntimeOf,
@@ -28,14 +27,6 @@ export const skippedSlotHash = 1;
 const slotsPerRecordMax = 1_024;
 /** Only a long replay of unrecorded slots reaches this limit. The oldest are then dropped. */
 const pendingRecordsMax = 256;
-/** The state checksum at close covers this many values, which takes a fraction of a second. */
-const finalValuesMax = 2_000_000;
-/** Periodic state checksums visit this many values per ms on average: about 0.1 % of a core. */
-const workPerMs = 10;
-/** They may use the unspent work of this period, so that a burst of commands is fully covered. */
-const burstMs = 2_000;
-/** A periodic state checksum that costs more is the last one, because it blocks the thread. */
-const periodicWorkMax = 100_000;
 
 /** 0 means "not recorded", so no checksum has that value. */
 const checksumOf = (hash: number): number => mixHash(0, hash) >>> 0 || 1;
@@ -56,10 +47,6 @@ export class OutcomeJournal {
   /** The records of a new generation must outlast the older ones that they supersede. */
   #retainThrough: Slot = 0;
   #pending: OutcomeRun[] = [];
-  /** The state is known to be the original one after this slot. */
-  #stateVerifiedThrough: Slot = 0;
-  #stateDueAtMs = -Infinity;
-  #hasRecorded = false;
   /** The number of slots whose outcomes have matched their record. */
   verifiedSlots = 0;
   /**
@@ -84,12 +71,6 @@ export class OutcomeJournal {
     return (this.#pending[0]?.last ?? Infinity) < this.unconfirmedFrom;
   }
 
-  /** True if a later slot may yet show that the state after `slot` is wrong. */
-  mayRefute(slot: Slot): boolean {
-    const { states, through } = this.#recorded;
-    return slot < through && states.size > 0 && !states.has(slot);
-  }
-
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
   discard(): void {
     if (this.#recorded.through === 0) return;
@@ -97,7 +78,7 @@ export class OutcomeJournal {
     this.#generation += 1;
     this.#recorded = noOutcomes;
     // An empty record makes the new generation durable, even if no slot executes for a while.
-    this.#pending.push({ last: 0, checksums: [], state: undefined, jsRuntime: this.#jsRuntime });
+    this.#pending.push({ last: 0, checksums: [], jsRuntime: this.#jsRuntime });
   }
 
   /**
@@ -114,96 +95,47 @@ export class OutcomeJournal {
     }
   }
 
-  onSnapshotInstalled(slot: Slot): void {
-    this.#stateVerifiedThrough = slot;
-  }
-
-  /**
-   * Call right after `slot` has executed. If `isSaved`, the state is about to be saved, so a replay
-   * must verify it first. Throws ReplayMismatchError.
-   */
-  onExecuted(slot: Slot, outcomesHash: number, isSaved: boolean): void {
+  /** Call right after `slot` has executed. Throws ReplayMismatchError. */
+  onExecuted(slot: Slot, outcomesHash: number): void {
     const checksum = checksumOf(outcomesHash);
-    if (slot <= this.#recorded.through && this.#verify(slot, checksum)) return;
-    const run = this.#record(slot, checksum, this.#jsRuntime);
-    if (isSaved && this.#stateDueAtMs < Infinity) this.#addState(run, periodicValuesMax);
+    const expected = recordedChecksumOf(this.#recorded, slot);
+    if (expected === checksum) {
+      this.verifiedSlots += 1;
+      return;
+    }
+    if (expected !== 0) {
+      // An operator who changes the list of skipped slots means to change what follows.
+      if (![expected, checksum].includes(checksumOf(skippedSlotHash))) this.#onMismatch(slot);
+      this.#discardFrom(slot);
+    }
+    this.#record(slot, checksum, this.#jsRuntime);
   }
 
-  #record(slot: Slot, checksum: number, runtime: string): OutcomeRun {
+  #record(slot: Slot, checksum: number, runtime: string): void {
     let run = this.#pending.at(-1);
-    const isOpen =
-      run?.last === slot - 1 && run.state === undefined && slot !== this.unconfirmedFrom;
+    const isOpen = run?.last === slot - 1 && slot !== this.unconfirmedFrom;
     if (run?.jsRuntime !== runtime || !isOpen || run.checksums.length >= slotsPerRecordMax) {
-      this.#pending.push(
-        (run = { last: slot, checksums: [], state: undefined, jsRuntime: runtime }),
-      );
+      this.#pending.push((run = { last: slot, checksums: [], jsRuntime: runtime }));
       if (this.#pending.length > pendingRecordsMax) this.#pending.shift();
     }
     run.last = slot;
     run.checksums.push(checksum);
-    this.#hasRecorded = true;
-    return run;
   }
 
-  /** Returns false if the slot must be recorded. */
-  #verify(slot: Slot, checksum: number): boolean {
-    const expected = recordedChecksumOf(this.#recorded, slot);
-    if (expected !== 0 && expected !== checksum) {
-      // An operator who changes the list of skipped slots means to change what follows.
-      if ([expected, checksum].includes(checksumOf(skippedSlotHash))) this.#discardFrom(slot);
-      else this.#onMismatch(slot, 'outcomes', slot - 1);
-      return false;
-    }
-    const state = this.#recorded.states.get(slot);
-    const actual = state && this.#release?.checksumState(state.valuesMax);
-    if (actual !== undefined && actual.checksum >>> 0 !== state?.checksum) {
-      this.#onMismatch(slot, 'state', this.#stateVerifiedThrough);
-      return false;
-    }
-    // A larger checksum may yet find a difference that a periodic one does not cover.
-    if (actual?.isComplete === true) this.#stateVerifiedThrough = slot;
-    if (expected !== 0) this.verifiedSlots += 1;
-    return expected !== 0;
-  }
-
-  #onMismatch(slot: Slot, subject: 'outcomes' | 'state', suspectAfter: Slot): void {
-    const suspects = this.#release?.describeSlotsAfter(suspectAfter);
-    const state = subject === 'state' ? this.#recorded.states.get(slot) : undefined;
-    const original = state?.jsRuntime ?? recordedRuntimeOf(this.#recorded, slot);
+  /** Throws, unless the operator has accepted the mismatch. */
+  #onMismatch(slot: Slot): void {
+    const suspects = this.#release?.describeSlotsAfter(slot - 1);
+    const original = recordedRuntimeOf(this.#recorded, slot);
     const jsRuntimes = { original, current: this.#jsRuntime };
-    const error = new ReplayMismatchError({ slot, subject, suspectAfter, suspects, jsRuntimes });
+    const error = new ReplayMismatchError({ slot, suspects, jsRuntimes });
     if (slot !== this.#options.acceptMismatchAt) throw error;
     this.#options.onMismatchAccepted?.(error);
-    this.#discardFrom(slot);
   }
 
-  /**
-   * Returns the records to append. `stateSlot` is the slot that the machine's state reflects, or
-   * undefined while the state is changing. `isFinal` is true if the replica is closing.
-   */
-  take(nowMs: number, stateSlot: Slot | undefined, isFinal: boolean): OutcomesRecord[] {
+  /** Returns the records to append. */
+  take(): OutcomesRecord[] {
     const runs = this.#pending.filter(({ last }) => last < this.unconfirmedFrom);
     this.#pending = this.#pending.slice(runs.length);
-    const last = runs.at(-1);
-    const isConfirmed = stateSlot !== undefined && stateSlot < this.unconfirmedFrom;
-    if (isFinal && this.#hasRecorded && isConfirmed) {
-      const run = last?.last === stateSlot ? last : { last: stateSlot, checksums: [] };
-      const final: OutcomeRun = { ...run, state: undefined, jsRuntime: this.#jsRuntime };
-      this.#addState(final, finalValuesMax);
-      if (final.state !== undefined) runs.splice(run === last ? -1 : runs.length, 1, final);
-    } else if (last !== undefined && last.last === stateSlot && nowMs >= this.#stateDueAtMs) {
-      const work = this.#addState(last, periodicValuesMax);
-      const paidFromMs = Math.max(this.#stateDueAtMs, nowMs - burstMs);
-      this.#stateDueAtMs = work > periodicWorkMax ? Infinity : paidFromMs + work / workPerMs;
-    }
     return runs.map((run) => encodeOutcomes(this.#generation, run, this.#retainThrough));
-  }
-
-  /** Adds the checksum of the current state to `run`, and returns the cost. */
-  #addState(run: OutcomeRun, valuesMax: number): number {
-    const state = this.#release?.checksumState(valuesMax);
-    if (state !== undefined && state.isTainted !== true)
-      run.state = { valuesMax, checksum: state.checksum >>> 0 };
-    return state?.work ?? 0;
   }
 }

@@ -65,7 +65,7 @@ export class LocalReplicatedState implements ReplicatedState {
   get canSave(): boolean {
     const { executedThrough, isSnapshotRequested, isVerifyingReplay, journal } = this.#runner;
     // A later slot may yet show that the replay is wrong, and a snapshot would preserve the error.
-    // A request for a snapshot counts only if the state in its slot was verified.
+    // A requested snapshot is the exception, because every replica must save that very slot.
     const hasReplayed = isVerifyingReplay && executedThrough > 0;
     const isUnverified = hasReplayed && executedThrough < journal.recordedThrough;
     if (isUnverified && !isSnapshotRequested) return false;

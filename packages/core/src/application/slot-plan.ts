@@ -77,7 +77,7 @@ export class SlotPlan implements Batch {
   settings = initialGroupSettings;
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;
-  /** True if the slot's outcomes include a checksum of the state; see `Release.startAudits`. */
+  /** True if a quorum must confirm the slot's outcomes; see `Release.startAudits`. */
   isAudited = false;
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */

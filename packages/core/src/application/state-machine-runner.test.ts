@@ -4,6 +4,7 @@ import { DigestMachine, type ExecutedDigest } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { encodeSubBatch } from '../codec/sub-batch.ts';
+import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { noOp, type Value } from '../paxos/value.ts';
@@ -116,3 +117,18 @@ test('fails on a malformed batch', () => {
     expect.objectContaining({ code: 'RSL_STATE_MACHINE_FAILED' }) as Error,
   );
 });
+
+test.each(['execute', 'endSlot', 'wakeAtMs'])(
+  'passes on a fault of the store in %s, without the advice to skip the slot',
+  (method) => {
+    const fault = new RslError('RSL_STORAGE_FAILED', 'the disk is full');
+    const fail = (): never => {
+      throw fault;
+    };
+    const runner = new StateMachineRunner({ execute() {}, [method]: fail }, 1, setUp().proposals);
+    expect(() => {
+      runner.execute(1, batch(1, 1), true);
+      return runner.wakeAtMs;
+    }).toThrow(fault);
+  },
+);

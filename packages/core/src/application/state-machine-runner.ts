@@ -50,8 +50,13 @@ export type ExecutingMachine = Pick<
   readonly executionMs?: number;
 };
 
-/** The values of the state that the outcomes of an audited slot cover. Part of the protocol. */
-const auditedValuesMax = 16_384;
+/** The errors of a state machine that need no advice on how to get past the slot. */
+const selfExplanatoryCodes = ['RSL_STATE_MACHINE_FAILED', 'RSL_INCOMPATIBLE', 'RSL_STORAGE_FAILED'];
+
+const failureOf = (slot: Slot, error: unknown): RslError =>
+  error instanceof RslError && selfExplanatoryCodes.includes(error.code)
+    ? error
+    : new StateMachineFailedError(slot, error);
 
 export class StateMachineRunner {
   readonly #machine: ExecutingMachine;
@@ -68,8 +73,6 @@ export class StateMachineRunner {
   stored = new StoredState();
   /** Verifies and records what the slots produce. Replace it before any slot executes. */
   journal = new OutcomeJournal(undefined);
-  /** True during `execute`, and after it has failed. */
-  isExecuting = false;
   /** True while a replica replays its log at startup. */
   isVerifyingReplay = false;
   #isAwaitingSnapshot = false;
@@ -163,9 +166,8 @@ export class StateMachineRunner {
   }
 
   get isSnapshotRequested(): boolean {
-    const slot = this.executedThrough;
-    if (this.#plan.snapshotRequestedAt !== slot || this.isMachineAheadOfExecution) return false;
-    return !this.isVerifyingReplay || !this.journal.mayRefute(slot);
+    const isRequested = this.#plan.snapshotRequestedAt === this.executedThrough;
+    return isRequested && !this.isMachineAheadOfExecution;
   }
 
   get isAwaitingSnapshot(): boolean {
@@ -203,7 +205,6 @@ export class StateMachineRunner {
     this.executedSlots.skipThrough(slot);
     this.#plan.settings = settings;
     this.checksums.restart(slot, checksums);
-    this.journal.onSnapshotInstalled(slot);
     this.timers.reset();
     this.#dispatcher.dropWithheld();
     this.#proposals.onSnapshotInstalled();
@@ -221,8 +222,7 @@ export class StateMachineRunner {
     try {
       return this.timers.wakeAtMs;
     } catch (error) {
-      if (error instanceof StateMachineFailedError) throw error;
-      throw new StateMachineFailedError(this.executedThrough, error);
+      throw failureOf(this.executedThrough, error);
     }
   }
 
@@ -241,9 +241,10 @@ export class StateMachineRunner {
    * This rule makes resending safe: once a newer leader's batch has executed, the commands still
    * pending with the old leader can never execute.
    *
-   * Throws StateMachineFailedError if the state machine throws, RSL_INCOMPATIBLE if the slot needs
-   * other code, RSL_REPLAY_MISMATCH if the slot had other outcomes before, and RSL_WRONG_STATE if
-   * the slot contradicts the state machine's stored state. All of these errors are fatal.
+   * Throws StateMachineFailedError if the state machine throws, RSL_STORAGE_FAILED if its store
+   * fails, RSL_INCOMPATIBLE if the slot needs other code, RSL_REPLAY_MISMATCH if the slot had other
+   * outcomes before, and RSL_WRONG_STATE if the slot contradicts the state machine's stored state.
+   * All of these errors are fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
     requires(() => slot === this.executedThrough + 1, 'executed-1: slots execute in order (P7)');
@@ -256,14 +257,11 @@ export class StateMachineRunner {
     const isSkipped = this.#isSkipped(slot);
     const previousTimeMs = this.timeMs;
     let isUsableBatch = false;
-    this.isExecuting = true;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
       if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
     } catch (error) {
-      const code = error instanceof RslError ? error.code : undefined;
-      const isKnownError = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
-      throw isKnownError ? error : new StateMachineFailedError(slot, error);
+      throw failureOf(slot, error);
     }
     const wasApplied = slot <= this.stored.appliedThrough;
     if (wasApplied) this.#checkApplied(slot, value, isUsableBatch && live);
@@ -273,7 +271,6 @@ export class StateMachineRunner {
     if (wasApplied) this.checksums.restart(slot, undefined);
     else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
-    this.isExecuting = false;
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
       () => this.timeMs >= before.timeMs,
@@ -302,15 +299,9 @@ export class StateMachineRunner {
     const { release } = this.#machine;
     const isSkipped = this.#isSkipped(slot);
     let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    let isReproducible = true;
     if (!isUsableBatch) hash = 0;
-    else if (!isSkipped && release !== undefined) {
-      const state = this.#plan.isAudited ? release.checksumState(auditedValuesMax) : undefined;
-      hash = mixHash(mixHash(hash, release.resultsChecksum), state?.checksum ?? 0);
-      isReproducible = state?.isTainted !== true;
-    }
-    if (isReproducible)
-      this.journal.onExecuted(slot, hash, this.#plan.snapshotRequestedAt === slot);
+    else if (!isSkipped && release !== undefined) hash = mixHash(hash, release.slotChecksum);
+    this.journal.onExecuted(slot, hash);
     this.checksums.add(value.checksum, hash);
   }
 

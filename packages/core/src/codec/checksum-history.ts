@@ -15,8 +15,8 @@ export interface Checksums {
   /** The checksum of the decided values. A difference means that the logs differ. */
   readonly values: number;
   /**
-   * The checksum of what execution produced: errors, a sample of results, and which slots an
-   * operator chose to skip.
+   * The checksum of what execution produced: errors, a sample of results, the machine's
+   * `Release.slotChecksum` if it has one, and which slots an operator chose to skip.
    */
   readonly outcomes: number;
 }

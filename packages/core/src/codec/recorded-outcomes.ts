@@ -4,27 +4,18 @@
  *
  *    0  u32  generation. Only the records of a log's highest generation apply.
  *    4  u64  the last slot
- *   12  u32  the limit on the values that the state checksum covers; 0 if there is no checksum
- *   16  u32  the checksum of the state after the last slot
- *   20  u8   the length of the next field
- *   21  …    the JavaScript runtime and the processor that executed the slots, as text
+ *   12  u8   the length of the next field
+ *   13  …    the JavaScript runtime and the processor that executed the slots, as text
  *    …  …    u32 per slot, ending with the last: the checksum of the slot's outcomes, never 0
  */
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
-import { mixHash } from './checksum-history.ts';
-
-export interface RecordedState {
-  readonly valuesMax: number;
-  readonly checksum: number;
-}
 
 /** The outcomes of consecutive slots, of which `last` is the last. */
 export interface OutcomeRun {
   last: Slot;
   readonly checksums: number[];
-  state: RecordedState | undefined;
   readonly jsRuntime: string;
 }
 
@@ -35,9 +26,6 @@ interface RuntimeRange {
   readonly jsRuntime: string;
 }
 
-/** A state may have been recorded in a later run than the outcomes of its slot. */
-type CollectedState = RecordedState & { readonly jsRuntime: string };
-
 /** The contents of a log's `outcomes` records. Survives structured cloning. */
 export interface RecordedOutcomes {
   readonly generation: number;
@@ -45,7 +33,6 @@ export interface RecordedOutcomes {
   readonly through: Slot;
   /** The checksum of each slot, in pages of `slotsPerPage`. 0 if none is recorded. */
   readonly pages: ReadonlyMap<number, Uint32Array>;
-  readonly states: ReadonlyMap<Slot, CollectedState>;
   readonly runtimeRanges: readonly RuntimeRange[];
 }
 
@@ -53,28 +40,21 @@ export const noOutcomes: RecordedOutcomes = {
   generation: 0,
   through: 0,
   pages: new Map(),
-  states: new Map(),
   runtimeRanges: [],
 };
 
-const headerBytes = 21;
+const headerBytes = 13;
 const slotsPerPage = 1_024;
-/** A periodic state checksum covers this many values. The one at close covers more. */
-export const periodicValuesMax = 2_048;
-/** A replay recomputes each state checksum, so only a sample of about this size is kept. */
-const statesMax = 512;
 
 /** The log retains the record until both its slots and `retainThrough` are truncated. */
 export function encodeOutcomes(
   generation: number,
-  { checksums, jsRuntime, last, state }: OutcomeRun,
+  { checksums, jsRuntime, last }: OutcomeRun,
   retainThrough: Slot,
 ): OutcomesRecord {
   const out = new ByteWriter();
   out.u32(generation);
   out.u64(last);
-  out.u32(state?.valuesMax ?? 0);
-  out.u32(state?.checksum ?? 0);
   out.shortText(jsRuntime);
   for (const checksum of checksums) out.u32(checksum);
   return { kind: 'outcomes', slot: Math.max(last, retainThrough), bytes: out.copy() };
@@ -94,11 +74,6 @@ export class OutcomeCollector {
   #through: Slot = 0;
   #pages = new Map<number, Uint32Array>();
   #runtimeRanges: RuntimeRange[] = [];
-  #sampledStates = new Map<Slot, CollectedState>();
-  /** A state is in the sample if these bits of its slot's hash are 0. */
-  #sampleMask = 0;
-  /** The newest periodic state checksum, and the newest one that covers more. */
-  #newestStates: (readonly [Slot, CollectedState] | undefined)[] = [];
 
   /** Ignores a malformed record, which only leaves its slots unverified. */
   add({ bytes, slot }: OutcomesRecord): void {
@@ -110,9 +85,7 @@ export class OutcomeCollector {
     if (generation < this.#generation || last > slot || count > last) return;
     if (generation > this.#generation) this.#startGeneration(generation);
     this.#through = Math.max(this.#through, slot);
-    const state = { valuesMax: reader.u32(), checksum: reader.u32() };
     const jsRuntime = reader.shortText();
-    if (state.valuesMax > 0) this.#addState(last, { ...state, jsRuntime });
     if (count > 0) this.#addRange({ after: last - count, through: last, jsRuntime });
     for (let next = last - count + 1; next <= last; next += 1) {
       const index = Math.floor(next / slotsPerPage);
@@ -123,19 +96,14 @@ export class OutcomeCollector {
   }
 
   get outcomes(): RecordedOutcomes {
-    const newest = this.#newestStates.filter((entry) => entry !== undefined);
-    const states = new Map([...this.#sampledStates, ...newest]);
     const [pages, runtimeRanges] = [this.#pages, this.#runtimeRanges];
-    return { generation: this.#generation, through: this.#through, pages, states, runtimeRanges };
+    return { generation: this.#generation, through: this.#through, pages, runtimeRanges };
   }
 
   #startGeneration(generation: number): void {
     this.#generation = generation;
     this.#pages = new Map();
     this.#runtimeRanges = [];
-    this.#sampledStates = new Map();
-    this.#sampleMask = 0;
-    this.#newestStates = [];
   }
 
   #addRange(range: RuntimeRange): void {
@@ -143,19 +111,5 @@ export class OutcomeCollector {
     if (previous?.through === range.after && previous.jsRuntime === range.jsRuntime)
       previous.through = range.through;
     else this.#runtimeRanges.push(range);
-  }
-
-  #addState(slot: Slot, state: CollectedState): void {
-    const isPeriodic = state.valuesMax <= periodicValuesMax;
-    const index = isPeriodic ? 0 : 1;
-    if (slot >= (this.#newestStates[index]?.[0] ?? 0)) this.#newestStates[index] = [slot, state];
-    const isSampled = (candidate: Slot): boolean =>
-      (mixHash(0, candidate | 0) & this.#sampleMask) === 0;
-    if (!isPeriodic || !isSampled(slot)) return;
-    this.#sampledStates.set(slot, state);
-    if (this.#sampledStates.size <= statesMax) return;
-    this.#sampleMask = 2 * this.#sampleMask + 1;
-    for (const other of this.#sampledStates.keys())
-      if (!isSampled(other)) this.#sampledStates.delete(other);
   }
 }

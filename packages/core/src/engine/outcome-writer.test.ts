@@ -11,7 +11,6 @@ const decidedThrough: LogRecord = { kind: 'decided-through', slot: 1 };
 function createFixture(view: object = { role: 'follower', leader: 2 }) {
   const pending: OutcomesRecord[] = [];
   const written: number[] = [];
-  const finalFlags: boolean[] = [];
   const progress = { executedThrough: 0 };
   const disk = { isLow: false };
   const protocol = { view } as Protocol;
@@ -24,10 +23,7 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
       get hasOutcomes() {
         return pending.length > 0;
       },
-      takeOutcomes(isFinal) {
-        finalFlags.push(isFinal);
-        return pending.splice(0);
-      },
+      takeOutcomes: () => pending.splice(0),
     },
     clock: { nowMs: () => nowMs } as Deps['clock'],
     timings: { heartbeatMs: 100 } as Deps['timings'],
@@ -47,7 +43,7 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
     writer.onTurnEnd(protocol, /* isTick */ ms > 0 && records.length === 0);
     return written.splice(0);
   };
-  return { writer, execute, turn, written, finalFlags, progress, disk, lifecycle };
+  return { writer, execute, turn, written, progress, disk, lifecycle };
 }
 
 const isSettled = (promise: Promise<void>): Promise<boolean> =>
@@ -73,12 +69,11 @@ test('joins the write of a decided-through record, but not of every one', () => 
 });
 
 test('writes a record alone after 75 ms, and is not idle until then', () => {
-  const { execute, turn, writer, finalFlags } = createFixture();
+  const { execute, turn, writer } = createFixture();
   turn(0);
   execute();
   expect([turn(1_000), turn(1_074), writer.isIdle]).toEqual([[], [], false]);
   expect([turn(1_075), writer.isIdle]).toEqual([[1], true]);
-  expect(finalFlags).toEqual([false]);
 });
 
 test('drops the records while disk space is low, and then resumes', () => {
@@ -97,13 +92,12 @@ test.each([
   ['low disk space', []],
   ['a rollback', []],
 ])('the final records after %s are %j', (circumstance, expected) => {
-  const { disk, execute, finalFlags, lifecycle, writer, written } = createFixture();
+  const { disk, execute, lifecycle, writer, written } = createFixture();
   disk.isLow = circumstance === 'low disk space';
   lifecycle.isRolledBack = circumstance === 'a rollback';
   execute();
   writer.close(circumstance === 'a failure');
   expect(written).toEqual(expected);
-  expect(finalFlags).not.toContain(false);
 });
 
 test.each(['it has executed its votes', 'two heartbeats have passed', 'it stops'])(

@@ -109,8 +109,7 @@ export class OutcomeWriter {
     this.#writtenAtMs = nowMs;
     this.#pendingSinceMs = undefined;
     // Drop the records if the log is almost full. The reserve is for the writes that free space.
-    for (const record of application.takeOutcomes(/* isFinal */ false))
-      if (!disk.isLow) groupCommit.add([record], []);
+    for (const record of application.takeOutcomes()) if (!disk.isLow) groupCommit.add([record], []);
   }
 
   /** Called when the engine stops. Writes the last records, unless the replica has failed. */
@@ -118,6 +117,6 @@ export class OutcomeWriter {
     const { application, disk, lifecycle, persist } = this.#deps;
     this.#closing?.resolve();
     if (hasFailed || disk.isLow || lifecycle.isRolledBack) return;
-    for (const record of application.takeOutcomes(/* isFinal */ true)) persist(record, () => {});
+    for (const record of application.takeOutcomes()) persist(record, () => {});
   }
 }

@@ -134,14 +134,17 @@ const descriptions = {
   },
   RSL_UNSUPPORTED_VALUE: {
     outcome: 'not-executed',
-    meaning: 'A value in the state, in an argument or in a query result cannot be encoded.',
-    action: 'Replace the value at the path in the message, or add its class to `classes`.',
+    meaning:
+      'A value in the state, in an argument or in a query result is not plain data. A command ' +
+      'that stores such a value is undone.',
+    action: 'Replace the value at the path in the message; see docs/guide/machines.md.',
   },
   RSL_INVALID_MACHINE: {
     outcome: 'none',
     meaning:
       "The state machine's code broke a rule. For example, a command read the clock or returned " +
-      'a promise, or a query changed the state. This is usually the `cause` of another error.',
+      'a promise, or a query tried to change the state. This is usually the `cause` of another ' +
+      'error.',
     action: 'Change the function that the message names; see docs/guide/machines.md.',
   },
   RSL_SIMULATION_FAILED: {
@@ -155,10 +158,10 @@ const descriptions = {
     class: 'CommandExceptionError',
     outcome: 'executed',
     meaning:
-      'The handler of a command threw an exception other than ' +
-      'ApplicationError. Changes that it made before the exception remain, on every replica.',
+      'The handler of a command threw an exception other than ApplicationError. Its changes to ' +
+      'the state and its effects were undone, on every replica.',
     action:
-      'Make the handler validate its input before it changes the state. A fix that changes the ' +
+      'Correct the argument, or fix the handler. A fix that changes the ' +
       'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
@@ -246,7 +249,7 @@ const descriptions = {
     class: 'ReplayMismatchError',
     outcome: 'none',
     meaning:
-      'The replica did not start, because its code gives other results or another state for its ' +
+      'The replica did not start, because its code gives other results or writes for its ' +
       'log than the slots gave originally. The code was changed, is not deterministic, or ' +
       'depends on a runtime or processor that has changed. The data is intact.',
     action:
@@ -265,7 +268,7 @@ const descriptions = {
     outcome: 'none',
     meaning:
       'The replica stopped or did not start, because it is too old for its group or its data, ' +
-      'has a limit set too low, has another `state()`, or lacks a command, class, hook, ' +
+      'has a limit set too low, has another `state()`, or lacks a command, hook, ' +
       'migration or layer that the group uses. Its data is intact. The offline tools also report ' +
       'this error for data in a newer format.',
     action: 'Change the release, code or option that the message names, and start again.',
@@ -284,7 +287,7 @@ const descriptions = {
   RSL_VERSION_NOT_ACTIVE: {
     outcome: 'not-executed',
     meaning:
-      "The call needs a command, query, class or application version that some voter's code " +
+      "The call needs a command, query or application version that some voter's code " +
       'lacks, or that `groupVersionMax` holds back.',
     action:
       'Upgrade every voter and remove `groupVersionMax`, then retry. `status().members` shows ' +
@@ -292,7 +295,9 @@ const descriptions = {
   },
   RSL_STORAGE_FAILED: {
     outcome: 'unknown',
-    meaning: 'A write or fsync failed. The replica stops, because the state on disk is unknown.',
+    meaning:
+      "A write or fsync failed, or the state machine's own store did. The replica stops, because " +
+      'the state on disk is unknown.',
     action: 'Repair the disk and restart the replica. Recovery determines what was written.',
   },
   RSL_STORAGE_FULL: {
@@ -351,7 +356,7 @@ const descriptions = {
     outcome: 'unknown',
     meaning: 'The state machine threw or returned the wrong number of results. The replica stops.',
     action:
-      'Fix the state machine: the same command fails on every replica and on every restart. As a ' +
+      'Fix the state machine: the same slot fails on every replica and on every restart. As a ' +
       'last resort, if no replica has executed the slot, start all replicas with `skip: [slot]` ' +
       '(rsl-server: `--skip-slot`). The slot stays skipped after later restarts. ' +
       'Read docs/guide/operations.md first.',

@@ -142,8 +142,8 @@ export class InvalidOptionError extends RslError {
 
 /**
  * Throw this from a command or query handler to fail the call without stopping the replica. The
- * caller gets an ApplicationError with the same fields. Changes made before the throw are not
- * rolled back, so validate before modifying the state. This class does not extend RslError.
+ * caller gets an ApplicationError with the same fields. The command's changes and effects are
+ * undone. This class does not extend RslError.
  */
 export class ApplicationError extends Error {
   override readonly name = 'ApplicationError';
@@ -238,7 +238,7 @@ export class StateMachineFailedError extends RslError {
 export interface DivergenceFinding {
   /** The first slot known to differ. The cause may be in an earlier slot. */
   readonly slot: number;
-  /** What differs: the decided values, the results and errors of commands, or the whole state. */
+  /** What differs: the decided values, what the slots wrote and returned, or the whole state. */
   readonly subject: 'values' | 'outcomes' | 'state';
   /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
   readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
@@ -278,7 +278,7 @@ export class DivergedError extends RslError {
     }[verdict];
     const evidence = {
       values: 'the decided values differ',
-      outcomes: 'the results or errors of commands differ',
+      outcomes: 'the writes, results or errors of commands differ',
       state: 'the saved states differ',
     }[subject];
     const advice = 'see "Divergence" in docs/guide/operations.md';

@@ -2,42 +2,35 @@
 import type { Slot } from '../paxos/slot.ts';
 import { RslError, runtimeAdvice } from './errors.ts';
 
-/** Executing the log again gave other results, or another state, than it did originally. */
+/** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {
   override readonly name = 'ReplayMismatchError';
   /** The first slot known to differ. */
   readonly slot: Slot;
-  /** What differs: the results and errors of the slot's commands, or the state after the slot. */
-  readonly subject: 'outcomes' | 'state';
 
-  /** The cause is in a slot after `suspectAfter`. `suspects` names what those slots ran. */
+  /** `suspects` names what the slot ran. */
   constructor(finding: {
     readonly slot: Slot;
-    readonly subject: 'outcomes' | 'state';
-    readonly suspectAfter: Slot;
     readonly suspects: string | undefined;
     /** The JavaScript runtime and the processor of the original execution, and of the replay. */
     readonly jsRuntimes: { readonly original: string; readonly current: string };
   }) {
-    const { slot, subject, suspectAfter, suspects } = finding;
-    const difference = subject === 'state' ? 'another state' : 'other results';
-    const slots = suspectAfter === slot - 1 ? 'That slot' : `Slots ${suspectAfter + 1} to ${slot}`;
+    const { slot, suspects } = finding;
     const { original, current } = finding.jsRuntimes;
     const runtimeChange =
       `The slot originally ran on ${original}, and now runs on ${current}. ${runtimeAdvice}. ` +
       'If the replay fails on the original runtime too, then either';
     super(
       'RSL_REPLAY_MISMATCH',
-      `replaying slot ${slot} gives ${difference} than the slot gave originally. ` +
-        (suspects === undefined ? '' : `${slots} ran ${suspects}. `) +
+      `replaying slot ${slot} gives other results or writes than the slot gave originally. ` +
+        (suspects === undefined ? '' : `That slot ran ${suspects}. `) +
         (original === current ? 'Either' : runtimeChange) +
-        ' the code was changed (a constructor counts too), or it breaks a rule in ' +
-        'docs/guide/machines.md, as by calling Math.random, storing a shared constant or ' +
-        'changing the state in a query. The data is intact: start the previous release again. ' +
+        ' the code was changed (the order of its writes counts too), or it breaks a rule in ' +
+        'docs/guide/machines.md, as by calling Math.random. The data is intact: start the ' +
+        'previous release again. ' +
         'To change what a command does, raise `version` and keep the old behavior for the older ' +
         'versions; see "Fixing a bug in a handler" in docs/guide/upgrades.md',
     );
     this.slot = slot;
-    this.subject = subject;
   }
 }

@@ -209,7 +209,7 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   const manifest = options.stateMachine.release?.manifestAt(groupVersionMax);
   const { length } = encodeManifest(manifest);
   if (length > manifestBytesMax) {
-    const problem = `the names of its commands, queries and classes take ${length} bytes`;
+    const problem = `the names of its commands and queries take ${length} bytes`;
     const advice = `the limit is ${manifestBytesMax}, so use fewer or shorter names`;
     throw new InvalidOptionError('stateMachine', `${problem}; ${advice}`);
   }

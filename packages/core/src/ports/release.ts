@@ -8,18 +8,6 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Heap } from './heap.ts';
 import type { Logger } from './logger.ts';
 
-/** A checksum of a state, or of as much of it as a limit allows. */
-export interface StateChecksum {
-  /** A 32-bit integer. */
-  readonly checksum: number;
-  /** The cost of computing it, in values visited. It may exceed the limit, and sets the pace. */
-  readonly work: number;
-  /** True if it covers the whole state. */
-  readonly isComplete?: boolean;
-  /** True if something other than a slot has changed the state, so a replay would differ. */
-  readonly isTainted?: boolean;
-}
-
 /** The circumstances of `Release.rehearseUpgrade`. */
 export interface RehearsalContext {
   /** The last executed slot, and the replicated time in Unix milliseconds. */
@@ -52,19 +40,18 @@ export interface Release {
   rehearseUpgrade(context: RehearsalContext): Promise<void>;
   /**
    * Called when a member has restarted, and so may run other code. The next proposal, and the
-   * next few calls of each command, should be *audited*: their slots' outcomes include a checksum
-   * of the state, and their results are withheld until a quorum has the same outcomes.
+   * next few calls of each command, should be *audited*: their results are withheld until a quorum
+   * has the same checksums for their slots.
    */
   startAudits(): void;
   /** Called for each proposal. True if it must be audited, given the commands just encoded. */
   takeAuditRequest(): boolean;
-  /** A cheap 32-bit checksum of all results of the last `execute`, even of unwanted ones. */
-  readonly resultsChecksum: number;
   /**
-   * Returns a checksum of up to `valuesMax` values of the state, or undefined if the state cannot
-   * be inspected. Equal states must have equal checksums, in all releases. Must not throw.
+   * A 32-bit checksum of all writes, results and effects of the last slot, including those of its
+   * hooks. It is read after `endSlot`. It is stored in the log and compared between replicas, so it
+   * must not depend on restarts, loads, queries, saves, or which results are wanted.
    */
-  checksumState(valuesMax: number): StateChecksum | undefined;
+  readonly slotChecksum: number;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -112,6 +112,7 @@ export interface EffectBacklog {
  * The application being replicated. It must be deterministic: the same batches in the same order
  * must produce the same results and snapshots on every replica, so it must not read clocks, random
  * numbers or other outside state. An exception stops the replica with RSL_STATE_MACHINE_FAILED.
+ * To report a fault of the machine's own store, throw an RslError with RSL_STORAGE_FAILED instead.
  */
 export interface StateMachine {
   /**

@@ -183,7 +183,7 @@ export class EngineProxy implements Engine {
 
   stop(): void {
     this.#stopIfFailed(this.#sharedStatus.readStatus());
-    if (this.#stopped === undefined) this.#sendOutcomes(/* isFinal */ true);
+    if (this.#stopped === undefined) this.#sendOutcomes();
     this.stopWith(undefined);
   }
 
@@ -255,19 +255,19 @@ export class EngineProxy implements Engine {
     const isDue = clock.nowMs() - this.#outcomesSentAtMs >= recordIntervalMsMin;
     // The engine takes no records before it runs, and a replay may yet be refused.
     const isRunning = this.#stopped === undefined && !application.progress.isVerifyingReplay;
-    if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes(/* isFinal */ false);
+    if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes();
   }
 
   /** Starts the engine after the replay. Its first turn writes what the replay has recorded. */
   run(): void {
-    if (this.#stopped === undefined) this.#sendOutcomes(/* isFinal */ false);
+    if (this.#stopped === undefined) this.#sendOutcomes();
     this.#options.send({ kind: 'run' });
   }
 
-  #sendOutcomes(isFinal: boolean): void {
+  #sendOutcomes(): void {
     const { application, clock, send } = this.#options;
     this.#outcomesSentAtMs = clock.nowMs();
-    const records = application.takeOutcomes(isFinal);
+    const records = application.takeOutcomes();
     if (records.length > 0) send({ kind: 'outcomes', records });
   }
 

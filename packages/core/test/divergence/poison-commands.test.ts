@@ -163,18 +163,6 @@ test('an exception is logged and counted, even if the logger cannot serialize it
   expect(at(cluster, 1).status().counters.commandExceptions).toBe(2);
 });
 
-test("onException: 'stop' stops the replica, but not for an undecodable command", async () => {
-  const machine = defineMachine({
-    state: () => ({}),
-    commands: { run: (_, { add }: { add: number }) => add + 1 },
-    onException: 'stop',
-  });
-  const cluster = await startGroup(() => machine, { replicas: 1 });
-  expect(await proposeBytes(cluster, truncatedCall)).toMatch('RSL_COMMAND_UNREADABLE');
-  await codeOf(at(cluster, 1).propose(run(null)));
-  await reach(cluster, 'stopped: RSL_STATE_MACHINE_FAILED');
-});
-
 test('a result that cannot be encoded fails only its caller', async () => {
   const revoked = Proxy.revocable({}, {});
   revoked.revoke();

@@ -27,7 +27,6 @@ afterEach(async () => {
 
 const createCounter = (onExecute: (n: number) => void = () => undefined) =>
   defineMachine({
-    onException: 'stop',
     state: () => ({ total: 0 }),
     commands: {
       add(state, n: number) {
@@ -144,9 +143,13 @@ test('detects that the engine thread exited while the calling thread was blocked
 });
 
 test('a state machine failure stops the replica and its engine', async () => {
-  const stateMachine = createCounter(() => {
-    throw new Error('broken');
-  });
+  const stateMachine = defineMachine({
+    state: () => ({ total: 0 }),
+    commands: { add: (state, n: number) => (state.total += n) },
+    endSlot({ total }) {
+      if (total > 0) throw new Error('broken');
+    },
+  }).create();
   const replica = await start('none', { stateMachine });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
   await replica.bootstrap(members);

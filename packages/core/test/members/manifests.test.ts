@@ -30,8 +30,7 @@ class ReleasedMachine extends DigestMachine {
       rehearseUpgrade: async () => {},
       startAudits() {},
       takeAuditRequest: () => false,
-      resultsChecksum: 0,
-      checksumState: () => undefined,
+      slotChecksum: 0,
       describeSlotsAfter: () => '',
     };
   }

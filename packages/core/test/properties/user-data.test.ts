@@ -1,6 +1,6 @@
 /** Keys and values that resemble the library's own markers are treated like any other data. */
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -12,11 +12,12 @@ import {
 import { noOp } from '../../src/paxos/value.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
 import { Cluster } from '../cluster.ts';
+import { noSavepoints } from '../no-savepoints.ts';
 import { MachineGroup, Solo } from '../../../machine/test/fixture.ts';
-import { Derived, describeValue } from '../../../machine/test/values/fixture.ts';
+import { describeValue } from '../../../machine/test/values/fixture.ts';
 
 const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString
-  then length size name args code message data cause outcome type kind label Derived Buffer 0 1`;
+  then length size name args code message data cause outcome type kind Buffer 0 1`;
 const oddTexts = ['', '\0', '\ud800', '\ufeff', `\ufeff${'x'.repeat(100)}`, '\udc00'.repeat(100)];
 const text = fc.constantFrom(...words.split(/\s+/), ...oddTexts);
 
@@ -29,41 +30,32 @@ const bytes = fc.constantFrom(
   noOp.bytes,
 );
 
-/** Defines the properties, because an assignment to `__proto__` or `label` would run a setter. */
+/** Defines the properties, because an assignment to `__proto__` would run a setter. */
 function withProperties(object: object, entries: readonly [string, unknown][]): object {
   const flags = { configurable: true, enumerable: true, writable: true };
   for (const [key, value] of entries) Object.defineProperty(object, key, { ...flags, value });
   return object;
 }
 
-/** An argument cannot hold a `SnapshotMap`, so the caller chooses the types of maps. */
-const valueWith = (...mapTypes: (new (entries: [string, unknown][]) => object)[]) =>
-  fc.letrec((tie) => {
-    const entries = fc.array(fc.tuple(text, tie('value')), { maxLength: 4 });
-    return {
-      value: fc.oneof(
-        { maxDepth: 3 },
-        // Tags, counts, result kinds and multicall markers are small integers, null or true.
-        fc.oneof(
-          text,
-          fc.integer({ min: -3, max: 18 }),
-          fc.constantFrom(null, undefined, true, -0),
-        ),
-        bytes.map((array) => array.slice()),
-        fc.array(tie('value'), { maxLength: 4 }),
-        entries.map((list) => withProperties({}, list)),
-        entries.map((list) => withProperties(Object.create(null), list)),
-        entries.map((list) => withProperties(new Derived(), list)),
-        ...mapTypes.map((MapType) => entries.map((list) => new MapType(list))),
-      ),
-    };
-  }).value;
-const value = valueWith(Map);
-const entries = fc.array(fc.tuple(text, valueWith(Map, SnapshotMap)), { maxLength: 6 });
+const { value } = fc.letrec((tie) => {
+  const entries = fc.array(fc.tuple(text, tie('value')), { maxLength: 4 });
+  return {
+    value: fc.oneof(
+      { maxDepth: 3 },
+      // Tags, counts, result kinds and multicall markers are small integers, null or true.
+      fc.oneof(text, fc.integer({ min: -3, max: 18 }), fc.constantFrom(null, undefined, true, -0)),
+      bytes.map((array) => array.slice()),
+      fc.array(tie('value'), { maxLength: 4 }),
+      entries.map((list) => withProperties({}, list)),
+      entries.map((list) => withProperties(Object.create(null), list)),
+      entries.map((list) => new Map(list)),
+    ),
+  };
+});
+const entries = fc.array(fc.tuple(text, value), { maxLength: 6 });
 
 type Dictionary = Record<string, unknown>;
 const definition = {
-  classes: { Derived },
   state: (): Dictionary => Object.create(null),
   commands: {
     set: (state: Dictionary, [key, item]: [string, unknown]) => void (state[key] = item),
@@ -74,8 +66,11 @@ const definition = {
   },
 };
 const plain = defineMachine(definition);
-const withSave = defineMachine({
+const onDisk = defineMachine({
   ...definition,
+  open: () => ({ slot: 0, version: 1 }),
+  commit() {},
+  savepoints: noSavepoints,
   *save(state) {
     yield state;
   },
@@ -89,11 +84,11 @@ const expectSame = (actual: unknown, expected: unknown): void =>
 
 test.each([
   ['the default save', plain],
-  ['its own save', withSave],
+  ['its own save', onDisk],
 ])('any key and value survive a snapshot of a machine with %s', async (_, machine) => {
   const property = fc.asyncProperty(entries, async (list) => {
     const source = new Solo(machine.create());
-    for (const [key, item] of list) source.machine.state[key] = item;
+    for (const [key, item] of list) await source.commands.set([key, item]);
     const restored = await new Solo(machine.create()).restoreFrom(source);
     expectSame(restored.machine.state, withProperties(Object.create(null), list));
     expect(restored.save()).toEqual(source.save());
@@ -105,12 +100,12 @@ test('a state cannot pass for the output of a save function', async () => {
   const source = new Solo(plain.create());
   await source.commands.set(['rsl:slot', 7]);
   await source.commands.set(['saved', {}]);
-  await expect(new Solo(withSave.create()).restoreFrom(source)).rejects.toThrow('without `save`');
+  await expect(new Solo(onDisk.create()).restoreFrom(source)).rejects.toThrow('without `open`');
 });
 
 test('any argument, result and error reaches its caller, alone, in a burst or remote', async () => {
   const group = await new MachineGroup(plain).bootstrap();
-  const callers = [group.commands(), group.connect({ Derived }).commands];
+  const callers = [group.commands(), group.connect().commands];
   // A burst of this many calls is partly coalesced.
   const burst = fc.array(fc.tuple(text, value, fc.boolean()), { minLength: 40, maxLength: 40 });
   const property = fc.asyncProperty(burst, async (calls) => {

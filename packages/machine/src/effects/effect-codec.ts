@@ -7,7 +7,6 @@
 import { createHash } from 'node:crypto';
 import type { Slot } from '@rsl/core';
 import type { Invocation } from '../definition.ts';
-import type { ClassTable } from '../values/class-table.ts';
 import { firstTokenAt, packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue } from '../values/value-codec.ts';
 
@@ -52,8 +51,8 @@ export function decodeEffect(bytes: Uint8Array): PendingEffect {
   return { name, source, slot, index, timeMs, key, bytes: new Uint8Array(bytes) };
 }
 
-export const payloadOf = ({ bytes }: PendingEffect, classes: ClassTable): unknown =>
-  readValue(unpackTokens(bytes, 0, bytes.length), headerTokens, classes);
+export const payloadOf = ({ bytes }: PendingEffect): unknown =>
+  readValue(unpackTokens(bytes, 0, bytes.length), headerTokens);
 
 /**
  * Returns a function that gives each effect of `group` its public ID. The time tells apart groups

@@ -9,7 +9,6 @@ import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } f
 import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/internal';
 import { ExceptionLogLimit } from '@rsl/core/protocol';
 import type { Invocation } from '../definition.ts';
-import type { ClassTable } from '../values/class-table.ts';
 import { effectIdsOf, encodeCompletion, payloadOf, type PendingEffect } from './effect-codec.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
 import { Fifo } from './fifo.ts';
@@ -45,7 +44,6 @@ type Handler = (payload: unknown, context: EffectContext) => unknown;
 
 interface RunnerMachine {
   readonly outbox: Outbox;
-  readonly classes: ClassTable;
   /** The value of `EffectContext.commands`. */
   readonly commands: object;
   readonly effects: Effects<Record<string, unknown>>;
@@ -92,7 +90,6 @@ export function checkEffectHandlers(effects: object, handlers: unknown = {}): vo
 export class LeaderEffectRunner implements EffectRunner {
   readonly #replica: EffectReplica;
   readonly #outbox: Outbox;
-  readonly #classes: ClassTable;
   readonly #commands: unknown;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -117,7 +114,6 @@ export class LeaderEffectRunner implements EffectRunner {
     const { group, self, state } = replica.status();
     this.#replica = replica;
     this.#outbox = machine.outbox;
-    this.#classes = machine.classes;
     this.#commands = machine.commands;
     this.#clock = clock;
     this.#logger = logger ?? resolveLogger(undefined, group, self);
@@ -262,8 +258,7 @@ export class LeaderEffectRunner implements EffectRunner {
       commands: this.#commands,
     };
     // Make an exception a rejection, so that it is handled after the other attempts have started.
-    const run = async (): Promise<unknown> =>
-      kind.handler(payloadOf(effect, this.#classes), context);
+    const run = async (): Promise<unknown> => kind.handler(payloadOf(effect), context);
     try {
       await run();
       // The function may have returned because of the abort, without having done its work.

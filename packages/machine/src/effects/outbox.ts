@@ -2,8 +2,8 @@
  * The pending side effects of one machine. They are replicated state: every replica adds and
  * removes the same effects in the same slots, and snapshots contain them.
  *
- * The pending effects of one kind are its *backlog*. A command cannot be undone, so a full backlog
- * refuses commands before they start: those that have recorded some of it. See decision 69.
+ * The pending effects of one kind are its *backlog*. A full backlog refuses commands
+ * before they start: those that have recorded some of it. See decision 69.
  */
 import { crc32 } from '@rsl/bytes';
 import {
@@ -15,7 +15,6 @@ import {
 } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
 import type { Handler } from '../handler-table.ts';
-import type { ClassTable } from '../values/class-table.ts';
 import { writeValue } from '../values/value-codec.ts';
 import { decodeEffect, encodeEffect, type PendingEffect } from './effect-codec.ts';
 import { type EffectRecorders, type EffectStore, highestBacklogMax } from './effect.ts';
@@ -64,14 +63,14 @@ export class Outbox {
   onAdded: ((effect: PendingEffect) => void) | undefined;
 
   /** `checkMayRecord` must throw outside of commands and hooks. */
-  constructor(definition: AnyDefinition, classes: ClassTable, checkMayRecord: () => void) {
+  constructor(definition: AnyDefinition, checkMayRecord: () => void) {
     this.#definition = definition;
     this.#features = effectFeaturesOf(definition);
     const recorders = Object.keys(definition.effects ?? {}).map((name) => {
       this.#backlogOf(name);
       const record = (payload: unknown): void => {
         checkMayRecord();
-        this.#staged.push({ name, payload: writeValue([], payload, 'args', classes) });
+        this.#staged.push({ name, payload: writeValue([], payload, 'args') });
       };
       return [name, record] as const;
     });

@@ -2,7 +2,6 @@
  * The format of a *multicall*: one command that holds many calls. It is a list of their arguments,
  * each labeled with the name of its command; see value-lists.ts. See docs/decisions/0046.
  */
-import type { ClassTable } from '../values/class-table.ts';
 import { firstTokenAt, unsignedAt } from '../values/tokens.ts';
 import { type LabeledValues, readValueList } from './value-lists.ts';
 
@@ -35,8 +34,8 @@ export function countCalls(bytes: Uint8Array, start: number, end: number): numbe
 }
 
 /** Throws if the multicall is malformed, but not if only an argument is. */
-export function readMulticall(tokens: readonly unknown[], classes: ClassTable): CoalescedCalls {
-  const calls = readValueList(tokens, classes, /* isArgument */ true);
+export function readMulticall(tokens: readonly unknown[]): CoalescedCalls {
+  const calls = readValueList(tokens, /* isArgument */ true);
   if (calls.some(({ label }) => typeof label !== 'string' && label !== refusedLabel))
     throw new Error('a call has no name');
   return calls as CoalescedCalls;

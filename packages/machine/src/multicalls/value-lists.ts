@@ -12,7 +12,6 @@
  * For example, after the full entry for `add({ x: 1, y: 2 })`, the run `true, 2, 3, 4, 5, 6` stands
  * for `add({ x: 3, y: 4 })` and `add({ x: 5, y: 6 })`.
  */
-import type { ClassTable } from '../values/class-table.ts';
 import { flatObjectKeys, flatObjectValues } from '../values/flat-object.ts';
 import { isSingleToken, tags } from '../values/tokens.ts';
 import { readValue } from '../values/value-codec.ts';
@@ -153,11 +152,7 @@ export interface LabeledValues<Label = unknown> {
  * Decodes the values that follow the header. Throws if the list is malformed, but not if only a
  * value is, so that the value does not affect the others.
  */
-export function readValueList(
-  tokens: readonly unknown[],
-  classes: ClassTable,
-  isArgument = false,
-): LabeledValues[] {
+export function readValueList(tokens: readonly unknown[], isArgument = false): LabeledValues[] {
   const list: LabeledValues[] = [];
   let count = 0;
   for (let position = entriesStart; position < tokens.length; ) {
@@ -165,7 +160,7 @@ export function readValueList(
     const start = position + 1;
     if (!isInt32(length) || length < 2 || start + length > tokens.length) throw malformed();
     position = start + length;
-    const labeled = readEntry(tokens.slice(start, position), classes, isArgument);
+    const labeled = readEntry(tokens.slice(start, position), isArgument);
     if (tokens[position] === runMarker) position = readRun(tokens, position + 1, labeled);
     count += labeled.values.length;
     list.push(labeled);
@@ -174,10 +169,10 @@ export function readValueList(
   return list;
 }
 
-function readEntry(entry: unknown[], classes: ClassTable, isArgument: boolean): LabeledValues {
+function readEntry(entry: unknown[], isArgument: boolean): LabeledValues {
   const label = entry[0];
   try {
-    const values = [readValue(entry, 1, classes, isArgument)];
+    const values = [readValue(entry, 1, isArgument)];
     return { label, entry, values, isUndecodable: false };
   } catch (exception) {
     return { label, entry, values: [exception], isUndecodable: true };

@@ -8,7 +8,6 @@ import {
   type Release,
   RslError,
   type Slot,
-  type StateChecksum,
   type StateMachine,
   StateMachineFailedError,
 } from '@rsl/core';
@@ -16,10 +15,7 @@ import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
 import type { Outbox } from '../effects/outbox.ts';
 import type { HandlerTable } from '../handler-table.ts';
-import { ClassTable } from '../values/class-table.ts';
-import { saveState } from '../values/state-codec.ts';
 import { ActiveFeatures } from './active-features.ts';
-import { checksumOf } from './checksums.ts';
 import {
   DefinitionManifest,
   incompatible,
@@ -32,7 +28,8 @@ type RehearsalCopy = StateMachine & { readonly release: MachineRelease };
 
 /** The machine that a release belongs to. */
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
-  readonly state: unknown;
+  /** Lets `edit` change a copy of a state in memory, which then replaces the state. */
+  replaceState(edit: (state: unknown) => void): void;
   readonly outbox: Outbox;
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
@@ -42,40 +39,26 @@ export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
 
 const shownSuspectsMax = 12;
 const auditedCallsPerCommand = 8;
-/** An audit would stall every replica if a checksum of the state had more overhead than this. */
-const auditOverheadMax = 50_000;
-const measuredValuesMax = 16_384;
 /** A rehearsal needs a second copy of the state. It may fill this much of the heap. */
 const heapShareMax = 0.75;
 
 export class MachineRelease implements Release {
   readonly #machine: ReleasedMachine;
   readonly #definition: AnyDefinition;
-  readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
   readonly #own: DefinitionManifest;
-  readonly active: ActiveFeatures;
+  readonly active = new ActiveFeatures();
   /** The last slot in which each hook and migration ran, by its name in a manifest. */
   readonly lastSlots = new Map<string, Slot>();
   /** The hooks that the definition has, but that the group does not run yet. */
   inactiveHooks: readonly string[] = [];
-  resultsChecksum = 0;
-  /** Set once a query has changed the state. A restart undoes that, so a replay will differ. */
-  isStateTainted = false;
-  #isStateCostly = false;
+  slotChecksum = 0;
 
-  constructor(
-    machine: ReleasedMachine,
-    definition: AnyDefinition,
-    classes: ClassTable,
-    commands: HandlerTable,
-  ) {
+  constructor(machine: ReleasedMachine, definition: AnyDefinition, commands: HandlerTable) {
     this.#machine = machine;
     this.#definition = definition;
-    this.#classes = classes;
     this.#commands = commands;
-    this.#own = new DefinitionManifest(definition, classes);
-    this.active = new ActiveFeatures(this.#own.features, classes);
+    this.#own = new DefinitionManifest(definition);
   }
 
   manifestAt(version: number): Manifest {
@@ -101,17 +84,10 @@ export class MachineRelease implements Release {
   /** Makes the initial state the one that the group started from. False until it is known. */
   tryConformInitialState(): boolean {
     const { manifest } = this.active;
-    const { state, stateVersion } = this.#machine;
-    if (manifest !== undefined) this.#own.conform(state, manifest, stateVersion);
+    const machine = this.#machine;
+    if (manifest !== undefined && this.#definition.open === undefined)
+      machine.replaceState((state) => this.#own.conform(state, manifest, machine.stateVersion));
     return manifest !== undefined;
-  }
-
-  checksumState(valuesMax: number): StateChecksum | undefined {
-    // A state that needs `save` may hold caches and handles, which differ after a restart.
-    if (this.#definition.save !== undefined) return undefined;
-    const result = checksumOf(this.#machine.state, this.#classes, valuesMax);
-    this.#isStateCostly = result.work > valuesMax + auditOverheadMax;
-    return { ...result, isTainted: this.isStateTainted };
   }
 
   startAudits(): void {
@@ -121,9 +97,9 @@ export class MachineRelease implements Release {
   }
 
   takeAuditRequest(): boolean {
-    if (!this.active.needsAudit) return false;
+    const { needsAudit } = this.active;
     this.active.needsAudit = false;
-    return !this.#isStateCostly;
+    return needsAudit;
   }
 
   describeSlotsAfter(slot: Slot): string {
@@ -136,25 +112,13 @@ export class MachineRelease implements Release {
       .map(([name]) => (name.startsWith('migration') ? name : `the ${name}`));
     const others = suspects.splice(shownSuspectsMax);
     if (others.length > 0) suspects.push(`${others.length} others`);
-    const missing = this.#missingClasses;
-    const note =
-      missing.length === 0 ? '' : `, and this code lacks the ${missing.join(' and the ')}`;
-    return (suspects.join(', ') || 'no command or hook') + note;
-  }
-
-  /** The classes that the group has, but this code does not. */
-  get #missingClasses(): string[] {
-    const features = this.active.manifest?.features ?? [];
-    return features.filter((f) => f.startsWith('class ') && !this.#own.features.includes(f));
+    return suspects.join(', ') || 'no command or hook';
   }
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
     this.#checkPendingEffects();
-    this.checksumState(measuredValuesMax); // Finds out whether audits are affordable.
-    // A state that needs `save` may be on disk, where a second `state()` could overwrite it. A
-    // replica without slots has no data to try.
-    if (this.#definition.save !== undefined || slot === 0) return;
-    this.#checkNoInstancesOfMissingClasses();
+    // A second `state()` could overwrite a state on disk. A replica without slots has no data.
+    if (this.#definition.open !== undefined || slot === 0) return;
     const version = this.#definition.version ?? 1;
     if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
     const copy = this.#machine.createRehearsalCopy();
@@ -186,21 +150,6 @@ export class MachineRelease implements Release {
       if (pending === 0 || Object.hasOwn(this.#definition.effects ?? {}, name)) continue;
       const problem = `this code lacks the effect ${name}, of which ${pending} are pending`;
       throw incompatible(problem, 'keep it until none is pending; its function may do nothing');
-    }
-  }
-
-  #checkNoInstancesOfMissingClasses(): void {
-    const missing = this.#missingClasses;
-    if (missing.length === 0) return;
-    // Leave out the new classes too. A renamed class would be saved under a name that peers lack.
-    const listed = Object.entries(this.#definition.classes ?? {});
-    const shared = listed.filter(([name]) => this.active.has(`class ${name}`));
-    const classes = new ClassTable(Object.fromEntries(shared));
-    try {
-      for (const _discarded of saveState({ state: this.#machine.state, version: 1 }, classes));
-    } catch (cause) {
-      const problem = `this code lacks the ${missing.join(' and the ')}, which the state needs`;
-      throw incompatible(problem, 'list it in `classes` under its old name', { cause });
     }
   }
 }

@@ -2,7 +2,7 @@
  * Lists what a definition defines, and checks it against what a group has adopted. The entries of a
  * manifest are stored in logs and snapshots, so their text must never change.
  *
- * - Features: `command add`, `query total`, `class Account`, `effect sendEmail 10000`.
+ * - Features: `command add`, `query total`, `effect sendEmail 10000`.
  * - Requirements: `hook endSlot`, `migration 2`, and `field state.total: number #1x2y3z` for each
  *   field of the initial state, as the migrations up to the manifest's version leave it.
  * - A later release of this package may add the requirement `encoding 2`. The group then adopts it
@@ -10,13 +10,13 @@
  */
 import { InvalidOptionError, type Manifest, RslError, type SlotContext } from '@rsl/core';
 import { newerFormatError } from '@rsl/core/protocol';
-import { runDeterministically } from '../checks/determinism.ts';
+import { runDeterministically } from '../determinism.ts';
 import { createHookContext } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
 import { effectFeaturesOf } from '../effects/outbox.ts';
 import { checkChangedInPlace } from '../initial-state.ts';
 import { checkSynchronous } from '../synchronous.ts';
-import type { ClassTable } from '../values/class-table.ts';
+import { copyValue } from '../values/value-codec.ts';
 import {
   conformFields,
   describeFields,
@@ -41,7 +41,7 @@ const fieldPrefix = 'field ';
 const customSave = 'hook save';
 const effectStore = 'hook effectStore';
 
-/** Returns the entries of one kind, such as `class`, without that prefix. */
+/** Returns the entries of one kind, such as `field`, without that prefix. */
 const namesOf = (entries: readonly string[], kind: string): string[] =>
   entries.filter((entry) => entry.startsWith(`${kind} `)).map((e) => e.slice(kind.length + 1));
 
@@ -52,16 +52,13 @@ function fieldsOf({ requirements }: Manifest): Fields {
 
 export class DefinitionManifest {
   readonly #definition: AnyDefinition;
-  readonly #classes: ClassTable;
   readonly features: readonly string[];
 
-  constructor(definition: AnyDefinition, classes: ClassTable) {
+  constructor(definition: AnyDefinition) {
     this.#definition = definition;
-    this.#classes = classes;
     this.features = [
       ...Object.keys(definition.commands).map((name) => `command ${name}`),
       ...Object.keys(definition.queries ?? {}).map((name) => `query ${name}`),
-      ...classes.names.map((name) => `class ${name}`),
       ...effectFeaturesOf(definition),
     ];
   }
@@ -69,9 +66,9 @@ export class DefinitionManifest {
   /** Throws RSL_INVALID_OPTION if a migration fails on the initial state. */
   at(version: number): Manifest {
     const requirements = this.#functionsAt(version);
-    // A state that needs `save` may hold handles, and `load` fills in a new one.
+    // A state on disk holds handles instead of data.
     if (this.#definition.save === undefined) {
-      for (const [path, type] of describeFields(this.#initialStateAt(version), this.#classes))
+      for (const [path, type] of describeFields(this.#initialStateAt(version)))
         requirements.push(`${fieldPrefix}${path}: ${type}`);
     }
     return { features: this.features, requirements };
@@ -97,7 +94,10 @@ export class DefinitionManifest {
     const required = group.requirements.filter((entry) => !entry.startsWith(fieldPrefix));
     const missing = required.find((entry) => !own.includes(entry));
     if (missing === customSave || (own.includes(customSave) && !required.includes(customSave)))
-      throw incompatible('this code adds or removes `save` and `load`', 'a release cannot do that');
+      throw incompatible(
+        'this code moves the state between memory and disk',
+        'a release cannot do that',
+      );
     if (missing === effectStore) {
       const problem = 'this code lacks `effectStore`, and would lose any effects that are stored';
       throw incompatible(problem, 'restore it, even if the machine has no `effects` any more');
@@ -120,23 +120,22 @@ export class DefinitionManifest {
 
   /** `state()` may have a field that the group lacks, but only if a later migration adds it. */
   #checkFields(fields: Fields, version: number): void {
-    const classes = this.#classes;
     const codeVersion = this.#definition.version ?? 1;
-    const state = this.#initialStateAt(version);
-    const changes = findChanges(state, fields, classes);
+    let state = this.#initialStateAt(version);
+    const changes = findChanges(state, fields);
     const change = changes.find(({ kind }) => kind === 'removed' || kind === 'type');
     if (change !== undefined) throw this.#fieldError(change, version);
     const added = changes.filter(({ kind }) => kind === 'added');
     if (added[0] === undefined) return;
-    const inNewGroup = describeFields(this.#initialStateAt(codeVersion), classes);
-    conformFields(state, fields, added, classes);
+    const inNewGroup = describeFields(this.#initialStateAt(codeVersion));
+    conformFields(state, fields, added);
     try {
-      this.#migrate(state, version, codeVersion);
+      state = this.#migrate(state, version, codeVersion);
     } catch (cause) {
       const problem = 'is new, and a new migration fails without it';
       throw this.#fieldError({ ...added[0], problem }, version, { cause });
     }
-    const missing = findChanges(state, inNewGroup, classes).find(({ kind }) => kind === 'removed');
+    const missing = findChanges(state, inNewGroup).find(({ kind }) => kind === 'removed');
     const problem = 'is new, and no new migration adds it';
     if (missing !== undefined)
       throw this.#fieldError({ ...missing, kind: 'added', problem }, version);
@@ -147,12 +146,11 @@ export class DefinitionManifest {
    * Throws RSL_INCOMPATIBLE if a value differs. Values matter only here, not after a snapshot.
    */
   conform(state: unknown, group: Manifest, version: number): void {
-    if (this.#definition.save !== undefined) return;
     const fields = fieldsOf(group);
-    const changes = findChanges(this.#initialStateAt(version), fields, this.#classes);
+    const changes = findChanges(this.#initialStateAt(version), fields);
     const change = changes.find(({ kind }) => kind !== 'added');
     if (change !== undefined) throw this.#fieldError(change, version);
-    conformFields(state, fields, changes, this.#classes);
+    conformFields(state, fields, changes);
   }
 
   #fieldError(
@@ -171,16 +169,17 @@ export class DefinitionManifest {
   }
 
   #initialStateAt(version: number): unknown {
-    const state = this.#definition.state();
-    this.#migrate(state, 1, version);
-    return state;
+    // A copy, because `state()` may return constants, which the migrations must not change.
+    const state = copyValue(this.#definition.state(), 'state');
+    return this.#migrate(state, 1, version);
   }
 
-  #migrate(state: unknown, from: number, to: number): void {
+  #migrate(initial: unknown, from: number, to: number): unknown {
+    let state = initial;
     const ignore = (): void => {};
     const names = Object.keys(this.#definition.effects ?? {});
     const effects = Object.fromEntries(names.map((name) => [name, ignore]));
-    const services = { effects, markChanged: ignore };
+    const services = { effects };
     for (const [key, migration] of Object.entries(this.#definition.migrate ?? {})) {
       const version = Number(key);
       if (version <= from || version > to) continue;
@@ -195,7 +194,9 @@ export class DefinitionManifest {
         throw new InvalidOptionError(`migrate.${key}`, problem, { cause });
       }
       checkChangedInPlace(`migrate.${key}`, state, checkSynchronous('migrate', result));
+      state = copyValue(state, 'state'); // As a commit does.
     }
+    return state;
   }
 }
 

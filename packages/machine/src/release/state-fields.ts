@@ -6,11 +6,10 @@
  * A description maps the path of each field, such as `state.limits.daily`, to `Object` if the
  * field's own fields are listed too. Otherwise it maps the path to a type and a checksum.
  */
-import { isObject } from '../object-contents.ts';
-import type { ClassTable } from '../values/class-table.ts';
-import { propertyPath } from '../values/contents.ts';
+import { mixValue } from '../state/checksum.ts';
+import { isObject, propertyPath } from '../values/contents.ts';
+import { typeOf } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
-import { checksumOf } from './checksums.ts';
 
 export type Fields = ReadonlyMap<string, string>;
 
@@ -28,38 +27,35 @@ const listed = 'Object';
 /** Bounds a description. Objects that do not fit are described by a checksum. */
 const pathBytesMax = 6 * 1024;
 const bytesPerFieldMax = 32;
-const valuesPerFieldMax = 100_000;
 
-function hasFields(value: unknown, classes: ClassTable): value is PlainObject {
-  if (!isObject(value)) return false;
-  return (classes.typeOf(Object.getPrototypeOf(value) as object | null)?.tag ?? 0) >= tags.object;
+function hasFields(value: unknown): value is PlainObject {
+  const type = isObject(value) ? typeOf(value) : '';
+  return typeof type !== 'string' && type.tag >= tags.object;
 }
 
-function summarize(value: unknown, classes: ClassTable): string {
-  const prototype = isObject(value) ? (Object.getPrototypeOf(value) as object | null) : undefined;
-  const primitiveType = value === null ? 'null' : typeof value;
-  const type = prototype === undefined ? primitiveType : classes.typeOf(prototype)?.name;
-  const { checksum } = checksumOf(value, classes, valuesPerFieldMax);
-  return `${(type || 'Object').replaceAll(':', '')} #${(checksum >>> 0).toString(36)}`;
+function summarize(value: unknown): string {
+  const type = isObject(value) ? typeOf(value) : { name: value === null ? 'null' : typeof value };
+  const name = typeof type === 'string' ? '' : type.name;
+  return `${name || 'Object'} #${(mixValue(0, value) >>> 0).toString(36)}`;
 }
 
 const childrenOf = (path: string, object: PlainObject): [path: string, key: string][] =>
   Object.keys(object).map((key) => [path + propertyPath(key), key]);
 
-export function describeFields(state: unknown, classes: ClassTable): Fields {
+export function describeFields(state: unknown): Fields {
   const fields = new Map<string, string>();
   const queue: [string, unknown][] = [[root, state]];
   const visited = new Set<unknown>();
   let bytes = 0;
   for (const [path, value] of queue) {
-    const isNew = hasFields(value, classes) && !visited.has(value);
+    const isNew = hasFields(value) && !visited.has(value);
     const children = isNew ? childrenOf(path, value) : [];
     let cost = 0;
     for (const [child] of children) cost += Buffer.byteLength(child) + bytesPerFieldMax;
     // Paths shorten long keys, so they can be ambiguous.
     const isAmbiguous = new Set(children.map(([child]) => child)).size < children.length;
     if (!isNew || isAmbiguous || bytes + cost > pathBytesMax) {
-      fields.set(path, summarize(value, classes));
+      fields.set(path, summarize(value));
       continue;
     }
     visited.add(value);
@@ -74,11 +70,10 @@ export function describeFields(state: unknown, classes: ClassTable): Fields {
 function* sharedFields(
   state: unknown,
   fields: Fields,
-  classes: ClassTable,
 ): Iterable<{ path: string; value: unknown; isListed: boolean }> {
   const queue: [string, unknown][] = [[root, state]];
   for (const [path, value] of queue) {
-    const isListed = fields.get(path) === listed && hasFields(value, classes);
+    const isListed = fields.get(path) === listed && hasFields(value);
     yield { path, value, isListed };
     if (!isListed) continue;
     for (const [child, key] of childrenOf(path, value))
@@ -87,17 +82,17 @@ function* sharedFields(
 }
 
 /** Lists the differences between `state` and the state that `fields` describes. */
-export function findChanges(state: unknown, fields: Fields, classes: ClassTable): FieldChange[] {
+export function findChanges(state: unknown, fields: Fields): FieldChange[] {
   const changes: FieldChange[] = [];
   const found = new Set<string>();
-  for (const { isListed, path, value } of sharedFields(state, fields, classes)) {
+  for (const { isListed, path, value } of sharedFields(state, fields)) {
     found.add(path);
     if (isListed) {
       for (const [child] of childrenOf(path, value as PlainObject))
         if (!fields.has(child)) changes.push({ kind: 'added', path: child, problem: 'is new' });
       continue;
     }
-    const [before, after] = [fields.get(path) ?? '', summarize(value, classes)];
+    const [before, after] = [fields.get(path) ?? '', summarize(value)];
     if (before === after) continue;
     const [from, to] = [before, after].map((text) => text.split(' #')[0]);
     const problem = from === to ? 'has another value' : `has changed from ${from} to ${to}`;
@@ -112,16 +107,11 @@ export function findChanges(state: unknown, fields: Fields, classes: ClassTable)
  * Deletes the `added` fields from an initial state, and puts the others in the order of `fields`.
  * The result is the state that the group started from, whichever release created `state`.
  */
-export function conformFields(
-  state: unknown,
-  fields: Fields,
-  added: readonly FieldChange[],
-  classes: ClassTable,
-): void {
+export function conformFields(state: unknown, fields: Fields, added: readonly FieldChange[]): void {
   const ranks = new Map([...fields.keys()].map((path, rank) => [path, rank]));
   // A migration may derive a key from its context, so the description may not have that key.
   const rankOf = ([path]: [string, string]): number => ranks.get(path) ?? ranks.size;
-  for (const { isListed, path, value } of sharedFields(state, fields, classes)) {
+  for (const { isListed, path, value } of sharedFields(state, fields)) {
     if (!isListed) continue;
     const object = value as PlainObject;
     const children = childrenOf(path, object);

@@ -8,7 +8,6 @@
  */
 import { createHash } from 'node:crypto';
 import { RslError } from '@rsl/core';
-import type { ClassTable } from '../values/class-table.ts';
 import { encodeItem, endOfItems } from '../values/state-codec.ts';
 
 export type Items = Iterable<unknown> | AsyncIterable<unknown>;
@@ -26,8 +25,6 @@ const chunkBytes = 64 * 1024;
 const chunkItemsMax = 256;
 /** Without the development checks, only this much of a snapshot is compared with the witness. */
 const comparedBytesMax = 16 * 1024 * 1024;
-/** A state in memory is compared from its very start, but only so far, since that blocks. */
-const earlyChunksMax = 256;
 const noBytes = new Uint8Array(0);
 
 export const isAsync = (items: Items): items is AsyncIterable<unknown> =>
@@ -37,16 +34,14 @@ export const isAsync = (items: Items): items is AsyncIterable<unknown> =>
 class ItemReader {
   readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>;
   readonly #isAsync: boolean;
-  readonly #classes: ClassTable;
   readonly #hash = createHash('sha256');
   #bytesLeftToHash: number;
   #first: ItemResult | Promise<ItemResult> | undefined;
   isDone = false;
 
-  constructor(items: Items, classes: ClassTable, hashedBytesMax: number) {
+  constructor(items: Items, hashedBytesMax: number) {
     this.#isAsync = isAsync(items);
     this.#iterator = isAsync(items) ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
-    this.#classes = classes;
     this.#bytesLeftToHash = hashedBytesMax;
     // A generator opens its view only when its first item is requested.
     this.#first = this.#iterator.next();
@@ -72,7 +67,7 @@ class ItemReader {
       const { done, value } = (this.#isAsync ? yield Promise.resolve(next) : next) as ItemResult;
       this.isDone = done === true;
       // Encode the item at once, because the iterator may reuse its object for the next one.
-      const part = this.isDone ? endOfItems : encodeItem(value, this.#classes);
+      const part = this.isDone ? endOfItems : encodeItem(value);
       parts.push(part);
       bytes += part.length;
     }
@@ -96,11 +91,8 @@ export interface ItemStreamOptions {
   /** The result of the first call of `save`, and a function that makes the second call. */
   readonly items: Items;
   readonly saveAgain: () => Items;
-  readonly classes: ClassTable;
   /** True if the development checks are on. The whole snapshot is then compared. */
   readonly isChecked: boolean;
-  /** True if the machine has no `open`. Its `save` is then likely to loop over the live state. */
-  readonly isInMemory: boolean;
   /** The streams that have yet to release their iterators. A stream adds and removes itself. */
   readonly openStreams: Set<ItemStream>;
 }
@@ -137,12 +129,12 @@ export class ItemStream {
 
   /** The replica requests the first chunk synchronously, so no command runs before `header`. */
   *#run(reader: ItemReader): Steps<void> {
-    const { header, isChecked, isInMemory, items, saveAgain } = this.#options;
+    const { header, isChecked, items, saveAgain } = this.#options;
     // Encode the first item before anything can change it.
     const first = isAsync(items) ? noBytes : yield* reader.readChunk();
     const witness = this.#open(saveAgain());
     if (!isAsync(items)) {
-      const chunksMax = isChecked ? Infinity : isInMemory ? earlyChunksMax : 2;
+      const chunksMax = isChecked ? Infinity : 2;
       for (let i = 0; i < chunksMax && !witness.isHashComplete; i += 1) yield* witness.readChunk();
     }
     yield* header;
@@ -156,8 +148,8 @@ export class ItemStream {
   }
 
   #open(items: Items): ItemReader {
-    const { classes, isChecked } = this.#options;
-    const reader = new ItemReader(items, classes, isChecked ? Infinity : comparedBytesMax);
+    const { isChecked } = this.#options;
+    const reader = new ItemReader(items, isChecked ? Infinity : comparedBytesMax);
     this.#readers.push(reader);
     return reader;
   }

@@ -11,19 +11,18 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { saveVerified } from '../checks/verified-save.ts';
 import type { AnyDefinition } from '../definition.ts';
 import type { Outbox } from '../effects/outbox.ts';
-import { isBinary, isMap, isObject } from '../object-contents.ts';
-import { missingCodeError } from '../release/manifest.ts';
+import { cellBuilder } from '../state/cell-builder.ts';
+import { SaveSource } from '../state/save-source.ts';
+import type { Tracker } from '../state/tracker.ts';
 import { checkSynchronous, discardIfPromise } from '../synchronous.ts';
-import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
+import { isObject } from '../values/contents.ts';
 import {
   foreignSnapshotError,
   saveState,
   StateLoader,
   type VersionedState,
-  workBetweenPauses,
 } from '../values/state-codec.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
 
@@ -37,24 +36,24 @@ const incompleteHistory = 'incomplete load';
 /** The library's own fields, with which every snapshot begins. */
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
 
-/** What a machine with its own `save` has in place of a state. Without `saved`, items follow. */
+/** What a snapshot of a state on disk has in place of a state. Without `saved`, items follow. */
 interface CustomState {
   readonly saved?: readonly unknown[];
 }
 
-/** The variable that holds the state. A load may replace the state with another object. */
-export interface StateVariable {
+export interface StoredParts {
   /** The pending effects, which are loaded and committed together with the state. */
   readonly outbox: Outbox;
-  get(): object;
-  set(state: object): void;
+  /** Owns a state in memory. */
+  readonly tracker: Tracker | undefined;
+  /** What `state()` has returned for a state on disk. */
+  readonly store: object | undefined;
 }
 
 export class StateStorage {
   readonly #definition: AnyDefinition;
-  readonly #classes: ClassTable;
   readonly #isChecked: boolean;
-  readonly #state: StateVariable;
+  readonly #state: StoredParts;
   readonly #openStreams = new Set<ItemStream>();
   /** True from when a load begins to replace the state until a load has succeeded. */
   #isIncomplete = false;
@@ -63,14 +62,8 @@ export class StateStorage {
   /** Set while the state has changes from a slot for which `commit` has not been called. */
   uncommittedPosition: StoredPosition | undefined;
 
-  constructor(
-    definition: AnyDefinition,
-    classes: ClassTable,
-    isChecked: boolean,
-    state: StateVariable,
-  ) {
+  constructor(definition: AnyDefinition, isChecked: boolean, state: StoredParts) {
     this.#definition = definition;
-    this.#classes = classes;
     this.#isChecked = isChecked;
     this.#state = state;
   }
@@ -89,9 +82,9 @@ export class StateStorage {
   commit({ history, slot, version }: StoredPosition): void {
     this.uncommittedPosition = undefined;
     const { outbox } = this.#state;
-    const store = outbox.hasUnstored && this.#definition.effectStore?.(this.#state.get());
+    const store = outbox.hasUnstored && this.#definition.effectStore?.(this.#state.store);
     if (store) outbox.writeTo(store);
-    const result = this.#definition.commit?.(this.#state.get(), { slot, version, history });
+    const result = this.#definition.commit?.(this.#state.store, { slot, version, history });
     checkSynchronous('commit', result);
   }
 
@@ -100,40 +93,36 @@ export class StateStorage {
     heap?: Heap,
   ): ReturnType<StateMachine['save']> {
     if (this.#closing !== undefined) throw closedError();
-    if (this.#definition.save === undefined)
-      return this.#encode({ ...header, state: this.#state.get() }, heap);
+    const { tracker } = this.#state;
+    if (tracker !== undefined)
+      return saveState(
+        { ...header, state: tracker.root },
+        () => new SaveSource(tracker.saves, heap),
+      );
     // `save` may read through another connection, which sees only committed changes.
     if (this.uncommittedPosition !== undefined) this.commit(this.uncommittedPosition);
     const items = this.#callSave();
-    // A collection may hold live objects, so encode it like a plain state, which copies them.
+    // A collection may hold live objects, so encode all of it at once.
     if (isCollection(items)) {
       const state: CustomState = { saved: [...(items as Iterable<unknown>)] };
-      return this.#encode({ ...header, slot, state }, heap);
+      return saveState({ ...header, slot, state });
     }
     return new ItemStream({
-      header: this.#encode({ ...header, slot, state: {} }, heap),
+      header: saveState({ ...header, slot, state: {} }),
       items,
       saveAgain: () => this.#callSave(),
-      classes: this.#classes,
       isChecked: this.#isChecked,
-      isInMemory: this.#definition.open === undefined,
       openStreams: this.#openStreams,
     }).chunks;
   }
 
   #callSave(): Items {
-    const items: unknown = this.#definition.save?.(this.#state.get());
+    const items: unknown = this.#definition.save?.(this.#state.store);
     const isIterable = isObject(items) && (Symbol.iterator in items || isAsync(items as Items));
-    if (isIterable && !isBinary(items)) return items as Items;
+    if (isIterable && !ArrayBuffer.isView(items)) return items as Items;
     const actual = discardIfPromise(items) ? 'a promise' : 'a single value';
     const advice = 'return an array of items, as in [value], or an iterator';
     throw new RslError('RSL_INVALID_MACHINE', `\`save\` returned ${actual}; ${advice}`);
-  }
-
-  #encode(versioned: VersionedState, heap: Heap | undefined): Iterable<Uint8Array> {
-    return this.#isChecked
-      ? saveVerified(versioned, this.#classes, heap)
-      : saveState(versioned, this.#classes, workBetweenPauses, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
@@ -143,17 +132,15 @@ export class StateStorage {
     this.#lastLoad = loading.catch(() => {});
     try {
       return await loading;
-    } catch (error) {
-      if (!(error instanceof UnknownClassError)) throw error;
-      throw missingCodeError('the snapshot', `class ${error.className}`);
     } finally {
       await iterator.return?.();
     }
   }
 
   async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
-    const loader = new StateLoader(this.#classes);
-    const isPlain = this.#definition.load === undefined;
+    const { tracker } = this.#state;
+    const isPlain = tracker !== undefined;
+    const loader = new StateLoader(isPlain ? cellBuilder : undefined);
     for (let bytes = 0; loader.loaded === undefined; ) {
       const { done, value } = await chunks.next();
       if (done === true) throw foreignSnapshotError();
@@ -166,7 +153,8 @@ export class StateStorage {
     if ((slot === undefined) !== isPlain) throw saveMismatchError(slot !== undefined);
     if (slot === undefined) {
       await checkEnd(loader, chunks);
-      this.#state.set(state as object);
+      if (!isObject(state)) throw foreignSnapshotError();
+      tracker?.replace(state);
     } else {
       this.#isIncomplete = true;
       await this.#interruptSaves();
@@ -192,7 +180,7 @@ export class StateStorage {
     // The iterator has no `return`, so that leaving a loop does not hide the remaining items.
     const iterator = { next: () => items.next().catch(onError) };
     const iterable = { [Symbol.asyncIterator]: () => iterator } as AsyncIterable<never>;
-    await this.#definition.load?.(this.#state.get(), iterable, { version });
+    await this.#definition.load?.(this.#state.store, iterable, { version });
     if (failure !== undefined) throw failure.error;
     if ((await items.next()).done === true) return;
     const advice = 'make it async, and read them with `for await (const item of items)`';
@@ -203,7 +191,7 @@ export class StateStorage {
   #releaseState(): void {
     if (this.#isIncomplete) return;
     this.#isIncomplete = true;
-    this.#state.set(this.#definition.state() as object);
+    this.#state.tracker?.replace({});
   }
 
   /** Calls the machine's `close` once, after every save and load has let go of the state. */
@@ -214,7 +202,8 @@ export class StateStorage {
   async #close(): Promise<void> {
     await this.#lastLoad;
     await this.#interruptSaves();
-    await this.#definition.close?.(this.#state.get());
+    const { store, tracker } = this.#state;
+    await this.#definition.close?.(store ?? tracker?.read((state) => state));
   }
 
   async #interruptSaves(): Promise<void> {
@@ -225,7 +214,7 @@ export class StateStorage {
 /** True for a built-in collection or its iterator, neither of which is a point-in-time view. */
 const isCollection = (items: Items): boolean =>
   Array.isArray(items) ||
-  isMap(items) ||
+  types.isMap(items) ||
   types.isSet(items) ||
   /^\[object (Array|Map|Set) Iterator\]$/.test(Object.prototype.toString.call(items));
 
@@ -260,8 +249,8 @@ async function checkEnd(loader: StateLoader, chunks: AsyncIterator<Uint8Array>):
 const closedError = (): RslError =>
   new RslError('RSL_CLOSED', 'this instance of the machine is closed; call create() for a new one');
 
-const saveMismatchError = (usedCustomSave: boolean): Error =>
+const saveMismatchError = (isFromDisk: boolean): Error =>
   new Error(
-    `the snapshot was saved by a machine ${usedCustomSave ? 'with' : 'without'} \`save\`, unlike ` +
-      'this one. A release cannot add or remove `save` and `load`; run the earlier code',
+    `the snapshot was saved by a machine ${isFromDisk ? 'with' : 'without'} \`open\`, unlike ` +
+      'this one. A release cannot move the state between memory and disk; run the earlier code',
   );

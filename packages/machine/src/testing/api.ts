@@ -1,13 +1,6 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
-import type {
-  Commands,
-  CreateMachineOptions,
-  EffectsOf,
-  Machine,
-  Queries,
-  State,
-} from '../define-machine.ts';
+import type { Commands, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
 
 /** Options for `testMachine`. `S` is the machine's state. */
 export interface TestMachineOptions<S = unknown> {
@@ -15,10 +8,8 @@ export interface TestMachineOptions<S = unknown> {
   readonly timeMs?: number;
   /** Changes the initial state in place, after the migrations. The test starts from a copy. */
   readonly edit?: (state: S) => unknown;
-  /** Enables the development checks, and the check for a missing `markChanged`. Default: true. */
+  /** Makes clocks and random sources throw in commands and hooks. Default: true. */
   readonly checks?: boolean;
-  /** Receives the warnings of the development checks, which otherwise fail the test. */
-  readonly onWarning?: CreateMachineOptions['onWarning'];
 }
 
 /** A pending effect of machine `M`. Its `name` determines the type of its `payload`. */
@@ -39,7 +30,7 @@ export interface TestSession<M> {
 /**
  * Machine `M`, running alone in a unit test.
  *
- * If a hook throws, or a check finds a mistake, the call rejects with RSL_STATE_MACHINE_FAILED or
+ * If a hook throws, or a timer is stuck, the call rejects with RSL_STATE_MACHINE_FAILED or
  * RSL_INVALID_MACHINE. All later calls except `close` reject with the same error, so that a test
  * which expects a command to fail cannot hide the mistake.
  */
@@ -52,7 +43,7 @@ export interface TestMachine<M> extends AsyncDisposable {
   readonly commands: Commands<M>;
   /** Like `node.queries`. */
   readonly queries: Queries<M>;
-  /** The current state. Do not modify it. `restart` replaces it with another object. */
+  /** A new deep copy of the state, or a state on disk itself. */
   readonly state: State<M>;
   /** The replicated time in Unix milliseconds. Only `advanceTime` and `resetTime` change it. */
   readonly timeMs: number;

@@ -5,14 +5,10 @@
 import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/core';
 import { TimerMonitor } from '@rsl/core/internal';
 import type { Machine } from '../define-machine.ts';
-import type { Invocation, MachineWarning } from '../definition.ts';
 import { RunningMachine } from '../running-machine.ts';
 import type { TestMachineOptions } from './api.ts';
-import { MarkChecker } from './mark-checker.ts';
 
 export interface SlotContent {
-  /** Names what the slot does, for error messages. */
-  readonly cause: string;
   readonly command?: Uint8Array;
   /** The session that sent `command`. */
   readonly session?: SessionId | undefined;
@@ -33,7 +29,6 @@ const timerSlotsMax = 100_000;
 export class SlotExecutor {
   readonly machine: RunningMachine;
   readonly #timers: TimerMonitor;
-  readonly #marks: MarkChecker | undefined;
   /** The first mistake that was found in the machine. No slot executes after it. */
   #failure: { readonly error: unknown } | undefined;
   /** The last executed slot. */
@@ -41,11 +36,7 @@ export class SlotExecutor {
   timeMs: number;
 
   constructor(definition: Machine, options: TestMachineOptions, timeMs: number) {
-    const fail = ({ code, message }: MachineWarning): void => {
-      this.#failure ??= { error: new RslError('RSL_INVALID_MACHINE', `${code}: ${message}`) };
-    };
-    const { checks = true, onWarning = fail } = options;
-    const machine = definition.create({ checks, onWarning });
+    const machine = definition.create({ checks: options.checks ?? true });
     if (!(machine instanceof RunningMachine)) {
       const advice = 'import testMachine and defineMachine from the same package';
       throw new InvalidOptionError('machine', `is from another copy of @rsl/machine; ${advice}`);
@@ -53,15 +44,10 @@ export class SlotExecutor {
     this.machine = machine;
     this.timeMs = timeMs;
     this.#timers = new TimerMonitor(machine);
-    this.#marks = checks ? new MarkChecker(machine) : undefined;
   }
 
   throwIfFailed(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
-  }
-
-  onQueried(query: Invocation): void {
-    this.#marks?.remember(query);
   }
 
   execute(content: SlotContent): SlotResult {
@@ -81,7 +67,7 @@ export class SlotExecutor {
       if (count === timerSlotsMax) throw tooManyTimersError(untilMs - this.timeMs);
       const previousTimeMs = this.timeMs;
       this.timeMs = Math.max(previousTimeMs, wakeAtMs);
-      const execute = (): void => void this.#execute({ cause: 'a timer' });
+      const execute = (): void => void this.#execute({});
       this.#guard(() => timers.observeEmptySlot(previousTimeMs, this.timeMs, execute));
     }
     this.timeMs = untilMs;
@@ -99,7 +85,7 @@ export class SlotExecutor {
     return result as T;
   }
 
-  #execute({ cause, command, endedSession, previousTimeMs, session }: SlotContent): SlotResult {
+  #execute({ command, endedSession, previousTimeMs, session }: SlotContent): SlotResult {
     const { machine, timeMs } = this;
     const slot = (this.slot += 1);
     const position = { slot, version: machine.version, history: `test/${slot}` };
@@ -119,7 +105,6 @@ export class SlotExecutor {
     if (endedSession !== undefined) machine.sessionEnded(endedSession, context);
     machine.endSlot(context);
     machine.wakeAtMs(); // A leader calls it after every slot, and stops if it throws.
-    this.#marks?.checkSlot(cause);
     return result;
   }
 }

@@ -19,7 +19,6 @@ import {
 } from '../effects/effect-codec.ts';
 import { checkEffectHandlers } from '../effects/effect-runner.ts';
 import type { EffectHandlers } from '../effects/effect.ts';
-import { ClassTable } from '../values/class-table.ts';
 import type { TestMachine, TestMachineOptions } from './api.ts';
 import { SlotExecutor } from './slot-executor.ts';
 
@@ -29,7 +28,6 @@ const optionNames: OptionNames<TestMachineOptions> = {
   timeMs: true,
   edit: true,
   checks: true,
-  onWarning: true,
 };
 const defaultTimeMs = Date.UTC(2030, 0, 1);
 /** The latest time that a `Date` can hold. */
@@ -66,7 +64,7 @@ function checkArguments(machine: Machine, options: TestMachineOptions): void {
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
   checkOptionNames(options, optionNames);
   if (options.timeMs !== undefined) checkInteger('timeMs', options.timeMs, 0, timeMsMax);
-  const types = { edit: 'function', onWarning: 'function', checks: 'boolean' };
+  const types = { edit: 'function', checks: 'boolean' };
   for (const [name, expected] of Object.entries(types)) {
     const actual = typeof Reflect.get(options, name);
     if (actual !== 'undefined' && actual !== expected)
@@ -79,7 +77,6 @@ class TestedMachine {
   readonly queries: object;
   readonly #definition: Machine;
   readonly #options: TestMachineOptions;
-  readonly #classes: ClassTable;
   readonly #openSessions = new Set<SessionId>();
   /** The number of attempts at each pending effect, by its key. A restart resets them. */
   readonly #attempts = new Map<string, number>();
@@ -92,7 +89,6 @@ class TestedMachine {
   constructor(definition: Machine, options: TestMachineOptions) {
     this.#definition = definition;
     this.#options = options;
-    this.#classes = new ClassTable(definition.classes);
     this.#executor = new SlotExecutor(definition, options, options.timeMs ?? defaultTimeMs);
     this.commands = this.#commandsIn(undefined);
     const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
@@ -104,10 +100,10 @@ class TestedMachine {
     const executor = this.#executor;
     try {
       executor.slot = (await executor.machine.open?.())?.slot ?? 0;
-      executor.execute({ cause: 'the first slot' }); // Runs the migrations.
+      executor.execute({}); // Runs the migrations.
       if (edit === undefined) return;
       await executor.machine.editOffline(edit);
-      // Continue from a snapshot, so that the state shares no objects with the test.
+      // Continue from a snapshot, as a group that starts from an edited state does.
       await this.restart();
     } catch (error) {
       await this.close();
@@ -142,7 +138,7 @@ class TestedMachine {
       const { commandBytesMax } = defaultLimits;
       if (command.length > commandBytesMax)
         throw commandTooLargeError(command.length, commandBytesMax);
-      const result = executor.execute({ cause: `the command ${call.name}`, command, session });
+      const result = executor.execute({ command, session });
       if (result.error !== undefined) throw result.error;
       return codec.decodeResult(result.bytes);
     };
@@ -156,19 +152,17 @@ class TestedMachine {
       return executor.slot;
     };
     const queries = executor.machine.queries({ barrier }) as Calls;
-    const result = await queries[call.name]?.(call.args, options);
-    executor.onQueried(call);
-    return result;
+    return await queries[call.name]?.(call.args, options);
   }
 
   async openSession(): Promise<object> {
     const executor = this.#ready();
-    executor.execute({ cause: 'the opening of a session' });
+    executor.execute({});
     const id: SessionId = `${executor.slot}.0`;
     this.#openSessions.add(id);
     const close = async (): Promise<void> => {
       if (!this.#openSessions.has(id) || this.#closed.signal.aborted) return;
-      this.#ready().execute({ cause: 'the end of a session', endedSession: id });
+      this.#ready().execute({ endedSession: id });
       this.#openSessions.delete(id);
     };
     return { id, commands: this.#commandsIn(id), close };
@@ -190,7 +184,7 @@ class TestedMachine {
     const previousTimeMs = executor.timeMs;
     checkInteger('timeMs', timeMs, 0, previousTimeMs - 1);
     executor.timeMs = timeMs;
-    executor.execute({ cause: 'the reset of the time', previousTimeMs });
+    executor.execute({ previousTimeMs });
   }
 
   // ---- effects
@@ -202,7 +196,7 @@ class TestedMachine {
   get effects(): object[] {
     return Array.from(this.#pending.values(), (effect) => ({
       name: effect.name,
-      payload: payloadOf(effect, this.#classes),
+      payload: payloadOf(effect),
       id: idOf(effect),
     }));
   }
@@ -221,7 +215,7 @@ class TestedMachine {
       const { signal } = this.#closed;
       const context = { id: idOf(effect), attempt, recordedAtMs, signal, commands: this.commands };
       try {
-        await handlers[name]?.(payloadOf(effect, this.#classes), context);
+        await handlers[name]?.(payloadOf(effect), context);
       } catch (error) {
         errors.push(error);
         continue;
@@ -248,7 +242,7 @@ class TestedMachine {
     const executor = this.#ready();
     for (let i = 0; i < keys.length; i += completedKeysMax) {
       const command = encodeCompletion(keys.slice(i, i + completedKeysMax));
-      executor.execute({ cause: 'the completion of an effect', command });
+      executor.execute({ command });
     }
     for (const key of keys) this.#attempts.delete(key);
   }

@@ -63,7 +63,6 @@ export const tooManyTokensProblem =
   ` has more than ${argumentTokensMax} items (some values count as several); split the call, ` +
   'or send bulk data as a string or a Buffer';
 export const tooDeepProblem = ` is nested more than ${argumentDepthMax} levels deep, or is a cycle`;
-export const snapshotMapProblem = ' is a SnapshotMap, which an argument cannot hold; use a Map';
 export const longBigintProblem = ` is a bigint of more than ${keyLengthMax} hexadecimal digits`;
 const longKeyProblem = ` has a key of more than ${keyLengthMax} characters`;
 const collisionProblem =

@@ -1,7 +1,7 @@
 /**
  * Saves and loads a whole state. The bytes are a series of parts, each a u32 length (little-endian)
  * and an array of scalar tokens (see tokens.ts). The first two tokens are the format and the
- * state's application version. If the machine has its own `save`, a third token is the slot. The
+ * state's application version. If the state is on disk, a third token is the slot. The
  * state follows. The library's fields are never stored in the state, where a key that a client
  * chooses could be taken for one of them.
  *
@@ -10,17 +10,14 @@
  * If the machine's own `save` streams its items, each item follows the state as a part of its own,
  * and a part of length 0 ends the items.
  *
- * A repeated property or class name is written as a number. The numbering restarts in each part,
+ * A repeated property name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
  */
 import { put32, u32At } from '@rsl/bytes';
-import type { Heap } from '@rsl/core';
-import type { ClassTable } from './class-table.ts';
-import { PointInTimeSource } from './point-in-time-source.ts';
 import { packTokens, unpackTokens } from './tokens.ts';
-import { readValue, tokensOf } from './value-codec.ts';
-import { ValueReader } from './value-reader.ts';
-import { ValueWriter } from './value-writer.ts';
+import { LiveSource, readValue, tokensOf } from './value-codec.ts';
+import { type ObjectBuilder, ValueReader } from './value-reader.ts';
+import { type ObjectSource, ValueWriter } from './value-writer.ts';
 
 const formats = { plainState: 1, customSave: 2, effects: 3 } as const;
 const lengthBytes = 4;
@@ -33,7 +30,7 @@ const partWeight = 64 * 1024;
  * The weight to write between pauses. It is much smaller than a part, because writing a whole part
  * can block the event loop for 200 ms while the garbage collector is busy.
  */
-export const workBetweenPauses = 2 * 1024;
+const workBetweenPauses = 2 * 1024;
 const noBytes = new Uint8Array(0);
 
 export interface VersionedState {
@@ -45,21 +42,30 @@ export interface VersionedState {
   readonly effects?: readonly Uint8Array[];
 }
 
+/** Supplies the objects of a state as they were when it was created. */
+export interface PausableSource extends ObjectSource {
+  /** False if the objects must not change until they have all been read. */
+  readonly mayPause: boolean;
+  close(): void;
+}
+
+const openLiveSource = (): PausableSource =>
+  Object.assign(new LiveSource(), { mayPause: false, close() {} });
+
 /**
  * Yields the state, encoded as it was when iteration began. Within a part, yields an empty chunk
  * after each `stepWeight` of work, so that the caller can pause. `stepWeight` does not affect the
  * bytes. Throws RSL_UNSUPPORTED_VALUE on reaching a value that cannot be restored exactly.
  *
- * A pause needs copies of the unwritten objects. If `heap` has no room for them, the rest of the
- * state is encoded at once instead, into parts that are held outside the heap.
+ * Once the source allows no pause, the rest of the state is encoded at once instead, into parts
+ * that are held outside the heap.
  */
 export function* saveState(
   { effects = [], state, version, slot }: VersionedState,
-  classes: ClassTable,
-  stepWeight = partWeight,
-  heap?: Heap,
+  openSource = openLiveSource,
+  stepWeight = workBetweenPauses,
 ): Generator<Uint8Array, void, void> {
-  const source = new PointInTimeSource(classes, heap);
+  const source = openSource();
   const parts: Uint8Array[] = [];
   const effectParts = encodeEffectParts(effects); // Yields nothing after its first use.
   const header =
@@ -70,25 +76,19 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Make `source` copy the unwritten items now, because commands may change them during the
-      // `yield`.
-      writer.visitUnwritten((item) => source.beforePause(item));
       if (!isDone && writer.weight < partWeight) {
-        if (!source.isOutOfHeap) yield noBytes;
+        if (source.mayPause) yield noBytes;
         continue;
       }
-      const part = toPart(writer.tokens);
+      parts.push(toPart(writer.tokens));
       writer.tokens = [];
       writer.weight = 0;
       writer.names.clear();
-      if (source.isOutOfHeap) parts.push(part);
-      else {
-        yield* effectParts;
-        yield part;
-      }
+      if (!source.mayPause) continue;
+      yield* effectParts;
+      yield* parts.splice(0);
     }
   } finally {
-    writer.close();
     source.close();
   }
   yield* effectParts;
@@ -115,14 +115,13 @@ function* encodeEffectParts(effects: readonly Uint8Array[]): Generator<Uint8Arra
 }
 
 /** Encodes a streamed item. The part is in Node's shared pool, so copy it before passing it on. */
-export const encodeItem = (item: unknown, classes: ClassTable): Uint8Array =>
-  toPart(tokensOf(/* header */ 0, item, 'item', classes), (bytes) => Buffer.allocUnsafe(bytes));
+export const encodeItem = (item: unknown): Uint8Array =>
+  toPart(tokensOf(/* header */ 0, item, 'item'), (bytes) => Buffer.allocUnsafe(bytes));
 
 export const endOfItems = new Uint8Array(lengthBytes);
 
 /** Rebuilds a state and its streamed items from bytes that may be split at any positions. */
 export class StateLoader {
-  readonly #classes: ClassTable;
   readonly #reader: ValueReader;
   /** The next part begins at `#start` in `#bytes`, and may continue in `#chunks`. */
   #bytes: Uint8Array = noBytes;
@@ -134,9 +133,8 @@ export class StateLoader {
   /** True once `takeItems` has reached the end of the streamed items. */
   hasAllItems = false;
 
-  constructor(classes: ClassTable) {
-    this.#classes = classes;
-    this.#reader = new ValueReader(classes);
+  constructor(builder?: ObjectBuilder) {
+    this.#reader = new ValueReader(/* isArgument */ false, builder);
   }
 
   /** The state, once it is complete. Streamed items may follow it. */
@@ -161,7 +159,7 @@ export class StateLoader {
       const part = this.#takePart();
       if (part === undefined) return;
       if (part.length === 0) this.hasAllItems = true;
-      else yield readValue(unpackTokens(part, 0, part.length), /* position */ 1, this.#classes);
+      else yield readValue(unpackTokens(part, 0, part.length), /* position */ 1);
     }
   }
 

@@ -8,7 +8,7 @@
  * `['a', true]` becomes `null, tags.array, 2, 'a', true`.
  *
  * Objects are numbered in order of appearance, and a repeated object is written as its number,
- * except in an argument. In a snapshot, repeated property and class names are also written as
+ * except in an argument. In a snapshot, repeated property names are also written as
  * numbers. Replicas compare these bytes, so the encoding of a value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
@@ -24,22 +24,15 @@ export const tags = {
   utf16: 5, // The UTF-16 code units of a string that fails `isEncodedLosslessly`.
   hole: 6, // A missing element of a sparse array.
   reference: 7, // The number of an earlier object.
-  integrity: 8, // The `Integrity` of the object that follows.
   date: 9, // Unix milliseconds, or null for an invalid date.
   binary: 10, // The name of the type, and the bytes.
   // Containers: the number of items, then the items. Keys and values alternate.
   array: 11,
   set: 12,
   map: 13,
-  snapshotMap: 14,
   object: 15,
   nullPrototypeObject: 16,
-  instance: 17, // The name of the class comes first.
 } as const;
-
-/** Which of `Object.preventExtensions`, `seal` and `freeze` has been applied to an object. */
-export const integrityLevels = { none: 0, nonExtensible: 1, sealed: 2, frozen: 3 } as const;
-export type Integrity = (typeof integrityLevels)[keyof typeof integrityLevels];
 
 const byteOrderMark = 0xfeff;
 

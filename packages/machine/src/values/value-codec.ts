@@ -2,12 +2,10 @@
  * Converts the arguments and results of calls to and from lists of scalar tokens (see tokens.ts).
  */
 import { RslError } from '@rsl/core';
-import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
 import { flatObjectTokens, readFlatObject } from './flat-object.ts';
-import { ObjectMarks } from './object-marks.ts';
 import { isSingleToken } from './tokens.ts';
-import { ValueReader } from './value-reader.ts';
+import { type ObjectBuilder, ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
 /** Up to this many objects, a linear search is faster than creating a map. */
@@ -17,14 +15,9 @@ const linearSearchObjectsMax = 16;
  * Supplies a `ValueWriter` with the current contents of objects, and remembers the number assigned
  * to each object so that repeated references are recognized.
  */
-class LiveSource implements ObjectSource {
-  readonly #classes: ClassTable;
+export class LiveSource implements ObjectSource {
   readonly #firstObjects: object[] = [];
-  #laterObjects: ObjectMarks | undefined;
-
-  constructor(classes: ClassTable) {
-    this.#classes = classes;
-  }
+  #laterObjects: Map<object, number> | undefined;
 
   numberOf(object: object): number | undefined {
     const index = this.#firstObjects.indexOf(object);
@@ -33,34 +26,16 @@ class LiveSource implements ObjectSource {
 
   registerAndRead(object: object, number: number): Contents {
     if (number < linearSearchObjectsMax) this.#firstObjects.push(object);
-    else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
-    return readContents(object, this.#classes, /* saveObserver */ undefined);
-  }
-
-  release(): void {
-    this.#laterObjects?.release();
+    else (this.#laterObjects ??= new Map()).set(object, number);
+    return readContents(object);
   }
 }
 
 /** An argument is a tree, so its objects are not remembered. */
-class TreeSource implements ObjectSource {
-  readonly #classes: ClassTable;
-
-  constructor(classes: ClassTable) {
-    this.#classes = classes;
-  }
-
-  numberOf(): undefined {}
-
-  registerAndRead(object: object): Contents {
-    return readContents(object, this.#classes, /* saveObserver */ undefined);
-  }
-
-  release(): void {}
-}
+const treeSource: ObjectSource = { numberOf: () => undefined, registerAndRead: readContents };
 
 /** What error messages call a value. The limits of argument-limits.ts apply to `args`. */
-export type ValueName = 'args' | 'result' | 'error' | 'error.data' | 'item';
+export type ValueName = 'args' | 'result' | 'error' | 'error.data' | 'item' | 'value' | 'state';
 
 /**
  * An argument of this `ValueWriter.weight` has over 16 MiB, the highest limit. Without a bound, an
@@ -72,45 +47,34 @@ const argumentWeightMax = 32 * 1024 * 1024;
  * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE if decoding
  * would not give back the same value. The property path in that error starts with `name`.
  */
-export function writeValue(
-  tokens: unknown[],
-  value: unknown,
-  name: ValueName,
-  classes: ClassTable,
-): unknown[] {
+export function writeValue(tokens: unknown[], value: unknown, name: ValueName): unknown[] {
   if (typeof value !== 'bigint' && writePrimitive(tokens, value)) return tokens;
   const isArgument = name === 'args';
-  const source = isArgument ? new TreeSource(classes) : new LiveSource(classes);
-  const writer = new ValueWriter(tokens, source, name, isArgument);
-  try {
-    writer.write(value);
-    // Write the nested values.
-    if (writer.resume(isArgument ? argumentWeightMax : Infinity)) return tokens;
-    const message = 'args takes more than 16 MiB, counting an object each time that it occurs';
-    throw new RslError('RSL_COMMAND_TOO_LARGE', `${message}; split the call`);
-  } finally {
-    writer.close();
-    source.release();
-  }
+  const writer = new ValueWriter(
+    tokens,
+    isArgument ? treeSource : new LiveSource(),
+    name,
+    isArgument,
+  );
+  writer.write(value);
+  // Write the nested values.
+  if (writer.resume(isArgument ? argumentWeightMax : Infinity)) return tokens;
+  const message = 'args takes more than 16 MiB, counting an object each time that it occurs';
+  throw new RslError('RSL_COMMAND_TOO_LARGE', `${message}; split the call`);
 }
 
 /** Like `writeValue([header], …)`, but faster for primitives and for objects of primitives. */
-export function tokensOf(
-  header: unknown,
-  value: unknown,
-  name: ValueName,
-  classes: ClassTable,
-): unknown[] {
+export function tokensOf(header: unknown, value: unknown, name: ValueName): unknown[] {
   if (isSingleToken(value)) return [header, value];
-  return flatObjectTokens(header, value) ?? writeValue([header], value, name, classes);
+  return flatObjectTokens(header, value) ?? writeValue([header], value, name);
 }
 
 /** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */
 export function readValue(
   tokens: readonly unknown[],
   position: number,
-  classes: ClassTable,
   isArgument = false,
+  builder?: ObjectBuilder,
 ): unknown {
   const first = tokens[position];
   // Fast path: a single scalar token is its own value. A bare NaN token is malformed, because NaN
@@ -119,11 +83,11 @@ export function readValue(
     return first;
   const flatObject = readFlatObject(tokens, position);
   if (flatObject !== undefined) return flatObject;
-  const reader = new ValueReader(classes, isArgument);
+  const reader = new ValueReader(isArgument, builder);
   reader.read(tokens, position);
   return reader.end();
 }
 
 /** Copies `value` by encoding and decoding it. Throws the same errors as `writeValue`. */
-export const copyValue = (value: unknown, name: ValueName, classes: ClassTable): unknown =>
-  readValue(tokensOf('unused header', value, name, classes), /* position */ 1, classes);
+export const copyValue = (value: unknown, name: ValueName): unknown =>
+  readValue(tokensOf('unused header', value, name), /* position */ 1);

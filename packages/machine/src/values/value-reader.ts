@@ -14,24 +14,20 @@ import {
   keysProblemOf,
   longBigintProblem,
   NameChecker,
-  snapshotMapProblem,
   startsWithDigit,
   surchargeOf,
   surchargeTokens,
   tooDeepProblem,
   tooManyTokensProblem,
 } from './argument-limits.ts';
-import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
-import { SnapshotMap } from './snapshot-map.ts';
-import { integrityLevels, tags } from './tokens.ts';
+import { binaryTypes } from './object-types.ts';
+import { tags } from './tokens.ts';
 
 /** An object whose items are still being read. A key counts as an item. */
 interface OpenContainer extends IndexRecord {
   readonly target: object;
   readonly tag: number;
-  /** One of `integrityLevels`. */
-  readonly integrity: number;
   remaining: number;
   /** The length with which an array was created. If it is 0, the items are pushed. */
   readonly presetLength: number;
@@ -43,10 +39,31 @@ interface OpenContainer extends IndexRecord {
   indexCount: number;
 }
 
+/** Says what the decoded objects become. */
+export interface ObjectBuilder {
+  createCollection(tag: number): object;
+  /** A set ignores `value`. */
+  addEntry(collection: object, key: unknown, value: unknown): unknown;
+  /** Returns what takes the place of a new object. A container is still empty. */
+  wrap(tag: number, object: object): object;
+  /** Called with the result of `wrap` for each further reference to it. */
+  onReferenced(object: object): void;
+}
+
+export const plainBuilder: ObjectBuilder = {
+  createCollection: (tag) => (tag === tags.set ? new Set() : new Map()),
+  addEntry: (collection, key, value) =>
+    collection instanceof Set
+      ? collection.add(key)
+      : (collection as Map<unknown, unknown>).set(key, value),
+  wrap: (_, object) => object,
+  onReferenced() {},
+};
+
 const objectsPerPage = 8_192;
 
 export class ValueReader {
-  readonly #classes: ClassTable;
+  readonly #builder: ObjectBuilder;
   readonly #isArgument: boolean;
   #nameChecker: NameChecker | undefined;
   #surcharge = 0;
@@ -59,14 +76,14 @@ export class ValueReader {
   readonly #stack: OpenContainer[] = [];
   #tokens: readonly unknown[] = [];
   #position = 0;
-  /** The property and class names in the current part. Later tokens may refer to them by index. */
+  /** The property names in the current part. Later tokens may refer to them by index. */
   #names: string[] = [];
   #hasValue = false;
   #value: unknown;
 
   /** If `isArgument` is true, the limits of argument-limits.ts apply. */
-  constructor(classes: ClassTable, isArgument = false) {
-    this.#classes = classes;
+  constructor(isArgument = false, builder = plainBuilder) {
+    this.#builder = builder;
     this.#isArgument = isArgument;
   }
 
@@ -90,7 +107,7 @@ export class ValueReader {
       }
       const item = this.#readItem();
       if (item === hole && parent?.tag !== tags.array) throw malformed('a hole outside an array');
-      if (parent !== undefined) addItem(parent, item);
+      if (parent !== undefined) addItem(parent, item, this.#builder);
       else if (this.#hasValue) throw malformed('data after its end');
       else this.#value = item;
       this.#hasValue = true;
@@ -156,37 +173,26 @@ export class ValueReader {
         const object =
           this.#objectPages[Math.floor(number / objectsPerPage)]?.[number % objectsPerPage];
         if (object === undefined) throw malformed('a reference to an unknown object');
+        this.#builder.onReferenced(object);
         return object;
       }
-      case tags.integrity: {
-        if (this.#isArgument) throw malformed('a frozen object, which an argument cannot hold');
-        const integrity = this.#nextInteger();
-        if (this.#next() !== null) throw malformed('an integrity level without an object');
-        const objectTag = this.#nextInteger();
-        // Refuse sealed or frozen binary values: only some versions of V8 can seal a typed array.
-        const integrityMax =
-          objectTag === tags.binary ? integrityLevels.nonExtensible : integrityLevels.frozen;
-        if (integrity > integrityMax) throw malformed('an invalid integrity level');
-        return this.#readObject(objectTag, integrity);
-      }
       default:
-        return this.#readObject(tag, integrityLevels.none);
+        return this.#readObject(tag);
     }
   }
 
-  #readObject(tag: number, integrity: number): object {
+  #readObject(tag: number): object {
     const isArgument = this.#isArgument;
     if (isArgument && this.#stack.length >= argumentDepthMax) refuse(tooDeepProblem);
-    if (isArgument && tag === tags.snapshotMap) refuse(snapshotMapProblem);
     const target = this.#create(tag);
-    if (!isArgument) this.#assignNumber(target);
+    const object = this.#builder.wrap(tag, target);
+    if (!isArgument) this.#assignNumber(object);
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
     if (isArgument) this.#addSurcharge(surchargeOf(tag, remaining));
     this.#stack.push({
       target,
       tag,
-      integrity,
       remaining,
       key: undefined,
       presetLength: tag === tags.array ? (target as unknown[]).length : 0,
@@ -195,7 +201,7 @@ export class ValueReader {
       arrayLength: 0,
       indexCount: 0,
     });
-    return target;
+    return object;
   }
 
   #addSurcharge(tokens: number): void {
@@ -215,16 +221,11 @@ export class ValueReader {
         return this.#isArgument ? {} : createStateObject(this.#tokens[this.#position]);
       case tags.array:
         return this.#isArgument ? [] : createStateArray(this.#tokens[this.#position]);
-      case tags.instance:
-        return this.#classes.instantiate(this.#nameOf(this.#next()));
       case tags.nullPrototypeObject:
         return Object.create(null) as object;
       case tags.set:
-        return new Set();
       case tags.map:
-        return new Map();
-      case tags.snapshotMap:
-        return new SnapshotMap();
+        return this.#builder.createCollection(tag);
       case tags.date: {
         const timeMs = this.#next();
         if (timeMs !== null && typeof timeMs !== 'number') throw malformed('a date without a time');
@@ -234,7 +235,7 @@ export class ValueReader {
         const create = binaryTypes.get(this.#nextString());
         if (create === undefined) throw malformed('an unknown binary type');
         // Copy the bytes, because the token is a view of a log buffer or a network buffer.
-        return this.#classes.adaptBinary(create(new Uint8Array(this.#nextBytes()).buffer));
+        return create(new Uint8Array(this.#nextBytes()).buffer);
       }
       default:
         throw malformed(`the unknown tag ${tag}`);
@@ -277,7 +278,7 @@ function refuse(problem: string | undefined): void {
  * fitted in the heap fits again. The first `push` would reserve 17 elements, and the arrays of one
  * `[]` literal stop storing numbers unboxed once any of them has held another value.
  */
-const createStateArray = (length: unknown): unknown[] =>
+export const createStateArray = (length: unknown): unknown[] =>
   Number.isInteger(length) && (length as number) > 0 && (length as number) <= 16
     ? new Array(length as number)
     : Array.of();
@@ -296,12 +297,12 @@ const smallObjectConstructors = new Map<unknown, new () => object>(
 );
 
 /** Creates a plain object that will take no more memory than a literal with these items. */
-function createStateObject(itemCount: unknown): object {
+export function createStateObject(itemCount: unknown): object {
   const SmallObject = smallObjectConstructors.get(itemCount);
   return SmallObject === undefined ? {} : new SmallObject();
 }
 
-function addItem(container: OpenContainer, item: unknown): void {
+function addItem(container: OpenContainer, item: unknown, builder: ObjectBuilder): void {
   const { heldItems, presetLength, tag, target } = container;
   container.remaining -= 1;
   if (presetLength > 0) {
@@ -310,21 +311,25 @@ function addItem(container: OpenContainer, item: unknown): void {
     if (item === hole) (target as unknown[]).length += 1;
     else (target as unknown[]).push(item);
   } else if (heldItems !== undefined) heldItems.push(item);
-  else if (tag === tags.set) (target as Set<unknown>).add(item);
+  else if (tag === tags.set) builder.addEntry(target, item, undefined);
   else if (container.remaining % 2 === 1) container.key = item;
-  else if (tag >= tags.object) addProperty(container, item);
-  else (target as Map<unknown, unknown>).set(container.key, item);
+  else if (tag >= tags.object) addProperty(container, container.key as string, item);
+  else builder.addEntry(target, container.key, item);
 }
 
-function addProperty(container: OpenContainer, value: unknown): void {
-  const { tag, target } = container;
-  const key = container.key as string;
+type OpenObject = Pick<OpenContainer, 'target' | 'indexCount'>;
+
+export function addProperty(container: OpenObject, key: string, value: unknown): void {
   if (container.indexCount < Infinity && startsWithDigit(key)) {
     container.indexCount += 1;
     if (Number(key) > 2 * container.indexCount + 16) makeSparse(container);
   }
-  // Use `defineProperty` where an assignment could run an inherited setter, such as `__proto__`.
-  if (tag === tags.instance ? key in target : key === '__proto__') {
+  setProperty(container.target, key, value);
+}
+
+/** Adds a property. Assigning to `__proto__` would set the prototype instead. */
+export function setProperty(target: object, key: string, value: unknown): void {
+  if (key === '__proto__') {
     const descriptor = { value, writable: true, enumerable: true, configurable: true };
     Object.defineProperty(target, key, descriptor);
   } else (target as Record<string, unknown>)[key] = value;
@@ -334,7 +339,7 @@ function addProperty(container: OpenContainer, value: unknown): void {
  * Makes V8 keep the object's integer names in a hash table. It would otherwise allocate an array up
  * to the largest name: 12 KB for `{ 1023: 0 }`. One huge index makes the change permanent.
  */
-function makeSparse(container: OpenContainer): void {
+function makeSparse(container: OpenObject): void {
   const object = container.target as Record<number, unknown>;
   object[2 ** 30] = 0;
   delete object[2 ** 30];
@@ -342,8 +347,7 @@ function makeSparse(container: OpenContainer): void {
 }
 
 /** Finishes an object whose items have all been read. */
-function complete({ heldItems, integrity, tag, target }: OpenContainer): void {
-  if (integrity !== integrityLevels.none) applyIntegrity(target, integrity);
+function complete({ heldItems, tag, target }: OpenContainer): void {
   if (heldItems === undefined) return;
   refuse(keysProblemOf(heldItems, tag === tags.set ? 1 : 2));
   if (tag === tags.set) for (const item of heldItems) (target as Set<unknown>).add(item);
@@ -351,10 +355,4 @@ function complete({ heldItems, integrity, tag, target }: OpenContainer): void {
     for (let i = 0; i < heldItems.length; i += 2)
       (target as Map<unknown, unknown>).set(heldItems[i], heldItems[i + 1]);
   }
-}
-
-function applyIntegrity(object: object, integrity: number): void {
-  if (integrity === integrityLevels.nonExtensible) Object.preventExtensions(object);
-  else if (integrity === integrityLevels.sealed) Object.seal(object);
-  else Object.freeze(object);
 }

@@ -13,15 +13,13 @@ import {
   keysProblemOf,
   longBigintProblem,
   NameChecker,
-  snapshotMapProblem,
   surchargeOf,
   surchargeTokens,
   tooDeepProblem,
   tooManyTokensProblem,
 } from './argument-limits.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
-import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
-import { integrityLevels, isSingleToken, tags } from './tokens.ts';
+import { isSingleToken, tags } from './tokens.ts';
 
 /**
  * Supplies the contents of objects, and remembers which objects have been written. Objects are
@@ -39,8 +37,6 @@ interface Frame extends IndexRecord {
   readonly contents: Contents;
   /** The position of the next item. */
   next: number;
-  /** True once `visitUnwritten` has reported the remaining items. */
-  isVisited: boolean;
 }
 
 /**
@@ -61,7 +57,7 @@ export class ValueWriter {
    */
   weight = 0;
   /**
-   * Maps each property or class name written so far to a number. If the caller supplies this map, a
+   * Maps each property name written so far to a number. If the caller supplies this map, a
    * repeated name is written as its number.
    */
   names: Map<string, number> | undefined;
@@ -70,7 +66,6 @@ export class ValueWriter {
   readonly #isArgument: boolean;
   readonly #stack: Frame[] = [];
   #objectCount = 0;
-  #overlaps: OverlapDetector | undefined;
   #nameChecker: NameChecker | undefined;
   #surcharge = 0;
 
@@ -113,37 +108,16 @@ export class ValueWriter {
       if (frame.next < contents.items.length) {
         if (this.weight >= weightMax) return false;
         const item = contents.items[frame.next];
-        // The items of a plain object or class instance alternate between names and values.
+        // The items of an object alternate between names and values.
         const isName = hasPropertyNames(contents.tag) && frame.next % 2 === 0;
         frame.next += 1;
         if (isName) this.#writePropertyName(item as string, frame);
         else this.write(item);
         if (this.#isArgument && this.tokens.length + this.#surcharge > argumentTokensMax)
           this.#fail(tooManyTokensProblem, /* depth */ 0);
-      } else if (!readMoreItems(frame)) stack.pop();
+      } else stack.pop();
     }
     return true;
-  }
-
-  /**
-   * Calls `visit` for the remaining items of each partly written container, at most once per item.
-   * Skips a `SnapshotMap`, which preserves its own entries for the save.
-   */
-  visitUnwritten(visit: (item: unknown) => void): void {
-    for (let depth = this.#stack.length - 1; depth >= 0; depth -= 1) {
-      const frame = this.#stack[depth] as Frame;
-      // The call that visited this frame also visited all the frames below it.
-      if (frame.isVisited) return;
-      frame.isVisited = true;
-      const { items, view } = frame.contents;
-      if (view === undefined) for (let i = frame.next; i < items.length; i += 1) visit(items[i]);
-    }
-  }
-
-  /** Releases the writer's resources. Must be called even after a failure. */
-  close(): void {
-    for (const { contents } of this.#stack) contents.view?.close();
-    this.#overlaps?.release();
   }
 
   #writePropertyName(name: string, frame: Frame): void {
@@ -152,10 +126,6 @@ export class ValueWriter {
       if (problem !== undefined) this.#fail(problem, this.#stack.length - 1);
       this.#surcharge += surchargeTokens;
     }
-    this.#writeName(name);
-  }
-
-  #writeName(name: string): void {
     const { names } = this;
     const number = names?.get(name);
     if (number === undefined) names?.set(name, names.size);
@@ -170,34 +140,20 @@ export class ValueWriter {
     const contents = this.#source.registerAndRead(object, this.#objectCount);
     this.#objectCount += 1;
     this.weight += objectWeight;
-    const { integrity, items, name, tag, view } = contents;
+    const { items, name, tag } = contents;
     const problem =
       contents.problem ?? (this.#isArgument ? argumentProblemOf(contents) : undefined);
     if (problem !== undefined) this.#fail(problem);
     if (this.#isArgument) this.#surcharge += surchargeOf(tag, items.length);
-    if (integrity !== integrityLevels.none) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
-    if (tag === tags.binary) return this.#writeBinary(contents);
-    if (tag === tags.instance) this.#writeName(name);
-    // Write the item count. Each entry of a `SnapshotMap` view is two items: key and value.
-    tokens.push(view === undefined ? items.length : 2 * view.size);
-    if (items.length > 0 || view !== undefined)
-      this.#stack.push({
-        contents,
-        next: 0,
-        isVisited: false,
-        largestSmallIndex: 0,
-        arrayLength: 0,
-      });
-  }
-
-  #writeBinary({ items, memory, name }: Contents): void {
-    this.tokens.push(name, items[0]);
-    this.weight += (memory as MemoryRange).length;
-    if (this.#isArgument) return; // Nothing in an argument stays shared.
-    if (!(this.#overlaps ??= new OverlapDetector()).add(memory as MemoryRange))
-      this.#fail(' shares memory with another value; use a copy');
+    if (tag === tags.binary) {
+      this.weight += (items[0] as Uint8Array).length;
+      return void tokens.push(name, items[0]);
+    }
+    tokens.push(items.length);
+    if (items.length > 0)
+      this.#stack.push({ contents, next: 0, largestSmallIndex: 0, arrayLength: 0 });
   }
 
   /**
@@ -205,15 +161,12 @@ export class ValueWriter {
    * followed by `problem`.
    */
   #fail(problem: string, depth = this.#stack.length): never {
-    const steps = this.#stack.slice(0, depth).map(pathStepOf);
-    if (steps.length > 2 * shownStepsPerEnd)
-      steps.splice(shownStepsPerEnd, steps.length - 2 * shownStepsPerEnd, '…');
-    throw new RslError('RSL_UNSUPPORTED_VALUE', `${this.#rootName}${steps.join('')}${problem}`);
+    const path = formatPath(this.#rootName, this.#stack.slice(0, depth).map(pathStepOf));
+    throw new RslError('RSL_UNSUPPORTED_VALUE', path + problem);
   }
 }
 
 function argumentProblemOf({ items, tag }: Contents): string | undefined {
-  if (tag === tags.snapshotMap) return snapshotMapProblem;
   if (tag === tags.set) return keysProblemOf(items, 1);
   return tag === tags.map ? keysProblemOf(items, 2) : undefined;
 }
@@ -232,17 +185,15 @@ export function writePrimitive(tokens: unknown[], value: unknown): boolean {
   return true;
 }
 
-/** Loads the next shard of a `SnapshotMap` into `frame`. Returns false if no items remain. */
-function readMoreItems(frame: Frame): boolean {
-  const items = frame.contents.view?.takeItems();
-  if (items === undefined) return false;
-  frame.contents.items = items;
-  frame.next = 0;
-  return true;
-}
-
 /** An error message shows only this many steps from each end of a long path. */
 const shownStepsPerEnd = 10;
+
+export function formatPath(root: string, steps: readonly string[]): string {
+  if (steps.length <= 2 * shownStepsPerEnd) return root + steps.join('');
+  return [root, ...steps.slice(0, shownStepsPerEnd), '…', ...steps.slice(-shownStepsPerEnd)].join(
+    '',
+  );
+}
 
 /** Returns the accessor for the container's current item, such as `[3]` or `.name`. */
 function pathStepOf({ contents: { items, tag }, next }: Frame): string {
@@ -253,6 +204,12 @@ function pathStepOf({ contents: { items, tag }, next }: Frame): string {
   const key = items[position - 1];
   if (hasPropertyNames(tag)) return propertyPath(key as string);
   if (typeof key === 'object' && key !== null) return `.values()[${(position - 1) / 2}]`;
+  return keyStepOf(key);
+}
+
+/** Returns the accessor for a key of a map. */
+export function keyStepOf(key: unknown): string {
+  if (typeof key === 'object' && key !== null) return '.get(…)';
   if (typeof key === 'string') return `.get(${JSON.stringify(key.slice(0, 100))})`;
   // Printing a huge bigint would take seconds.
   if (typeof key === 'bigint' && BigInt.asIntN(256, key) !== key) return '.get(…)';

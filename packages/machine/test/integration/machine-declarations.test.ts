@@ -7,18 +7,17 @@ const source = `
 import { ApplicationError } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 
-class Account {
-  balance = 0n;
-  tags = new Set<string>();
-  constructor(readonly openedAt: Date) {}
+interface Account {
+  balance: bigint;
+  tags: Set<string>;
+  readonly openedAt: Date;
 }
 
 export const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>() }),
-  classes: { Account },
   commands: {
     open(state, id: string, { now }) {
-      state.accounts.set(id, new Account(now));
+      state.accounts.set(id, { balance: 0n, tags: new Set(), openedAt: now });
     },
     deposit(state, { id, amount }: { id: string; amount: bigint }) {
       const account = state.accounts.get(id);

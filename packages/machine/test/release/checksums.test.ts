@@ -1,17 +1,8 @@
-/** Tests the checksums of results and states. */
+/** Tests the checksum of a slot's writes and results. */
+import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { checksumOf, mixResult } from '../../src/release/checksums.ts';
-import { ClassTable } from '../../src/values/class-table.ts';
-import { SnapshotMap } from '../../src/values/snapshot-map.ts';
-import { saveState, StateLoader } from '../../src/values/state-codec.ts';
-
-class Account {
-  balance = 1;
-}
-const classes = new ClassTable({ Account });
-const checksum = (state: unknown, valuesMax = 100_000): number =>
-  checksumOf(state, classes, valuesMax).checksum;
-const range = (length: number): [number, number][] => Array.from({ length }, (_, i) => [i, i]);
+import { mixValue } from '../../src/state/checksum.ts';
+import { Solo } from '../fixture.ts';
 
 function createState() {
   const shared = { n: 1 };
@@ -20,31 +11,25 @@ function createState() {
     sparse: Object.assign([1], { 2: 3 }),
     text: `${'x'.repeat(500)}\ud800`,
     map: new Map<unknown, unknown>([[shared, new Set([shared, 'a'])]]),
-    large: new SnapshotMap(range(5_000)),
+    large: new Map(Array.from({ length: 5_000 }, (_, i) => [i, i])),
     binary: [Buffer.from('abc'), new Float64Array([1, 2]).subarray(1), new ArrayBuffer(3)],
     date: new Date(5),
-    account: new Account(),
     bare: Object.assign(Object.create(null) as object, { a: 1 }),
   };
 }
+type State = ReturnType<typeof createState> & { stored?: unknown };
+type Command = (state: State) => unknown;
 
-test.each([10, 2_048, 100_000])('a restored state has the same checksum of %i values', (max) => {
-  const state = createState();
-  const loader = new StateLoader(classes);
-  for (const part of saveState({ state, version: 1 }, classes)) loader.add(part);
-  expect(checksum(loader.end().state, max)).toBe(checksum(state, max));
-});
+/** Returns the checksum of a slot in which only `run` executes. */
+async function checksumOf(run: Command, { isRestored = false } = {}): Promise<number> {
+  const machine = defineMachine({ state: (): State => createState(), commands: { run } });
+  const solo = new Solo(machine.create());
+  if (isRestored) await solo.restoreFrom(new Solo(machine.create()));
+  await solo.commands.run();
+  return solo.machine.release.slotChecksum;
+}
 
-test('the checksums never change, because logs hold them', () => {
-  expect([checksum(createState()), mixResult(0, createState())]).toMatchInlineSnapshot(`
-    [
-      1041547793,
-      -1600726473,
-    ]
-  `);
-});
-
-test.each<[string, (state: ReturnType<typeof createState>) => unknown]>([
+const changes: [string, Command][] = [
   ['a number', (state) => (state.numbers[2] = 0.25)],
   [
     'the middle of a long string',
@@ -53,42 +38,42 @@ test.each<[string, (state: ReturnType<typeof createState>) => unknown]>([
   ['an entry of a large map', (state) => state.large.set(4_321, 0)],
   ['a byte', (state) => ((state.binary[0] as Buffer)[1] = 0)],
   ['a date', (state) => state.date.setTime(6)],
-  ['a class', (state) => (state.account = { balance: 1 })],
+  ['a prototype', (state) => (state.bare = { a: 1 })],
   ['a shared reference', (state) => (state.map = new Map([[{ n: 1 }, new Set([{ n: 1 }, 'a'])]]))],
-])('a change to %s changes the checksum', (_, change) => {
-  const state = createState();
-  change(state);
-  expect(checksum(state)).not.toBe(checksum(createState()));
+];
+
+test('the checksums never change, because logs hold them', async () => {
+  expect([
+    await checksumOf((state) => void (state.stored = createState())),
+    await checksumOf((state) => changes.forEach(([, change]) => change(state))),
+    await checksumOf(createState),
+  ]).toMatchInlineSnapshot(`
+    [
+      1028973394,
+      894735187,
+      288455246,
+    ]
+  `);
 });
 
-test('a large collection neither exceeds the limit nor hides a small one', () => {
-  const stateWith = (n: number) => ({ large: new Map(range(100_000)), small: { deep: [n] } });
-  expect(checksumOf(stateWith(1), classes, 500).work).toBeLessThan(600);
-  expect(checksum(stateWith(1), 500)).not.toBe(checksum(stateWith(2), 500));
+test.each(changes)('a change to %s has a checksum, which a restore keeps', async (_, change) => {
+  const run: Command = (state) => void change(state);
+  expect(await checksumOf(run)).not.toBe(await checksumOf(() => {}));
+  expect(await checksumOf(run, { isRestored: true })).toBe(await checksumOf(run));
 });
 
-test('listing the keys of a large object counts as work', () => {
-  const { work } = checksumOf(Object.fromEntries(range(10_000)), classes, 100);
-  expect(work).toBeGreaterThan(10_000);
+test.each(changes)('%s counts in a new object, and in a result', async (_, change) => {
+  const changed = createState();
+  change(changed);
+  const store = (value: State) => checksumOf((state) => void (state.stored = value));
+  expect(await store(changed)).not.toBe(await store(createState()));
+  expect(await checksumOf(() => changed)).not.toBe(await checksumOf(createState));
 });
 
-test('different results have different checksums, and a throwing getter is ignored', () => {
+test('different results have different checksums, and a getter is not called', () => {
   const results = [0, 1, 0.5, 1n, '', 'a', 'b', true, null, undefined, [], [1], { a: { b: 2 } }];
-  expect(new Set(results.map((result) => mixResult(0, result))).size).toBe(results.length);
-  const throwing = {
-    get a(): never {
-      throw new Error('no');
-    },
-  };
-  expect(mixResult(7, throwing)).toBe(7);
-});
-
-test('data that is too long to read counts as incomplete, but not as work', () => {
-  const buffers = Array.from({ length: 60 }, () => Buffer.alloc(150_000));
-  expect(checksumOf(buffers, classes, 2_048)).toMatchObject({ work: 61, isComplete: false });
-});
-
-test('a shared frozen constant counts like its copies', () => {
-  const [constant, copy] = [Object.freeze(['a']), Object.freeze(['a'])];
-  expect(checksum([constant, constant])).toBe(checksum([copy, constant]));
+  expect(new Set(results.map((result) => mixValue(0, result))).size).toBe(results.length);
+  let calls = 0;
+  mixValue(7, Object.defineProperty({}, 'a', { enumerable: true, get: () => (calls += 1) }));
+  expect(calls).toBe(0);
 });

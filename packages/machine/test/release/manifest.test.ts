@@ -2,12 +2,14 @@
 import { defineMachine, type Machine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { until, wait } from '../../../core/test/cluster.ts';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import { errorWith, MachineGroup, Solo } from '../fixture.ts';
 
 type State = Record<string, unknown>;
 const define = (definition: object): Machine =>
   defineMachine({ state: () => ({}), commands: {}, ...definition } as never);
 const initial = () => ({ total: 0, limits: { daily: 10 }, names: ['a'] });
+const onDisk = { open() {}, savepoints: noSavepoints, commit() {}, save() {}, load() {} };
 const addNote = { version: 2, migrate: { 2: (state: State) => void (state['note'] = '') } };
 
 /** Checks `next` against a group that runs `previous`, in its first slot or after a snapshot. */
@@ -38,8 +40,8 @@ test.each<[string, object, object]>([
   ['the group runs the hook wakeAtMs, which', { wakeAtMs: () => undefined }, {}],
   ['the group has run migration 2, which', addNote, { version: 2 }],
   ['this code has migration 2, but the group reached', { version: 2 }, addNote],
-  ['adds or removes `save` and `load`', {}, { save() {}, load() {} }],
-  ['adds or removes `save` and `load`', { save() {}, load() {} }, {}],
+  ['moves the state between memory and disk', {}, onDisk],
+  ['moves the state between memory and disk', onDisk, {}],
   [
     'an earlier migration has changed since the group reached version 2: state.note',
     addNote,
@@ -138,33 +140,4 @@ test.each<[string, object]>([
   await expect(group.restart(3, define({ state: initial, ...counter, ...change }))).rejects.toEqual(
     errorWith('RSL_UPGRADE_FAILED', name),
   );
-});
-
-test('an instance of a new class does not enter the log until every voter lists it', async () => {
-  class Money {
-    cents = 1;
-  }
-  const commands = { put: (state: State, value: unknown) => void (state['total'] = value) };
-  const next = define({ state: initial, commands, classes: { Money } });
-  const group = new MachineGroup(next as Machine<State, { put(value: unknown): Promise<void> }>);
-  group.releases.set(3, define({ state: initial, commands }));
-  await group.bootstrap();
-  await group.commands(1).put(1);
-  const slot = group.replica(1).executedThrough;
-  const calls = Array.from({ length: 40 }, () => group.commands(1).put([new Money()]));
-  const refusal = errorWith('RSL_VERSION_NOT_ACTIVE', 'class Money, because the code of member 3');
-  for (const call of calls) await expect(call).rejects.toEqual(refusal);
-  expect(group.replica(1).executedThrough).toBe(slot);
-
-  // A replica that has not heard of the reason proposes the call, and all replicas refuse it.
-  group.machine(1).release.onBlockedFeatures(new Map());
-  await expect(group.commands(1).put([new Money()])).rejects.toEqual(
-    errorWith('RSL_VERSION_NOT_ACTIVE', 'class Money'),
-  );
-  for (const { total } of await group.states()) expect(total).toBe(1);
-  await group.restart(3, next);
-  await until('the class', () =>
-    JSON.stringify(group.replica(1).status().settings).includes('Money'),
-  );
-  await group.commands(1).put(new Money());
 });

@@ -4,14 +4,11 @@ import { expect, test } from 'vitest';
 import { until, wait } from '../../../core/test/cluster.ts';
 import { errorWith, MachineGroup } from '../fixture.ts';
 
-class Account {
-  balance = 1;
-}
 const state = () => ({ items: [] as unknown[] });
 type Items = ReturnType<typeof state>;
 const commands = {
   add: ({ items }: Items, item: number) => items.push(item),
-  open: ({ items }: Items) => items.push(new Account()),
+  open: ({ items }: Items) => items.push({ balance: 1 }),
 };
 const queries = { min: ({ items }: Items) => items.sort((a, b) => Number(a) - Number(b))[0] };
 const plain = defineMachine({ state, commands, queries });
@@ -21,27 +18,7 @@ const settle = (): Promise<void> => wait(200);
 const start = (machine: Machine = plain) =>
   new MachineGroup(machine as typeof plain, { checks: false }).bootstrap();
 
-test('a release may list the class of instances that are already in the state', async () => {
-  const group = await start();
-  await group.commands().open();
-  await settle();
-  await group.restart(3, defineMachine({ state, commands, queries, classes: { Account } }));
-  expect(await group.commands(3).open()).toBe(2);
-});
-
-test.each([
-  ['remove', {}],
-  ['rename', { Renamed: Account }],
-])('a release may not %s the class of instances that are in the state', async (_, classes) => {
-  const group = await start(defineMachine({ state, commands, classes: { Account } }));
-  await group.commands().open();
-  await settle();
-  await expect(group.restart(3, defineMachine({ state, commands, classes }))).rejects.toEqual(
-    errorWith('RSL_INCOMPATIBLE', 'lacks the class Account'),
-  );
-});
-
-test('a restart undoes the change that a query has made', async () => {
+test('a query that tries to change the state does not prevent a restart', async () => {
   const group = await start();
   for (const item of [2, 1]) await group.commands().add(item);
   await expect(group.queries(3).min()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
@@ -64,11 +41,10 @@ test('a voter that stops at a command that it lacks does not take it from the gr
   expect(await group.commands().add(2)).toBe(2);
 });
 
-test('a restart undoes the change that a query has made before an audited call', async () => {
+test('a query that tries to change the state before an audited call leaves no trace', async () => {
   const group = await start();
   for (const item of [2, 1]) await group.commands().add(item);
   await settle();
-  // With one change in all three states, the audit passes, and only the records could be wrong.
   await group.restart(3);
   await settle();
   for (const id of [1, 2, 3])

@@ -4,7 +4,6 @@
  */
 import { tags, unpackTokens } from '../../src/values/tokens.ts';
 import { readValue } from '../../src/values/value-codec.ts';
-import { classes } from './fixture.ts';
 import { container, encodeCall, worstAccepted } from './worst-arguments.ts';
 
 function usedBytes(): number {
@@ -23,16 +22,13 @@ const others = {
   'plain objects': repeat([null, tags.object, 2, '1023', 0]),
   'objects with gaps': repeat([null, tags.object, 6, '0', 0, '1000', 0, '2000', 0]),
   'objects without a prototype': repeat([null, tags.nullPrototypeObject, 2, '1023', 0]),
-  instances: repeat([null, tags.instance, 'Base', 2, '1023', 0]),
-  'frozen objects': repeat([null, tags.integrity, 3, null, tags.object, 2, '1023', 0]),
-  'snapshot maps': repeat([null, tags.snapshotMap, 0]),
 };
 
 const retained: unknown[] = [];
 
 function measure(bytes: Uint8Array, isArgument: boolean): number {
   const decode = (): void =>
-    void retained.push(readValue(unpackTokens(bytes, 0, bytes.length), 1, classes, isArgument));
+    void retained.push(readValue(unpackTokens(bytes, 0, bytes.length), 1, isArgument));
   decode();
   const withValue = usedBytes();
   retained.length = 0;

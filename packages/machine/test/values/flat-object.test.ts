@@ -5,7 +5,7 @@ import { flatObjectTokens, readFlatObject } from '../../src/values/flat-object.t
 import { packTokens, tags, unpackTokens } from '../../src/values/tokens.ts';
 import { readValue, tokensOf, writeValue } from '../../src/values/value-codec.ts';
 import { ValueReader } from '../../src/values/value-reader.ts';
-import { classes, decode, describeValue, encode } from './fixture.ts';
+import { decode, describeValue, encode } from './fixture.ts';
 
 const key = fc.constantFrom('a', 'b', '', '__proto__', 'toString', '\ud800');
 const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n, true, null);
@@ -14,9 +14,7 @@ test('a flat object gets the same tokens as from the general writer', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(key, primitive)), (entries) => {
       const object = Object.fromEntries(entries);
-      expect(flatObjectTokens('name', object)).toStrictEqual(
-        writeValue(['name'], object, 'args', classes),
-      );
+      expect(flatObjectTokens('name', object)).toStrictEqual(writeValue(['name'], object, 'args'));
       expect(describeValue(decode(encode(object)))).toBe(describeValue(object));
     }),
   );
@@ -25,8 +23,8 @@ test('a flat object gets the same tokens as from the general writer', () => {
 test('a primitive survives the fast path and MessagePack', () => {
   fc.assert(
     fc.property(primitive, (value) => {
-      const bytes = packTokens(tokensOf(0, value, 'result', classes));
-      expect(readValue(unpackTokens(bytes, 0, bytes.length), 1, classes)).toBe(value);
+      const bytes = packTokens(tokensOf(0, value, 'result'));
+      expect(readValue(unpackTokens(bytes, 0, bytes.length), 1)).toBe(value);
     }),
   );
 });
@@ -53,7 +51,7 @@ test('tokens are read as a flat object only if the general reader gives the same
       const flat = readFlatObject(tokens, 0);
       if (flat === undefined) return;
       flatCount += 1;
-      const reader = new ValueReader(classes);
+      const reader = new ValueReader();
       reader.read(tokens, 0);
       expect(describeValue(flat)).toBe(describeValue(reader.end()));
     }),

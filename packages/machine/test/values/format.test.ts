@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { packTokens, tags } from '../../src/values/tokens.ts';
-import { decode, Derived, encode, load, save } from './fixture.ts';
+import { decode, encode, load, save, startSave, track } from './fixture.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const shared = {};
@@ -19,8 +18,7 @@ const golden: [unknown, string][] = [
   [[new Date(5), new Date(Number.NaN)], '99c00b02c00905c009c0'],
   [Buffer.from([7]), '94c00aa6427566666572c40107'],
   [new Map([[1, new Set([2])]]), '98c00d0201c00c0102'],
-  [new SnapshotMap([['a', Object.create(null)]]), '97c00e02a161c01000'],
-  [Object.assign(new Derived(), { a: 1 }), '96c011a74465726976656402a16101'],
+  [new Map([['a', Object.create(null)]]), '97c00d02a161c01000'],
 ];
 
 test.each(golden)('value %# has the same bytes as in every release', (value, bytes) => {
@@ -28,13 +26,14 @@ test.each(golden)('value %# has the same bytes as in every release', (value, byt
 });
 
 test('a state has the same bytes as in every release, including its order and parts', () => {
-  expect(hex(save(Object.freeze({ a: 1 })))).toBe('0c0000009a0101c00803c00f02a16101');
+  expect(hex(save({ a: 1 }))).toBe('09000000970101c00f02a16101');
   expect(hex(save([{ a: 1 }, { a: 2 }]))).toBe('110000009f0101c00b02c00f02a16101c00f020002');
-  const map = new SnapshotMap<string | number, unknown>();
+  const map = new Map<string | number, unknown>();
   for (let n = 0; n < 5_000; n += 1) map.set(n % 2 === 0 ? n / 4 : `key-${n}`, { n });
-  expect(createHash('sha256').update(save({ map })).digest('hex')).toBe(
-    'cfdd075f8cdd07b0a4ac381f0384092b1e2b6e89bf6f47348c3cc25e610582d0',
-  );
+  for (const bytes of [save({ map }), Buffer.concat([...startSave(track({ map }))])])
+    expect(createHash('sha256').update(bytes).digest('hex')).toBe(
+      '8cabafcfc6aa7cdd62b44b94d12c23d64dd4d881f388daeaee20501b9d8fe3b8',
+    );
 });
 
 test('the bytes depend neither on how V8 stores a value nor on earlier calls', () => {
@@ -70,6 +69,7 @@ test.each([
   ['a NaN', '91cb7ff8000000000001', /NaN/],
   ['two values', '920101', /after its end/],
   ['a hole outside an array', '92c006', /hole/],
+  ['an unknown tag', '93c00e00', /unknown tag 14/],
   ['a reference to a later object', '93c00700', /unknown object/],
 ])('%s is rejected', (_, bytes, message) => {
   expect(() => decode(Buffer.from(bytes, 'hex'))).toThrow(message);

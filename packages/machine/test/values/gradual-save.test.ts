@@ -4,17 +4,16 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ImageStream } from '@rsl/core/internal';
 import { defineMachine } from '../../src/define-machine.ts';
-import { marksInMapMax, ObjectMarks } from '../../src/values/object-marks.ts';
-import { SnapshotMap } from '../../src/values/snapshot-map.ts';
-import { Derived, describeValue, load, save, startSave } from './fixture.ts';
+import { copyOf } from '../../src/state/view.ts';
+import { Solo } from '../fixture.ts';
+import { describeValue, load, runCommand, save, startSave, track } from './fixture.ts';
 
 /** A part ends after this string, so it makes a save pause in the middle of a small state. */
 const padding = 'x'.repeat(64 * 1024);
 
-type Table = SnapshotMap<number, unknown>;
+type Table = Map<number, unknown>;
 type Fields = Record<string, unknown>;
 interface Root {
-  readonly first: unknown;
   readonly top: Fields;
 }
 
@@ -36,15 +35,15 @@ class RandomCommands {
   }
 
   #childOf(parent: object): unknown {
-    if (!(parent instanceof SnapshotMap)) {
-      const isCollection = parent instanceof Map || parent instanceof Set;
-      const children: unknown[] = isCollection ? [...parent.values()] : Object.values(parent);
+    if (!(parent instanceof Map)) {
+      const children: unknown[] =
+        parent instanceof Set ? [...parent.values()] : Object.values(parent);
       return children[this.#below(children.length)];
     }
     const way = parent.size > 100 ? 9 : this.#below(10);
     if (way === 0) return parent.values().next().value;
     if (way === 1) return [...parent][0]?.[1];
-    if (way === 2) return [...parent.freeze()].at(-1)?.[1];
+    if (way === 2) return [...parent.keys()].at(-1);
     return parent.get(this.#below(6));
   }
 
@@ -63,9 +62,9 @@ class RandomCommands {
       () => this.#walk(),
       () => this.#walk(),
       () => ({ a: padding, b: { a: 1 } }),
-      () => Object.freeze({ a: this.#walk(), b: [] }),
-      () => Object.assign(new Derived(), { a: [padding, this.#walk()] }),
-      () => new SnapshotMap([0, 1, 2, 3].map((key) => [key, { a: key }])),
+      () => ({ a: this.#walk(), b: [] }),
+      () => Object.assign(Object.create(null), { a: [padding, this.#walk()] }),
+      () => new Map([0, 1, 2, 3].map((key) => [key, { a: key }])),
       () => new Map([[{}, this.#walk()]]),
       () => [new Set(), new Date(0), Buffer.from('ab')],
     ];
@@ -83,29 +82,26 @@ class RandomCommands {
     const target = this.#walk();
     const key = 'abc'.charAt(this.#below(3));
     const isRemoval = this.#below(6) === 0;
-    if (target instanceof SnapshotMap) this.#changeTable(target as Table);
+    if (target instanceof Map) this.#changeTable(target as Table);
     else if (target instanceof Date) target.setTime(this.#below(1_000));
     else if (target instanceof Uint8Array) target[0] = this.#below(256);
-    else if (target instanceof Map) target.set(key, this.#value());
     else if (target instanceof Set) target.add(this.#value());
-    else if (Object.isFrozen(target)) return;
     else if (Array.isArray(target)) target.splice(0, isRemoval ? 1 : 0, this.#value());
     else if (isRemoval) Reflect.deleteProperty(target, key);
-    else if (target !== this.#root.top && this.#below(20) === 0) Object.freeze(target);
     else (target as Fields)[key] = this.#value();
   }
 
-  /** Adds enough keys to split a shard. */
+  /** Adds enough keys for the map to be saved in several steps. */
   grow(): void {
     const table = this.#root.top['table'] as Table;
     for (let key = table.size + 6, end = key + 4_100; key < end; key += 1) table.set(key, key);
   }
 }
 
-function createRoot(first: unknown): Root {
+function createRoot(): Root {
   const shared = { a: 1 };
   const entries = [0, 1, 2, 3, 4, 5].map((key) => [key, { a: padding, b: {}, c: shared }] as const);
-  return { first, top: { table: new SnapshotMap(entries), shared } };
+  return { top: { table: new Map(entries), shared } };
 }
 
 type Step = 'commands' | 'grow' | 'start' | 'abandon' | 'advance first' | 'advance last';
@@ -118,17 +114,12 @@ interface OpenSave {
 }
 
 /**
- * Runs the same commands on two states. One is saved gradually. The other gives the expected
- * results, and is replaced with its own restored snapshot, which must make no difference.
+ * Runs the same commands on two states. One is tracked and saved gradually. The other gives the
+ * expected results, and is replaced with its restored snapshot, which must make no difference.
  */
-function checkSteps(
-  seed: number,
-  steps: readonly Step[],
-  createFirst: () => unknown,
-  stepWeight?: number,
-): void {
-  const live = createRoot(createFirst());
-  let model = createRoot(createFirst());
+function checkSteps(seed: number, steps: readonly Step[], stepWeight?: number): void {
+  const live = track(createRoot());
+  let model = createRoot();
   const saves: OpenSave[] = [];
   const advance = (open: OpenSave | undefined): void => {
     const part = open?.parts.next();
@@ -139,16 +130,20 @@ function checkSteps(
     assert.equal(describeValue((load(bytes) as Root).top), open.description);
     assert(bytes.equals(open.bytes));
   };
+  const runOnBoth = (command: (root: Root) => void): void => {
+    runCommand(live, command);
+    command(model);
+  };
   const runCommands = (round: number, count: number): void => {
-    for (const root of [live, model]) {
-      const commands = new RandomCommands(root, Math.imul(seed + round, 0x9e3779b1));
-      for (let i = 0; i < count; i += 1) commands.run();
+    for (let i = 0; i < count; i += 1) {
+      const commandSeed = Math.imul(seed + 32 * round + i, 0x9e3779b1);
+      runOnBoth((root) => new RandomCommands(root, commandSeed).run());
     }
   };
   runCommands(-1, 20);
   for (const [round, step] of ['start' as const, ...steps].entries()) {
     if (step === 'commands') runCommands(round, 8);
-    else if (step === 'grow') for (const root of [live, model]) new RandomCommands(root, 0).grow();
+    else if (step === 'grow') runOnBoth((root) => new RandomCommands(root, 0).grow());
     else if (step === 'abandon') saves.shift()?.parts.return();
     else if (step === 'advance first') advance(saves[0]);
     else if (step === 'advance last') advance(saves.at(-1));
@@ -165,7 +160,7 @@ function checkSteps(
     }
   }
   while (saves.length > 0) advance(saves[0]);
-  assert.equal(describeValue(live.top), describeValue(model.top));
+  assert.equal(describeValue((live.read(copyOf) as Root).top), describeValue(model.top));
 }
 
 const stepsOf = (...others: Step[]) => {
@@ -175,16 +170,14 @@ const stepsOf = (...others: Step[]) => {
 };
 
 test('a disturbed save has the bytes of an undisturbed one', () => {
-  const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
-    checkSteps(seed, steps, () => 0),
-  );
+  const property = fc.property(fc.nat(), stepsOf(), (seed, steps) => checkSteps(seed, steps));
   fc.assert(property, { numRuns: 40 });
 });
 
 test('pauses within a part do not change the bytes', () => {
   const stepWeights = fc.integer({ min: 1, max: 200 });
   const property = fc.property(fc.nat(), stepsOf(), stepWeights, (seed, steps, stepWeight) =>
-    checkSteps(seed, steps, () => 0, stepWeight),
+    checkSteps(seed, steps, stepWeight),
   );
   fc.assert(property, { numRuns: 20 });
 });
@@ -198,83 +191,53 @@ test('the pauses within a part reach the reader of the snapshot', async () => {
   assert(pauses >= 5, `${pauses} pauses`);
 });
 
-test('a disturbed save is also exact while shards split', () => {
+test('a disturbed save is also exact while a map grows', () => {
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
-    checkSteps(seed, ['grow', 'commands', 'start', 'grow', ...steps], () => 0),
-  );
-  fc.assert(property, { numRuns: 2 });
-});
-
-test('a disturbed save is also exact once the marks are kept in the objects', () => {
-  const createFirst = () => Array.from({ length: marksInMapMax }, () => ({}));
-  const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
-    checkSteps(seed, steps, createFirst),
+    checkSteps(seed, ['grow', 'commands', 'start', 'grow', ...steps]),
   );
   fc.assert(property, { numRuns: 2 });
 });
 
 type Nested = { inner: { n: number } };
 
-test.each<[string, (map: SnapshotMap<string, Nested>) => Nested | undefined]>([
+test.each<[string, (map: Map<string, Nested>) => Nested | undefined]>([
   ['get', (map) => map.get('a')],
   ['values', (map) => [...map.values()][0]],
   ['entries', (map) => [...map][0]?.[1]],
-  ['a frozen view', (map) => [...map.freeze()][0]?.[1]],
+  ['a copy of the map', (map) => new Map(map).get('a')],
 ])('a save ignores changes to a value from %s, and to the rest of the root', (_, read) => {
-  const state = { padding, map: new SnapshotMap([['a', { inner: { n: 1 } }]]), rest: [[1]] };
+  const state = { padding, map: new Map([['a', { inner: { n: 1 } }]]), rest: [[1]] };
   const expected = save(state);
-  const parts = startSave(state);
+  const tracker = track(state);
+  const parts = startSave(tracker);
   const first = parts.next().value as Uint8Array;
-  (read(state.map) as Nested).inner.n = 2;
-  state.rest[0]?.push(2);
+  runCommand(tracker, ({ map, rest }: typeof state) => {
+    (read(map) as Nested).inner.n = 2;
+    rest[0]?.push(2);
+  });
   expect(Buffer.concat([first, ...parts]).equals(expected)).toBe(true);
+  expect(tracker.read(copyOf)).toMatchObject({ rest: [[1, 2]] });
 });
 
-test('marks in objects are invisible, and separate for concurrent and later users', () => {
-  const filler = Array.from({ length: marksInMapMax }, () => ({}));
-  const createFull = (): ObjectMarks => {
-    const marks = new ObjectMarks();
-    for (const object of filler) marks.set(object, 0);
-    return marks;
-  };
-  const objects = [{ a: 1 }, Object.freeze({ a: 1 }), Object.seal([1]), new Uint8Array(1)];
-  const description = describeValue(objects);
-  const [first, second] = [createFull(), createFull()];
-  for (const object of objects) first.set(object, 7);
-  expect(describeValue(objects)).toBe(description);
-  Object.freeze(objects[0]);
-  for (const object of objects) first.set(object, 9);
-  expect(objects.map((object) => first.get(object))).toEqual([9, 9, 9, 9]);
-  first.release();
-  for (const marks of [second, createFull()]) {
-    marks.set({}, 0);
-    expect(objects.map((object) => marks.get(object) ?? 'none').join()).toBe('none,none,none,none');
-  }
-});
-
-test('a save that fails or is abandoned stops copying values', () => {
-  let copies = 0;
-  class Counted {}
-  // The class is not listed, so copying an instance reads its name for the error message.
-  Object.defineProperty(Counted, 'name', { get: () => `Counted${(copies += 1)}` });
-  const createMap = () => new SnapshotMap<number, unknown>([[1, padding]]);
-  for (const end of ['return', 'fail']) {
-    const [open, captured] = [createMap().set(2, padding), createMap()];
-    for (const map of [open, captured]) map.set(3, new Counted());
-    const parts = startSave([new SnapshotMap([[0, [padding, open, captured]]])]);
-    parts.next();
-    if (end === 'return') parts.return();
-    else expect(() => [...parts]).toThrow(/state\[0]\.get\(0\)\[1]\.get\(3\) is an instance/);
-    copies = 0;
-    captured.get(3);
-    expect(copies).toBe(0);
-  }
-});
-
-test('an unsupported value fails the save, but not the command that reads it', () => {
-  const map = new SnapshotMap([['a', { onChange: new Proxy({}, {}) }]]);
-  const parts = startSave([padding, map]);
-  parts.next();
-  expect(map.get('a')).toBeDefined();
-  expect(() => [...parts]).toThrow('state[1].get("a").onChange is a Proxy');
+test('a save of a machine holds the state of its own slot, while commands run', async () => {
+  const machine = defineMachine({
+    state: () => ({ map: new Map<number, { text: string }>() }),
+    commands: {
+      fill({ map }) {
+        for (let i = 0; i < 200; i += 1) map.set(i, { text: 'x'.repeat(1_000) });
+      },
+      change({ map }) {
+        for (const value of map.values()) value.text = 'changed';
+        map.set(-1, { text: 'added' }).delete(199);
+      },
+    },
+  });
+  const solo = new Solo(machine.create());
+  await solo.commands.fill();
+  const before = solo.save();
+  const parts = solo.machine.save(1) as Generator<Uint8Array>;
+  const first = parts.next().value as Uint8Array;
+  await solo.commands.change();
+  expect(Buffer.concat([first, ...parts]).equals(before)).toBe(true);
+  expect(solo.save().equals(before)).toBe(false);
 });

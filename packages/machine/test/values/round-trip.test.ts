@@ -3,12 +3,10 @@ import assert from 'node:assert/strict';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ClassTable } from '../../src/values/class-table.ts';
-import { SnapshotMap } from '../../src/values/snapshot-map.ts';
-import { Base, decode, Derived, describeValue, encode, load, save } from './fixture.ts';
+import { SnapshotMap } from '../../src/snapshot-map/snapshot-map.ts';
+import { decode, describeValue, encode, load, save, startSave, track } from './fixture.ts';
 
-const otherCopyUrl = new URL('../../src/values/snapshot-map.ts?copy=2.ts', import.meta.url);
-const otherCopy = (await import(otherCopyUrl.href)) as { SnapshotMap: typeof SnapshotMap };
+const saveTracked = (state: object): Buffer => Buffer.concat([...startSave(track(state))]);
 
 type Make = () => unknown;
 
@@ -30,23 +28,22 @@ function revokedProxy(): object {
 }
 
 const resizable = () => Reflect.construct(ArrayBuffer, [4, { maxByteLength: 8 }]) as ArrayBuffer;
-const imitated = [Array, Map, Set, Date, ArrayBuffer, DataView, Uint8Array, Buffer, SnapshotMap];
+const imitated = [Array, Map, Set, Date, ArrayBuffer, DataView, Uint8Array, Buffer];
 
 /** Each value comes with the text that follows its path in the error. */
 const unsupported: [string, Make][] = [
   [' is a function', () => () => 1],
   [' is a symbol', () => Symbol('s')],
-  [' is an instance of RegExp, which', () => /a/],
-  [' is an instance of Error, which', () => new Error('e')],
-  [' is an instance of WeakMap, which', () => new WeakMap()],
-  [' is an instance of Promise, which', () => Promise.resolve()],
-  [' is an instance of Number, which', () => Object(1) as object],
-  [' is an instance of SharedArrayBuffer, which', () => new SharedArrayBuffer(1)],
-  [' is an instance of List, which', () => new (class List extends Array {})()],
-  [' is an instance of Bytes, which', () => new (class Bytes extends Uint8Array {})(1)],
-  [' is an instance of Big, which', () => new (class Big extends SnapshotMap<string, 1> {})()],
-  [' is a SnapshotMap of another copy', () => new otherCopy.SnapshotMap()],
-  [' is an instance of Other; add', () => new (class Other extends Base {})()],
+  [' is an instance of RegExp;', () => /a/],
+  [' is an instance of Error;', () => new Error('e')],
+  [' is an instance of WeakMap;', () => new WeakMap()],
+  [' is an instance of Promise;', () => Promise.resolve()],
+  [' is an instance of Number;', () => Object(1) as object],
+  [' is an instance of SharedArrayBuffer;', () => new SharedArrayBuffer(1)],
+  [' is an instance of List;', () => new (class List extends Array {})()],
+  [' is an instance of Bytes;', () => new (class Bytes extends Uint8Array {})(1)],
+  [' is an instance of SnapshotMap;', () => new SnapshotMap()],
+  [' is an instance of Other; use plain objects', () => new (class Other {})()],
   [' inherits from another object', () => Object.create({ a: 1 }) as object],
   ...imitated.map(({ name, prototype }): [string, Make] => [
     ` is a Proxy or an imitation of ${name}`,
@@ -68,19 +65,19 @@ const unsupported: [string, Make][] = [
   ['.a is an extra', () => Object.assign(Array.from({ length: 100 }), { a: 1 })],
   ['.length is an extra', () => Object.assign(new Map(), { length: 1 })],
   ['.getTime is an extra', () => Object.assign(new Date(0), { getTime: 1 })],
-  ['.a is an extra', () => Object.assign(new SnapshotMap(), { a: 1 })],
   ['.a is an extra', () => Object.assign(Buffer.from('a'), { a: 1 })],
-  ['[1] shares memory', () => [new Uint8Array(4)].flatMap((all) => [all, all.subarray(3)])],
-  ['[1] shares memory', () => [new Uint8Array(4)].flatMap((all) => [all, all.buffer] as object[])],
 ];
 
-/** The receiver of a message gets an ordinary copy of these. */
-const unsupportedInStates: [string, Make][] = [
-  [' is a Proxy', () => new Proxy({ a: 1 }, {})],
-  [' is in shared memory', () => new Uint8Array(new SharedArrayBuffer(2))],
-  ['.a is non-enumerable or read-only', () => define({}, 'a', readOnly)],
-  ['[0] is non-enumerable or read-only', () => define([0], 0, readOnly)],
-  ['.length is non-enumerable or read-only', () => define([0], 'length', { writable: false })],
+/** These become ordinary copies. */
+const copied: [string, Make][] = [
+  ['a Proxy', () => new Proxy({ a: 1 }, {})],
+  ['shared memory', () => new Uint8Array(new SharedArrayBuffer(2))],
+  ['a read-only property', () => define({}, 'a', readOnly)],
+  ['a read-only element', () => define([0], 0, readOnly)],
+  ['a read-only length', () => define([0], 'length', { writable: false })],
+  ['a sealed empty array', () => Object.seal([])],
+  ['a frozen object', () => Object.freeze({ a: 1 })],
+  ['a typed array that is not extensible', () => Object.preventExtensions(new Uint8Array(1))],
 ];
 
 const rejection = (text: string) =>
@@ -90,17 +87,14 @@ const rejection = (text: string) =>
   });
 
 describe('an unsupported value is rejected with its path', () => {
-  const wrap = (value: unknown) => ({ 'a b': [new SnapshotMap([['k', new Set([0, value])]])] });
+  const wrap = (value: unknown) => ({ 'a b': [new Map([['k', new Set([0, value])]])] });
   const path = '["a b"][0].get("k").values()[1]';
 
   test.each(unsupported)('%#:%s', (problem, make) => {
     expect(() => encode(wrap(make()))).toThrow(rejection(`result${path}${problem}`));
     expect(() => save(wrap(make()))).toThrow(rejection(`state${path}${problem}`));
-  });
-
-  test.each(unsupportedInStates)('only in a state, %#:%s', (problem, make) => {
-    expect(describeValue(decode(encode(make())), 'message')).toBe(describeValue(make(), 'message'));
-    expect(() => save(wrap(make()))).toThrow(rejection(`state${path}${problem}`));
+    const trackedPath = path.replace('values()[1]', 'values()[…]');
+    expect(() => track(wrap(make()))).toThrow(rejection(`state${trackedPath}${problem}`));
   });
 
   test('a huge sparse array', () => {
@@ -134,12 +128,9 @@ const leaf: fc.Arbitrary<Make> = fc.oneof(
 const containers = [
   () => ({}),
   () => Object.create(null) as object,
-  () => new Base(),
-  () => new Derived(),
   () => [],
   () => new Map(),
   () => new Set(),
-  () => new SnapshotMap(),
 ];
 
 function link(parent: unknown, key: string, child: unknown, other: unknown): void {
@@ -147,8 +138,6 @@ function link(parent: unknown, key: string, child: unknown, other: unknown): voi
   if (Array.isArray(parent)) parent[parent.length + (key.length % 3 === 0 ? 1 : 0)] = child;
   else if (parent instanceof Map) parent.set(other, child);
   else if (parent instanceof Set) parent.add(child);
-  else if (parent instanceof SnapshotMap)
-    parent.set(typeof other === 'number' ? other : key, child);
   else define(parent as object, key, ordinary);
 }
 
@@ -182,11 +171,16 @@ const graphOf = (leaves: fc.Arbitrary<Make>): fc.Arbitrary<Make> =>
 describe.each([
   { kind: 'message', write: encode, read: decode },
   { kind: 'state', write: save, read: (bytes: Uint8Array) => load(bytes, 7) },
+  {
+    kind: 'tracked state',
+    write: (value: unknown) => saveTracked({ value }),
+    read: (bytes: Uint8Array) => (load(bytes, 1_000) as { value: unknown }).value,
+  },
 ] as const)('a $kind', ({ kind, write, read }) => {
   function checkRoundTrip(make: Make): void {
     const bytes = write(make());
     const copy = read(bytes);
-    assert.equal(describeValue(copy, kind), describeValue(make(), kind));
+    assert.equal(describeValue(copy, 'message'), describeValue(make(), 'message'));
     assert.equal(Buffer.compare(write(copy), bytes), 0);
   }
 
@@ -195,9 +189,7 @@ describe.each([
   });
 
   test('restores or rejects a value that may have unsupported parts', () => {
-    const odd = fc.constantFrom(
-      ...[...unsupported, ...unsupportedInStates].map(([, make]) => make),
-    );
+    const odd = fc.constantFrom(...[...unsupported, ...copied].map(([, make]) => make));
     const counts = { restored: 0, rejected: 0 };
     const check = (make: Make): void => {
       try {
@@ -221,13 +213,6 @@ describe.each([
     ['lone surrogates', () => ['\ud800', `${'x'.repeat(100)}\udc00`]],
     ['negative zero', () => [-0]],
     ['a key named __proto__', () => JSON.parse('{"__proto__":{"a":1}}') as object],
-    [
-      'a field that hides an accessor',
-      () => define(new Derived(), 'label', { ...readOnly, writable: true }),
-    ],
-    ['a sealed empty array', () => Object.seal([])],
-    ['a frozen object', () => Object.freeze({ a: 1 })],
-    ['a typed array that is not extensible', () => Object.preventExtensions(new Uint8Array(1))],
     ['Buffers from one pool', () => ['ab', 'cd', '', 'ef'].map((s) => Buffer.from(s).subarray(1))],
     [
       'adjacent views',
@@ -235,12 +220,39 @@ describe.each([
     ],
   ])('restores %s', (_, make) => checkRoundTrip(make));
 
+  test.each(copied)('restores %s as an ordinary value', (_, make) => {
+    checkRoundTrip(make);
+    expect(describeValue(read(write(make())))).toBe(
+      describeValue(structuredClone(decode(encode(make())))),
+    );
+  });
+
+  test('restores binary values that share memory as separate copies', () => {
+    const all = Uint8Array.of(1, 2, 3, 4);
+    const copy = read(write([all, all.subarray(3), all.buffer])) as [Uint8Array, ...unknown[]];
+    copy[0].fill(0);
+    expect(copy).toStrictEqual([new Uint8Array(4), Uint8Array.of(4), all.buffer]);
+  });
+
+  test.each<[string, () => object]>([
+    ['has no prototype', () => Object.create(null)],
+    ['plain', () => ({})],
+    ['has an empty prototype', () => Object.create(Object.create(null))],
+  ])(
+    'restores an object whose prototype is empty and %s as a plain object',
+    (_, createPrototype) => {
+      const create = () => Object.assign(Object.create(createPrototype()) as object, { id: 'a' });
+      expect(read(write(create()))).toStrictEqual({ id: 'a' });
+      expect(read(write([create()]))).toStrictEqual([{ id: 'a' }]);
+    },
+  );
+
   test('restores a list of 100,000 links', () => {
     type Link = { next?: Link };
     let list: Link = {};
     for (let i = 0; i < 100_000; i += 1) list = { next: list };
     let count = 0;
-    const copy = (kind === 'state' ? load : decode)(write(list)) as Link;
+    const copy = (kind === 'state' ? load : read)(write(list)) as Link;
     for (let at = copy.next; at !== undefined; at = at.next) count += 1;
     expect(count).toBe(100_000);
   });
@@ -260,29 +272,5 @@ describe.each([
       view.fill(0);
     }
     expect(Buffer.compare(bytes, original)).toBe(0);
-  });
-});
-
-describe('listing a class', () => {
-  // The compiler could rewrite private members, so these classes are evaluated from text.
-  const list = (source: string) => () => new ClassTable({ A: runInNewContext(`(${source})`) });
-
-  test.each([
-    'class { #a = 1; get a() { return this.#a; } }',
-    'class { #a = 1; static of(other) { return other.#a; } }',
-    'class extends (class { #a() {} b() { this?.#a(); } }) {}',
-  ])('fails for private members: %s', (source) => expect(list(source)).toThrow(/#private/));
-
-  test.each(['class extends Map {}', 'class extends Error {}', 'RegExp'])(
-    'fails for %s',
-    (source) => expect(list(source)).toThrow(/built-in class/),
-  );
-
-  test('allows static private members', () => {
-    expect(list('class { static #a = 1; static a() { return this.#a; } }')).not.toThrow();
-  });
-
-  test('fails for a name that the encoding would change', () => {
-    expect(() => new ClassTable({ '\ud800': Base })).toThrow(/well-formed/);
   });
 });

@@ -1,36 +1,57 @@
-/** Saving a state when the heap has no room for copies of its objects. */
+/** Saving a state when the heap has no room for copies of the objects that change meanwhile. */
 import { expect, test } from 'vitest';
-import { saveState } from '../../src/values/state-codec.ts';
-import { classes, save } from './fixture.ts';
+import { runCommand, save, startSave, track } from './fixture.ts';
+
+const createState = () => ({
+  items: new Map(Array.from({ length: 10_000 }, (_, i) => [i, { i, tags: [i] }])),
+});
+
+function changeAll({ items }: ReturnType<typeof createState>): void {
+  for (const item of items.values()) item.tags[0] = item.i -= 1;
+}
+
+const heapWith = (sizeBytes: number, oldBytes: number) => ({
+  sizeBytes,
+  saveBytes: 0,
+  measure: () => ({ oldBytes, youngBytes: 0 }),
+  collectGarbage: async () => {},
+});
 
 test('a save without room for copies gives the same bytes, whatever changes later', () => {
-  const state = { items: Array.from({ length: 10_000 }, (_, i) => ({ i, tags: [i] })) };
-  const expected = save(state);
-  const heap = {
-    sizeBytes: 1_000_000,
-    measure: () => ({ oldBytes: 900_000, youngBytes: 0 }),
-    collectGarbage: async () => {},
-  };
-  const chunks: Uint8Array[] = [];
-  for (const chunk of saveState({ state, version: 1 }, classes, /* stepWeight */ 100, heap)) {
-    chunks.push(chunk);
-    for (const item of state.items) item.tags[0] = -1;
-  }
+  const tracker = track(createState());
+  const heap = heapWith(1_000_000, 900_000);
+  const parts = startSave(tracker, /* stepWeight */ 100, heap);
+  expect(parts.next().value).toHaveLength(0);
+  runCommand(tracker, changeAll);
+  // The copies have filled the heap, so the save encodes the rest before it yields again.
+  const first = parts.next().value as Uint8Array;
+  runCommand(tracker, changeAll);
+  expect(heap.saveBytes).toBe(0);
+  const chunks = [first, ...parts];
   expect(chunks.filter(({ length }) => length === 0)).toEqual([]);
-  expect(Buffer.concat(chunks).equals(expected)).toBe(true);
+  expect(Buffer.concat(chunks).equals(save(createState()))).toBe(true);
 });
 
 test('a save keeps pausing while the heap has room, and accounts for its copies', () => {
-  const state = { items: Array.from({ length: 10_000 }, (_, i) => ({ i, tags: [i] })) };
-  const heap = {
-    sizeBytes: 20_000_000,
-    saveBytes: 0,
-    measure: () => ({ oldBytes: 12_000_000, youngBytes: 0 }),
-    collectGarbage: async () => {},
-  };
-  const chunks = saveState({ state, version: 1 }, classes, /* stepWeight */ 100, heap);
-  expect(chunks.next().value).toHaveLength(0);
-  expect(heap.saveBytes).toBeGreaterThan(5_000_000);
-  chunks.return();
+  const tracker = track(createState());
+  const heap = heapWith(20_000_000, 12_000_000);
+  const parts = startSave(tracker, /* stepWeight */ 100, heap);
+  expect(parts.next().value).toHaveLength(0);
   expect(heap.saveBytes).toBe(0);
+  runCommand(tracker, changeAll);
+  expect(parts.next().value).toHaveLength(0);
+  expect(heap.saveBytes).toBeGreaterThan(5_000_000);
+  parts.return();
+  expect(heap.saveBytes).toBe(0);
+});
+
+test.each(['has ended', 'is abandoned'])('commands copy nothing for a save that %s', (end) => {
+  const tracker = track(createState());
+  const heap = heapWith(20_000_000, 0);
+  const parts = startSave(tracker, /* stepWeight */ 100, heap);
+  parts.next();
+  if (end === 'is abandoned') parts.return();
+  else Array.from(parts);
+  runCommand(tracker, changeAll);
+  expect([heap.saveBytes, tracker.saves.sources.size]).toEqual([0, 0]);
 });

@@ -119,6 +119,5 @@ export const worstRefused: Readonly<Record<string, readonly [() => Tokens, strin
     'a reference',
   ],
   'deep nesting': [() => [...Array<Tokens>(257).fill([null, tags.array, 1]).flat(), 0], 'nested'],
-  'snapshot maps': [() => arrayOf(() => [null, tags.snapshotMap, 0]), 'SnapshotMap'],
   'an error at the very end': [() => arrayOf(() => [null, tags.map, 0]).slice(0, -1), 'incomplete'],
 };

@@ -9,7 +9,6 @@ import { digestsOf } from '../upgrades/file-hosts.ts';
 import {
   adding,
   type Edit,
-  Item,
   migrate,
   releaseWith,
   type Shop,
@@ -37,7 +36,7 @@ const failedMigration = {
 
 const check = (dataDir: string, edit: Edit = {}) =>
   checkUpgrade({ machine: releaseWith(edit), dataDir });
-const addLamp = (shop: Shop): void => void shop.items.set('lamp', new Item());
+const addLamp = (shop: Shop): void => void shop.items.set('lamp', { stock: 1 });
 
 test('reports what it has verified in a copy of a data directory, and changes nothing', () =>
   onFiles(1, {}, async (group) => {

@@ -7,6 +7,7 @@ import * as machines from '@rsl/machine';
 import * as snapshot from '@rsl/snapshot';
 import * as offline from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import * as rsl from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
@@ -152,7 +153,15 @@ test('a call with a wrong signal is refused before it starts', async () => {
 test("the application's own exception becomes the cause of a coded error", async () => {
   const group = await TestGroup.create(1);
   let dataDir = '';
-  const base = { state: () => ({}), commands: {}, commit() {}, save: () => [], load() {} };
+  const base = {
+    state: () => ({}),
+    commands: {},
+    open: () => ({ slot: 0, version: 1 }),
+    commit() {},
+    savepoints: noSavepoints,
+    save: () => [],
+    load() {},
+  };
   const define = (part: object) => rsl.defineMachine({ ...base, ...part } as never);
   const startWith = (part: object) =>
     rsl.startNode({ ...group.options(1, [1]), machine: define(part) } as never);

@@ -8,13 +8,12 @@ import { type NodeOptions, startNode } from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 const machine = defineMachine({
-  state: () => ({}),
-  onException: 'stop',
-  commands: {
-    fail(_state, text: string) {
-      const cause = Object.assign(new Error(text), { syscall: text, code: text, name: text });
-      throw new TypeError(`${text}\n    at ${text} (file.js:1:1)`, { cause });
-    },
+  state: () => ({ text: '' }),
+  commands: { fail: (state, text: string) => void (state.text = text) },
+  endSlot({ text }) {
+    if (text === '') return;
+    const cause = Object.assign(new Error(text), { syscall: text, code: text, name: text });
+    throw new TypeError(`${text}\n    at ${text} (file.js:1:1)`, { cause });
   },
 });
 

@@ -1,4 +1,4 @@
-/** The memory that a save adds to a real heap does not count towards the limit. */
+/** A save leaves no memory behind on a real heap. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -13,5 +13,7 @@ test('a state below the limit accepts commands after a save', async () => {
   const flags = [...process.execArgv, '--expose-gc', '--max-old-space-size=128'];
   const running = promisify(execFile)(process.execPath, [...flags, program, options]);
   onTestFinished(() => void running.child.kill('SIGKILL'));
-  expect(JSON.parse((await running).stdout)).toEqual({ isOverLimit: true });
+  const { growth, saveBytes } = JSON.parse((await running).stdout);
+  expect(growth).toBeLessThan(0.02);
+  expect(saveBytes).toBe(0);
 });

@@ -2,7 +2,7 @@
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
-import { Account, bank } from '../bank.ts';
+import { bank } from '../bank.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 test('a group can start from the output of createSnapshot or rewriteSnapshot', async () => {
@@ -11,7 +11,7 @@ test('a group can start from the output of createSnapshot or rewriteSnapshot', a
     dataDir: group.dataDir(1),
     machine: bank,
     edit: ({ accounts }) =>
-      accounts.set('alice', Object.assign(new Account(new Date(0)), { balance: 7n })),
+      accounts.set('alice', { balance: 7n, tags: new Set(), openedAt: new Date(0) }),
   });
   await restoreBackup({ dataDir: group.dataDir(2), backup: location });
   for (const id of [2, 1]) await group.start(id, [1, 2]);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { StoredPosition } from '@rsl/core';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import { startNode } from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
@@ -35,6 +36,7 @@ function counter(factor: number, file?: string) {
       return stored;
     },
     commit: write,
+    savepoints: noSavepoints,
     save: (state) => [state.total],
     async load(state, items: AsyncIterable<number>) {
       for await (const total of items) state.total = total;

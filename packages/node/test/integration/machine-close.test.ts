@@ -4,6 +4,7 @@ import { startReplica, type StateMachine, type StoredPosition } from '@rsl/core'
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { replay, type ReplayResult } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import * as rsl from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
@@ -19,7 +20,7 @@ async function setUp() {
     rsl.defineMachine({
       state: () => ({ total: 0, events: histories[histories.push([]) - 1] as string[] }),
       commands: { add: (state) => (state.total += 1), fail },
-      onException: 'stop',
+      savepoints: { ...noSavepoints, isStoreFault: () => true },
       open: (): StoredPosition => ({ slot: 0, version: 1 }),
       commit() {},
       *save({ total }) {

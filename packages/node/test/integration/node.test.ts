@@ -9,7 +9,7 @@ import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
 import { type ConnectOptions, connect, startNode } from '../../src/index.ts';
-import { Account, bank } from '../bank.ts';
+import { bank } from '../bank.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>> = {}) {
@@ -51,10 +51,9 @@ test.each(['inline', 'thread'] as const)(
     const client = connectTo(group.address(2), { group: 'bank' });
     expect(await client.commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(6n);
     expect((await client.status()).group).toBe('bank');
-    for (const options of [{ classes: { Account } }, { machine: bank }]) {
-      const { queries } = connectTo(group.address(1), { group: 'bank', ...options });
-      expect(await queries.account('alice', patiently)).toBeInstanceOf(Account);
-    }
+    const { queries } = connectTo(group.address(1), { group: 'bank', machine: bank });
+    const account = { balance: 6n, tags: new Set(), openedAt: expect.any(Date) };
+    expect(await queries.account('alice', patiently)).toEqual(account);
   },
 );
 

@@ -55,7 +55,7 @@ test('the state survives kill -9 of all three nodes, and a restore from snapshot
   await client.commands.tag({ id: 'alice', tag: 'gold' }, patiently);
   await Promise.all(Array.from({ length: 100 }, deposit));
   const before = (await nodes[0]?.ask('report')) as object;
-  expect(before).toMatchObject({ kind: 'Account', balance: `${100n * amount}`, tags: ['gold'] });
+  expect(before).toMatchObject({ balance: `${100n * amount}`, tags: ['gold'] });
 
   await killAll();
   nodes = startAll();

@@ -7,6 +7,7 @@ import { fileLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import {
   createSnapshot,
   migrateLog,
@@ -35,6 +36,7 @@ function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}
       return stored;
     },
     commit: write,
+    savepoints: noSavepoints,
     save: (state) => [state.total],
     async load(state, items: AsyncIterable<number>) {
       onLoad();

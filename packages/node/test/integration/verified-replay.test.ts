@@ -18,8 +18,8 @@ const countingTwice = withAdd(
     () => 2,
   ),
 );
-const otherResults = /^RSL_REPLAY_MISMATCH: replaying slot \d+ gives other results.*command add/;
-const otherState = /^RSL_REPLAY_MISMATCH: replaying slot \d+ gives another state.*command add/;
+const mismatch =
+  /^RSL_REPLAY_MISMATCH: replaying slot \d+ gives other results or writes.*command add/;
 
 test.each(['inline', 'thread'] as const)(
   'a single node with %s isolation refuses edited handlers',
@@ -27,21 +27,21 @@ test.each(['inline', 'thread'] as const)(
     onFiles(1, isolation === 'thread' ? { isolation } : {}, async (group) => {
       await group.create();
       await group.stop(1);
-      await group.expectRefusal(1, doubling, otherResults);
-      await group.expectRefusal(1, countingTwice, otherState);
+      await group.expectRefusal(1, doubling, mismatch);
+      await group.expectRefusal(1, countingTwice, mismatch);
       await group.start(1, {});
       await group.expectIntact();
     }),
 );
 
 test.each([
-  ['returns', withAdd(adding(Math.random)), otherResults],
-  ['only stores', withAdd(adding(() => 5, Math.random)), otherState],
-])('without checks, a restart finds a handler that %s Math.random()', (_, edit, reason) =>
+  ['returns', withAdd(adding(Math.random))],
+  ['only stores', withAdd(adding(() => 5, Math.random))],
+])('without checks, a restart finds a handler that %s Math.random()', (_, edit) =>
   onFiles(1, { checks: false }, async (group) => {
     await group.create(edit);
     await group.stop(1);
-    await group.expectRefusal(1, edit, reason);
+    await group.expectRefusal(1, edit, mismatch);
   }),
 );
 
@@ -74,7 +74,7 @@ test('acceptMismatchAt accepts the mismatch of that slot only, and is needed onl
   onFiles(1, {}, async (group) => {
     await group.create();
     await group.stop(1);
-    const { slot } = (await group.expectRefusal(1, doubling, otherResults)) as ReplayMismatchError;
+    const { slot } = (await group.expectRefusal(1, doubling, mismatch)) as ReplayMismatchError;
     const elsewhere = group.start(1, doubling, { acceptMismatchAt: slot + 1 });
     await expect(elsewhere).rejects.toMatchObject({ code: 'RSL_REPLAY_MISMATCH', slot });
     for (const options of [{ acceptMismatchAt: slot }, {}]) {
@@ -83,7 +83,7 @@ test('acceptMismatchAt accepts the mismatch of that slot only, and is needed onl
       await group.stop(1);
     }
     // The new history is protected like the old one.
-    await group.expectRefusal(1, {}, otherResults);
+    await group.expectRefusal(1, {}, mismatch);
   }));
 
 test('an offline replay verifies the log, up to a skipped slot or an accepted mismatch', () =>

@@ -109,8 +109,9 @@ test('a start is refused if its code lacks an effect that is pending', async () 
   await node.snapshots.saveNow();
   await node.close();
   const machine = defineMachine({
-    state: () => ({ receipts: [] as string[] }),
+    state: () => ({ receipts: [] as string[], isBroken: false }),
     commands: { send() {}, confirm() {}, crash() {} },
+    endSlot() {},
   });
   await expect(start(group, { machine, effects: undefined } as never)).rejects.toMatchObject({
     code: 'RSL_INCOMPATIBLE',

@@ -1,16 +1,6 @@
 /** Changes that a developer might deploy without a second thought, and what must come of each. */
 import type { CommandContext } from '../../src/index.ts';
-import {
-  adding,
-  commands,
-  Coupon,
-  type Edit,
-  Item,
-  migrate,
-  type Shop,
-  state,
-  withAdd,
-} from './releases.ts';
+import { adding, commands, type Edit, migrate, type Shop, state, withAdd } from './releases.ts';
 
 export interface Change {
   readonly name: string;
@@ -78,12 +68,22 @@ const commandChanges: readonly Change[] = [
         stock,
         add(shop: Shop, call: number) {
           const total = shop.total + 5;
-          shop.results.set(call, total);
-          return Object.assign(shop, { count: shop.count + 1, total }).total;
+          Object.assign(shop, { total, count: shop.count + 1 }).results.set(call, total);
+          return total;
         },
       },
     },
     verdict: 'safe',
+  },
+  {
+    name: 'reorder the writes of a command',
+    edit: withAdd((shop, call) => {
+      const total = shop.total + 5;
+      shop.results.set(call, total);
+      return Object.assign(shop, { count: shop.count + 1, total }).total;
+    }),
+    verdict: /^RSL_REPLAY_MISMATCH: .*the command add/,
+    afterSnapshot: 'diverges',
   },
   bugFix,
   {
@@ -113,17 +113,6 @@ const commandChanges: readonly Change[] = [
     verdict: 'safe',
     removes: 'unused',
   },
-];
-
-const classChanges: readonly Change[] = [
-  {
-    name: 'add a class',
-    edit: { classes: { Item, Coupon, Gift: class extends Item {} } },
-    verdict: 'safe',
-  },
-  { name: 'rename a class', edit: { classes: { Article: Item, Coupon } }, verdict: /class Item/ },
-  { name: 'remove a class', edit: { classes: { Coupon } }, verdict: /class Item/ },
-  { name: 'remove an unused class', edit: { classes: { Item } }, verdict: 'safe' },
 ];
 
 const fieldChanges: readonly Change[] = [
@@ -222,10 +211,4 @@ const versionChanges: readonly Change[] = [
   },
 ];
 
-export const changes = [
-  ...commandChanges,
-  ...classChanges,
-  ...fieldChanges,
-  ...hookChanges,
-  ...versionChanges,
-];
+export const changes = [...commandChanges, ...fieldChanges, ...hookChanges, ...versionChanges];

@@ -1,22 +1,13 @@
 /** A small application, and the parts from which the tests of upgrades make its next releases. */
 import { type CommandContext, defineMachine, type Machine } from '../../src/index.ts';
 
-export class Item {
-  stock = 1;
-}
-
-/** Registered, but never part of the state. */
-export class Coupon {
-  percent = 5;
-}
-
 export interface Shop {
   total: number;
   count: number;
   /** `count` at the end of the last slot. */
   settled: number;
   limits: object;
-  items: Map<string, Item>;
+  items: Map<string, { stock: number }>;
   /** What `add` has returned for each call, so that a test can tell if history has changed. */
   results: Map<number, number>;
   [added: string]: unknown;
@@ -43,7 +34,7 @@ export const adding =
 
 export const commands = {
   add: adding(() => 5),
-  stock: (shop: Shop, name: string): number => shop.items.set(name, new Item()).size,
+  stock: (shop: Shop, name: string): number => shop.items.set(name, { stock: 1 }).size,
   unused: (): string => 'never called',
 };
 
@@ -53,7 +44,6 @@ export const migrate = { 2: (shop: Shop): void => void (shop['currency'] = 'EUR'
 const current = {
   version: 3,
   state,
-  classes: { Item, Coupon },
   commands,
   queries: { state: (shop: Shop) => ({ ...shop, items: [...shop.items.keys()] }) },
   migrate,

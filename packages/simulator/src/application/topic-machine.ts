@@ -1,7 +1,8 @@
 /**
  * A machine from `defineMachine` that runs inside the simulator's default state machine, so that
- * every run uses the library's outbox (its pending side effects) and change feed. Its one command
- * publishes to a *topic*, whose value is the slot of the last such command, and records effects.
+ * every run uses the library's transactions, outbox (its pending side effects) and tracking of
+ * reads. Its one command publishes to a *topic*, whose value is the slot of the last such command,
+ * and records effects.
  */
 import { ApplicationError, type Batch, type BatchResults, type Slot } from '@rsl/core';
 import { defineMachine, effect, type Invocation, machineCodec } from '@rsl/machine';
@@ -17,26 +18,34 @@ interface Publication {
   readonly topic: number;
   /** The payload of each effect to record. A *label* is unique within the run. */
   readonly labels: readonly number[];
-  /** If true, the command throws after it has recorded its effects. */
+  /** If true, the command throws after it has changed the state and recorded its effects. */
   readonly fails: boolean;
 }
 
+/** The value of each topic, in the order of their last publications. */
+type TopicSlots = Map<number, Slot>;
+
+const initialSlots = (): TopicSlots => new Map(topics.map((topic) => [topic, 0]));
+
+function moveToEnd(slots: TopicSlots, topic: number, slot: Slot): void {
+  slots.delete(topic);
+  slots.set(topic, slot);
+}
+
 const definition = defineMachine({
-  state: () => ({ slots: topics.map((): Slot => 0) }),
+  state: () => ({ slots: initialSlots() }),
   effects: { notify: effect<number>(effectLimits) },
   commands: {
-    publish({ slots }, { fails, labels, topic }: Publication, { effects, markChanged, slot }) {
+    publish({ slots }, { fails, labels, topic }: Publication, { effects, slot }) {
+      moveToEnd(slots, topic, slot);
       for (const label of labels) effects.notify(label);
       if (fails) throw new ApplicationError('failed', 'a command that fails');
-      slots[topic] = slot;
-      markChanged(topic);
     },
   },
-  queries: { topic: ({ slots }, topic: number) => slots[topic] },
-  watchKeys: { topic: (topic) => topic },
+  queries: { topic: ({ slots }, topic: number) => slots.get(topic) },
 });
 
-/** The outer machine answers this query with the slot of its last batch. It has no watch keys. */
+/** The outer machine answers this query with the slot of its last batch. */
 export const slotQuery: Invocation = { name: 'slot' };
 const topicQueries = topics.map((args): Invocation => ({ name: 'topic', args }));
 /** The result of each of these queries is a slot, and never decreases. */
@@ -65,6 +74,7 @@ export interface TopicObserver {
 export interface SavedTopics {
   readonly base64: string;
   readonly expected: readonly [key: string, label: number][];
+  readonly expectedSlots: readonly [topic: number, slot: Slot][];
 }
 
 /** Repeats the calls with which the inner machine reported the result of one command. */
@@ -75,6 +85,8 @@ export class TopicMachine {
   readonly #observer: TopicObserver | undefined;
   /** A model of the outbox: the label of each effect that must be pending, by the effect's key. */
   #expected = new Map<string, number>();
+  /** A model of the state, which only the commands that succeed change. */
+  #expectedSlots = initialSlots();
 
   constructor(observer: TopicObserver | undefined) {
     this.#observer = observer;
@@ -118,7 +130,7 @@ export class TopicMachine {
     return outcomes;
   }
 
-  /** A command records its effects unless it throws, or the backlog was full when it started. */
+  /** A command takes effect unless it throws, or the backlog was full when it started. */
   #updateModel(batch: Batch): void {
     let index = 0;
     for (let i = 0; i < batch.count; i += 1) {
@@ -127,8 +139,9 @@ export class TopicMachine {
         for (const key of command.keys) this.#complete(key);
         continue;
       }
-      const { fails, labels } = (command as Invocation).args as Publication;
+      const { fails, labels, topic } = (command as Invocation).args as Publication;
       if (fails || this.#expected.size >= effectLimits.backlogMax) continue;
+      moveToEnd(this.#expectedSlots, topic, batch.slot);
       for (const label of labels) {
         this.#expected.set(`${batch.slot}.${index++}`, label);
         this.#observer?.onRecorded(label);
@@ -148,21 +161,26 @@ export class TopicMachine {
     check(actual === expected, () => {
       return `after ${after}, the pending effects are [${actual}] instead of [${expected}]`;
     });
+    const { slots } = this.instance.state;
+    const [state, model] = [slots, this.#expectedSlots].map((map) => JSON.stringify([...map]));
+    check(state === model, () => `after ${after}, the topics are ${state} instead of ${model}`);
     for (const [topic, query] of topicQueries.entries())
-      this.#observer?.onValue(query, this.instance.state.slots[topic] as Slot);
+      this.#observer?.onValue(query, slots.get(topic) as Slot);
   }
 
   save(): SavedTopics {
     const chunks = Array.from(this.instance.save(1) as Iterable<Uint8Array>);
-    return { base64: Buffer.concat(chunks).toString('base64'), expected: [...this.#expected] };
+    const base64 = Buffer.concat(chunks).toString('base64');
+    return { base64, expected: [...this.#expected], expectedSlots: [...this.#expectedSlots] };
   }
 
-  async load({ base64, expected }: SavedTopics): Promise<void> {
+  async load({ base64, expected, expectedSlots }: SavedTopics): Promise<void> {
     async function* chunks(): AsyncGenerator<Uint8Array> {
       yield Buffer.from(base64, 'base64');
     }
     await this.instance.load(chunks(), 1);
     this.#expected = new Map(expected);
+    this.#expectedSlots = new Map(expectedSlots);
     for (const label of this.#expected.values()) this.#observer?.onRecorded(label);
     this.#checkAndReport('a snapshot was loaded');
   }

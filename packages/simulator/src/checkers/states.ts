@@ -1,5 +1,5 @@
 /** Checks that replicas that have executed the same commands end up in the same state. */
-import { crc32 } from 'node:zlib';
+import { crc32 } from '@rsl/bytes';
 import type { SimProcess } from '../nodes/process.ts';
 import { check } from './check.ts';
 

@@ -396,10 +396,9 @@ export class SimProcess {
     return {
       ...silentLogger,
       warn: (fields, message) => {
-        const { alarm, code, err, event } = fields as Readonly<Record<string, unknown>>;
+        const { alarm, code, err } = fields as Readonly<Record<string, unknown>>;
         if (running.isKilled) return;
         if (code === 'RSL_RETIRED') return onStopped(err);
-        if (event === 'unmarked-change') return on.unexpectedError(message);
         if (alarm !== 'diverged') return;
         if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(message);
       },

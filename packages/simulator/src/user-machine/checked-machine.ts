@@ -3,22 +3,29 @@
  * `MachineChecker`. A *step* is one batch of commands or one call of a hook. A *finding* is a
  * failed check.
  */
-import type { Batch, BatchResults, GroupSettings, Release, SessionId } from '@rsl/core';
-import { isRslError, type Slot, type SlotContext, type StateMachine } from '@rsl/core';
+import {
+  type Batch,
+  type BatchResults,
+  type GroupSettings,
+  isRslError,
+  type Release,
+  type SessionId,
+  type Slot,
+  type SlotContext,
+  type StateMachine,
+  type StoredPosition,
+} from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
 import { Finding, showError } from './failure.ts';
 import {
   type MachineChecker,
+  openEmptyStore,
   readWakeTime,
   type StepRecord,
   type InstanceUnderTest,
 } from './machine-checker.ts';
-import { MarkChecker } from './mark-checker.ts';
 import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
-
-/** A replica often takes smaller checksums of the state, and seldom larger ones. */
-const largeChecksumValuesMin = 10_000;
 
 export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
@@ -26,7 +33,8 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly isPrevious: boolean;
   readonly version: number;
   readonly release: Release;
-  readonly marks: MarkChecker;
+  /** Defined only for a machine with `open`, so that the replica opens its store. */
+  declare readonly open?: () => Promise<StoredPosition>;
   readonly #checker: MachineChecker;
   readonly #onFinding: (finding: unknown) => void;
   isRestored = false;
@@ -44,13 +52,13 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     onFinding: (finding: unknown) => void,
   ) {
     this.instance = checker.createInstance({ isPrevious });
-    this.marks = new MarkChecker(this.instance);
     this.isPrevious = isPrevious;
     this.replica = replica;
     this.version = this.instance.version ?? 1;
     this.release = this.#observe(this.instance.release);
     this.#checker = checker;
     this.#onFinding = onFinding;
+    if (this.instance.open !== undefined) this.open = () => this.#open();
   }
 
   /** True once the state has been migrated to the machine's latest version. */
@@ -73,12 +81,8 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
       onGroupSettings: (settings) => this.#onSettings(settings),
       onBlockedFeatures: (reasons) => release.onBlockedFeatures(reasons),
       rehearseUpgrade: (context) => release.rehearseUpgrade(context),
-      get resultsChecksum() {
-        return release.resultsChecksum;
-      },
-      checksumState: (valuesMax) => {
-        if (valuesMax >= largeChecksumValuesMin) this.#compareState();
-        return release.checksumState(valuesMax);
+      get slotChecksum() {
+        return release.slotChecksum;
       },
       startAudits: () => release.startAudits(),
       takeAuditRequest: () => release.takeAuditRequest(),
@@ -86,14 +90,12 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     };
   }
 
-  /** Finds a difference before the replicas do, because their checksums cannot say where it is. */
-  #compareState(): void {
-    const step = this.#lastStep;
+  async #open(): Promise<StoredPosition> {
     try {
-      if (step !== undefined)
-        this.#reportErrors(() => this.#checker.saveAndCompareState(this, step));
-    } catch {
-      // The finding ends the simulation, and `checksumState` must not throw.
+      return await openEmptyStore(this.instance);
+    } catch (finding) {
+      this.#onFinding(finding);
+      throw finding;
     }
   }
 

@@ -8,7 +8,7 @@ import type { SeededRandom } from '@rsl/testing';
 import { type CheckedMachine, toAsync } from './checked-machine.ts';
 import { Finding, showError } from './failure.ts';
 import { generateCommand } from './generators.ts';
-import type { MachineChecker } from './machine-checker.ts';
+import { type MachineChecker, openEmptyStore } from './machine-checker.ts';
 import { chunksOf } from './saved-state.ts';
 import { type Step, unwrap } from './step.ts';
 
@@ -41,20 +41,21 @@ export class CommandSource {
   }
 
   #generate(random: SeededRandom, target: CheckedMachine): Uint8Array | undefined {
-    const { machine, options } = this.#checker;
-    const { command, previous } = options;
+    const checker = this.#checker;
+    const { command, previous } = checker.options;
     const { codec } = target.instance;
     if (target.isUpToDate)
-      return generateCommand(command, random, target.instance, (call) => codec.encodeCommand(call));
+      return generateCommand(command, random, checker.inputOf(target.instance), (call) =>
+        codec.encodeCommand(call),
+      );
     if (target.isPrevious && target.isMigrated) this.#previous = target.instance;
     const oldCommand = target.isPrevious || random.chance(50) ? previous?.command : undefined;
     const source = oldCommand === undefined ? this.#copy : this.#previous;
     if (source === undefined) return undefined;
-    // Each release may have classes of its own, so take the same path as a remote client's command.
-    const { classes } = oldCommand && previous ? previous.machine : machine;
+    // The target's release may lack the command, so take the same path as a remote client's.
     const encode = (call: Invocation): Uint8Array =>
-      codec.validateCommand?.(machineCodec(classes).encodeCommand(call)) as Uint8Array;
-    return generateCommand(oldCommand ?? command, random, source, encode);
+      codec.validateCommand?.(machineCodec().encodeCommand(call)) as Uint8Array;
+    return generateCommand(oldCommand ?? command, random, checker.inputOf(source), encode);
   }
 
   /** Migrates a copy of the state of `target`, if `next` needs one. Does not wait for any event. */
@@ -67,6 +68,7 @@ export class CommandSource {
     this.#nextCopySlot = context.slot + copyAgeSlotsMax;
     const chunks = Array.from(chunksOf(instance), (chunk) => new Uint8Array(chunk));
     const copy = this.#checker.createInstance();
+    if (copy.open !== undefined) await openEmptyStore(copy);
     const { version = 1 } = copy;
     try {
       if (version < context.version)

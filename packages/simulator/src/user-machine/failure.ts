@@ -5,15 +5,16 @@ import { RslError, type Slot } from '@rsl/core';
 /**
  * What a simulation has found.
  * - `invariant`: the invariant threw or returned false.
- * - `exception`: a handler or hook threw something other than an ApplicationError, or returned a
+ * - `exception`: a handler or hook threw something other than an ApplicationError, stored an
+ *   unsupported value, wrote through a reference that it kept from an earlier call, or returned a
  *   result that cannot be encoded.
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
- * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
- * - `watch`: the result of a query with `watchKeys` changed without a call of `markChanged`.
+ * - `query`: a query, or the machine's `wakeAtMs` hook, tried to change the state.
  * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
  * - `upgrade`: the machine cannot replace the `previous` one, or behaves differently from it.
- * - `test`: the `command`, `query` or `invariant` option is itself wrong.
+ * - `test`: the `command`, `query` or `invariant` option is itself wrong, or the store of a
+ *   machine with `open` does not start empty.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.
  */
@@ -23,7 +24,6 @@ export type MachineFailureKind =
   | 'nondeterminism'
   | 'snapshot'
   | 'query'
-  | 'watch'
   | 'timer'
   | 'upgrade'
   | 'test'

@@ -13,6 +13,12 @@ import type { AnyOptions } from './options.ts';
 type Generate = AnyOptions['command'];
 type Kind = 'command' | 'query';
 
+/** An instance of the machine, and the state that generators get for it. */
+export interface GeneratorInput {
+  readonly instance: MachineInstance;
+  readonly state: unknown;
+}
+
 /** The simulation fails if the schemas reject this many generated commands in a row. */
 const attemptsMax = 1_000;
 
@@ -30,11 +36,11 @@ function generate(
   kind: Kind,
   generator: Generate,
   random: SeededRandom,
-  instance: MachineInstance,
+  { instance, state }: GeneratorInput,
 ): Invocation {
   let call: Invocation | undefined;
   try {
-    call = generator(random, instance.state);
+    call = generator(random, state);
   } catch (cause) {
     throw generatorMistake(`The ${kind} generator threw ${showError(cause)}`, { cause });
   }
@@ -55,18 +61,18 @@ const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
   });
 
 /**
- * Generates commands from the state of `instance` until one passes the schema validation in
+ * Generates commands from `input` until one passes the schema validation in
  * `encode`, and returns its encoding. Throws RSL_VERSION_NOT_ACTIVE if `encode` does.
  */
 export function generateCommand(
   generator: Generate,
   random: SeededRandom,
-  instance: MachineInstance,
+  input: GeneratorInput,
   encode: (call: Invocation) => Uint8Array,
 ): Uint8Array {
   let cause: unknown;
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-    const call = generate('command', generator, random, instance);
+    const call = generate('command', generator, random, input);
     try {
       const bytes = encode(call);
       const { commandBytesMax } = defaultLimits;
@@ -86,11 +92,11 @@ export function generateCommand(
 export function generateQuery(
   generator: Generate,
   random: SeededRandom,
-  instance: MachineInstance,
+  input: GeneratorInput,
 ): Uint8Array {
-  const call = generate('query', generator, random, instance);
+  const call = generate('query', generator, random, input);
   try {
-    return instance.codec.encodeQuery?.(call) as Uint8Array;
+    return input.instance.codec.encodeQuery?.(call) as Uint8Array;
   } catch (error) {
     throw unsendableFinding(call, error);
   }

@@ -3,12 +3,11 @@
  * commands or calls one hook. The checker records the outcome on the first replica that runs a
  * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
-import { type GroupSettings, isRslError, type Slot } from '@rsl/core';
-import type { MachineInstance, MachineWarning } from '@rsl/machine';
+import { type GroupSettings, isRslError, type Slot, type StoredPosition } from '@rsl/core';
+import type { MachineInstance } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import { Finding, show, showError } from './failure.ts';
-import { generateQuery } from './generators.ts';
-import type { MarkChecker } from './mark-checker.ts';
+import { generateQuery, type GeneratorInput } from './generators.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
 import { SavedState, snapshotFailureFinding } from './saved-state.ts';
 import {
@@ -26,7 +25,6 @@ import {
 /** An instance of the machine under test. A replica gets a new instance at every start. */
 export interface InstanceUnderTest {
   readonly instance: MachineInstance;
-  readonly marks: MarkChecker;
   readonly replica: number;
   /** True if the state comes from a snapshot. */
   readonly isRestored: boolean;
@@ -51,6 +49,8 @@ export interface StepRecord {
   readonly settings: GroupSettings | undefined;
   results?: Observed<readonly Result[]>;
   wakeAtMs?: Observed<number | undefined>;
+  /** Covers the writes, results and effects of the slot that this step ends. */
+  slotChecksum?: Observed<number>;
   state?: Observed<SavedState>;
   /** True if every replica compares its state after this step. */
   comparesState?: boolean;
@@ -76,13 +76,11 @@ export class MachineChecker {
    * each compared slot subtracts the size of the state.
    */
   #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
-  /** The messages that the machine has passed to `onWarning`. They do not fail the run. */
-  readonly warnings = new Set<string>();
+  /** Reading `instance.state` copies all of it, so generators share a copy until the next step. */
+  readonly #inputs = new WeakMap<MachineInstance, GeneratorInput>();
   /** The instances that have a `close` method. A simulated crash does not call it. */
   readonly #openInstances: MachineInstance[] = [];
   queryCount = 0;
-  /** False once a slot has ended without a comparison of the states. */
-  hasComparedAllStates = true;
 
   constructor(machine: AnyMachine, options: AnyOptions, random: SeededRandom) {
     this.machine = machine;
@@ -92,9 +90,8 @@ export class MachineChecker {
 
   createInstance({ isPrevious = false } = {}): MachineInstance {
     const machine = (isPrevious ? this.options.previous?.machine : undefined) ?? this.machine;
-    const onWarning = ({ message }: MachineWarning): void => void this.warnings.add(message);
     try {
-      const instance = machine.create({ checks: true, onWarning });
+      const instance = machine.create({ checks: true });
       if (instance.close !== undefined) this.#openInstances.push(instance);
       return instance;
     } catch (cause) {
@@ -117,11 +114,18 @@ export class MachineChecker {
     return result;
   }
 
+  inputOf(instance: MachineInstance): GeneratorInput {
+    const input = this.#inputs.get(instance) ?? { instance, state: instance.state };
+    this.#inputs.set(instance, input);
+    return input;
+  }
+
   /** Runs and checks a step on one replica. Returns the step's record and results. */
   runAndCheckStep(subject: InstanceUnderTest, key: string, step: Step): [StepRecord, Result[]] {
     const record = this.#records.get(key) ?? { step, settings: subject.settings };
     const isFirstRun = record.results === undefined;
     this.#records.set(key, record);
+    this.#inputs.delete(subject.instance);
     const results = runStep(step, subject.instance);
     this.#compareResults(subject, record, results);
     // Check the state only at the end of a slot, because queries and snapshots see it only then.
@@ -133,20 +137,19 @@ export class MachineChecker {
     if (isFirstRun) {
       this.#comparisonBudgetBytes += comparedBytesPerSlot;
       record.comparesState = this.#comparisonBudgetBytes > 0;
-      this.hasComparedAllStates &&= record.comparesState;
     }
     const saved =
       record.comparesState === true ? this.saveAndCompareState(subject, record) : undefined;
     if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
+    this.#compareSlotChecksum(subject, record);
     this.#compareWakeTime(subject, record);
     if (!subject.isUpToDate) return;
     const when = `after slot ${record.step.context.slot}`;
-    this.#checkInvariant(subject, when, isFirstRun ? saved : undefined);
-    if (isFirstRun) this.#recordQuery(subject, record, saved);
+    // The invariant gets a copy of a state in memory, but it could change a store.
+    const isStore = subject.instance.open !== undefined;
+    this.#checkInvariant(subject, when, isFirstRun && isStore ? saved : undefined);
+    if (isFirstRun) this.#recordQuery(subject, record);
     else this.#repeatQuery(subject, record);
-    subject.marks.check(when, (call) => runQuery(subject.instance, call));
-    if (record.query !== undefined)
-      subject.marks.watch(record.query.call, record.query.answer.value);
   }
 
   #compareResults(
@@ -202,6 +205,21 @@ export class MachineChecker {
     );
   }
 
+  /** Finds a difference before the replicas do, because their checksums cannot say where it is. */
+  #compareSlotChecksum(subject: InstanceUnderTest, record: StepRecord): void {
+    const { slotChecksum } = subject.instance.release;
+    const first = (record.slotChecksum ??= observe(subject, slotChecksum));
+    if (first.value === slotChecksum) return;
+    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
+      const problem = `the writes ${onFirst} differ from those ${onThis}`;
+      // The first replica has moved on, so a replay stands in for its state.
+      const replayed = this.#replay(first, record)?.state;
+      const state = SavedState.of(subject.instance);
+      if (replayed === undefined || replayed.equals(state)) return problem;
+      return `${problem}: ${replayed.describeDifference(state, ['in a replay', onThis])}`;
+    });
+  }
+
   #compareWakeTime(subject: InstanceUnderTest, record: StepRecord): void {
     const wakeAtMs = readWakeTime(subject.instance);
     const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
@@ -222,9 +240,10 @@ export class MachineChecker {
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const prefix = `The invariant failed on replica ${replica} ${when}`;
+    const { state } = instance;
     let verdict: unknown;
     try {
-      verdict = checkState(instance.state);
+      verdict = checkState(state);
     } catch (cause) {
       throw new Finding('invariant', `${prefix}: ${showError(cause)}`, { cause });
     }
@@ -239,16 +258,12 @@ export class MachineChecker {
       throw new Finding('test', `The invariant changed the state: ${change}. It may only read.`);
   }
 
-  #recordQuery(
-    subject: InstanceUnderTest,
-    record: StepRecord,
-    before: SavedState | undefined,
-  ): void {
+  #recordQuery(subject: InstanceUnderTest, record: StepRecord): void {
     const { instance } = subject;
     const { query } = this.options;
     if (query === undefined || !this.#random.chance(queryPercent)) return;
-    const call = generateQuery(query, this.#random, instance);
-    const answer = runQuery(instance, call, before);
+    const call = generateQuery(query, this.#random, this.inputOf(instance));
+    const answer = runQuery(instance, call);
     checkResult(instance, call, answer);
     record.query = { call, answer: observe(subject, answer) };
     this.queryCount += 1;
@@ -265,6 +280,7 @@ export class MachineChecker {
    * the state satisfies the invariant.
    */
   checkRestore(subject: InstanceUnderTest, loaded: SavedState): void {
+    this.#inputs.delete(subject.instance);
     const restored = SavedState.of(subject.instance);
     if (!restored.equals(loaded)) {
       const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
@@ -317,9 +333,23 @@ export class MachineChecker {
    * Tests whether the machine is deterministic when no snapshot is involved. Replays all steps
    * through `last` on two new instances, and returns true if they behave identically.
    */
-  #isRepeatable({ isPrevious }: InstanceUnderTest, last: StepRecord): boolean {
-    const replay = (): number => {
+  #isRepeatable(subject: InstanceUnderTest, last: StepRecord): boolean {
+    const [one, other] = [this.#replay(subject, last), this.#replay(subject, last)];
+    return one !== undefined && one.checksum === other?.checksum;
+  }
+
+  /**
+   * Runs all steps through `last` on a new instance. Returns its state, and a checksum of all that
+   * it has produced. Returns undefined if a step throws, which it did not do in its first run.
+   */
+  #replay(
+    { isPrevious }: Pick<InstanceUnderTest, 'isPrevious'>,
+    last: StepRecord,
+  ): { readonly state: SavedState; readonly checksum: number } | undefined {
+    try {
       const instance = this.createInstance({ isPrevious });
+      // A replay cannot wait. If the steps need asynchronous work of `open`, they throw.
+      instance.open?.().catch(() => {});
       const output = new SavedState();
       let settings: GroupSettings | undefined;
       for (const record of this.#records.values()) {
@@ -331,13 +361,11 @@ export class MachineChecker {
         if (record === last) break;
       }
       if (last.step.hook !== 'endSlot') instance.endSlot?.(last.step.context);
-      output.add(Buffer.from(`${readWakeTime(instance)} ${SavedState.of(instance).checksum}`));
-      return output.checksum;
-    };
-    try {
-      return replay() === replay();
+      const state = SavedState.of(instance);
+      output.add(Buffer.from(`${readWakeTime(instance)} ${state.checksum}`));
+      return { state, checksum: output.checksum };
     } catch {
-      return false; // The first run did not throw, so this replay behaved differently.
+      return undefined;
     }
   }
 
@@ -374,12 +402,12 @@ const determinismAdvice =
   'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
   'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
   'or random source other than context.now and context.random, an order that comes from outside ' +
-  'the state, and a command or query generator that changes the state.';
+  'the state, and an object of the state that a handler keeps for a later call.';
 
 const snapshotAdvice =
   'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +
-  'the machine uses. Look for a field that `save` or `load` omits, a variable or WeakMap outside ' +
-  'the state, and a comparison by identity with an object outside the state.';
+  'the machine uses. Look for a field that `save` or `load` omits, and a variable or WeakMap ' +
+  'outside the state.';
 
 const upgradeAdvice =
   'Both releases must do the same until the group has the new version. Raise `version`, and keep ' +
@@ -412,20 +440,32 @@ export function readWakeTime(instance: MachineInstance): number | undefined {
   }
 }
 
-/** Runs a query. If `before` is given, also checks that the state did not change. */
-function runQuery(instance: MachineInstance, call: Uint8Array, before?: SavedState): Uint8Array {
-  let answer: Uint8Array | undefined;
-  let cause: unknown;
+/** Opens the store of a machine with `open`. Throws a `Finding` unless the store is empty. */
+export async function openEmptyStore(instance: MachineInstance): Promise<StoredPosition> {
+  let position: StoredPosition;
   try {
-    answer = instance.query?.(call);
-  } catch (error) {
-    cause = error instanceof Error ? (error.cause ?? error) : error;
+    position = (await instance.open?.()) as StoredPosition;
+  } catch (exception) {
+    throw exceptionFinding('open', exception, 'No replica can start.');
   }
-  const change = describeChange(instance, before);
-  if (change === undefined && answer !== undefined) return new Uint8Array(answer);
-  const source = `The query ${showEncodedCall(instance, call)}`;
-  if (change === undefined)
+  if (position.slot === 0) return position;
+  throw new Finding(
+    'test',
+    `\`open\` returned slot ${position.slot}, but the simulator cannot crash real storage. ` +
+      'Simulate a definition whose `state` creates an empty store, such as a database in memory.',
+  );
+}
+
+function runQuery(instance: MachineInstance, call: Uint8Array): Uint8Array {
+  // Run it like a watched query, whose writes fail with their path instead of with a TypeError.
+  const reads = instance.changes.createReadSet(() => {});
+  try {
+    return new Uint8Array(reads.record(() => instance.query?.(call) as Uint8Array));
+  } catch (error) {
+    const cause = error instanceof Error ? (error.cause ?? error) : error;
+    const source = `The query ${showEncodedCall(instance, call)}`;
     throw exceptionFinding(source, cause, 'To reject a query, throw an ApplicationError.');
-  const advice = 'A query runs on one replica only, so a change makes the replicas differ.';
-  throw new Finding('query', `${source} changed the state: ${change}.\n${advice}`, { cause });
+  } finally {
+    reads.clear();
+  }
 }

@@ -97,11 +97,6 @@ export interface MachineReport<M = Machine> {
   readonly refused: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
-  /**
-   * Likely mistakes that do not fail the run, such as a command that changes the state and then
-   * throws.
-   */
-  readonly warnings: readonly string[];
 }
 
 /** A machine whose types have been erased, as the simulator uses it. */

@@ -1,14 +1,8 @@
 /** The serialized form of a machine's state and pending side effects, for comparing replicas. */
-import { crc32 } from 'node:zlib';
+import { crc32 } from '@rsl/bytes';
 import { InvalidOptionError } from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
-import {
-  ClassTable,
-  decodeEffect,
-  payloadOf,
-  propertyPath,
-  StateLoader,
-} from '@rsl/machine/internal';
+import { decodeEffect, payloadOf, propertyPath, StateLoader } from '@rsl/machine/internal';
 import { Finding, show, showError } from './failure.ts';
 
 /** For a state larger than this, only the checksum and size are kept. */
@@ -69,22 +63,14 @@ export function chunksOf(instance: MachineInstance): Iterable<Uint8Array> {
   throw new InvalidOptionError('machine', `has a \`save\` that is asynchronous; ${advice}`);
 }
 
-/** Decodes an instance of any class as a plain object that shows the class's name. */
-export class PlainObjectClassTable extends ClassTable {
-  override instantiate(name: string): object {
-    return Object.defineProperty({}, Symbol.toStringTag, { value: name });
-  }
-}
-
 function decode(chunks: readonly Uint8Array[]): { state: unknown; effects: unknown[] } {
-  const classes = new PlainObjectClassTable();
-  const loader = new StateLoader(classes);
+  const loader = new StateLoader();
   for (const chunk of chunks) loader.add(chunk);
   const saved = [...loader.takeItems()];
   const { effects = [], state } = loader.end();
   const readEffect = (bytes: Uint8Array): unknown => {
     const effect = decodeEffect(bytes);
-    return { name: effect.name, payload: payloadOf(effect, classes), slot: effect.slot };
+    return { name: effect.name, payload: payloadOf(effect), slot: effect.slot };
   };
   return { state: loader.hasAllItems ? { saved } : state, effects: effects.map(readEffect) };
 }
@@ -125,8 +111,7 @@ function partsOf(object: object): Part[] {
   if (!(Symbol.iterator in object))
     return Object.entries(object).map(([key, value]) => [propertyPath(key), value]);
   const items = [...(object as Iterable<unknown>)];
-  const isMapLike = 'get' in object;
-  if (isMapLike)
+  if (object instanceof Map)
     return (items as [unknown, unknown][]).map(([key, value]) => [`.get(${show(key)})`, value]);
   return items.map((item, i) => [`${object instanceof Set ? '.values()' : ''}[${i}]`, item]);
 }

@@ -1,5 +1,5 @@
 /** Runs a machine from `defineMachine` in a `Simulation`, one seed after the other. */
-import { defaultLimits, InvalidOptionError, RslError } from '@rsl/core';
+import { defaultLimits, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { encodeCompletion, outboxOf } from '@rsl/machine/internal';
 import { SeededRandom } from '@rsl/testing';
@@ -27,6 +27,9 @@ import {
  * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. With
  * the option `previous`, the group is upgraded to `machine`. See docs/guide/testing.md.
  *
+ * For a machine with `open`, each call of `state` must create an empty store, such as a database in
+ * memory. A replica that restarts then restores the store from a snapshot and the log.
+ *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.
  */
@@ -42,19 +45,13 @@ export async function simulateMachine(
   const seeds = seedsOf(options);
   const instance = await createFirstInstance(machine, options, seeds[0] as number);
   if (options.previous !== undefined)
-    await createFirstInstance(
-      options.previous.machine,
-      options,
-      seeds[0] as number,
-      'previous.machine',
-    );
+    await createFirstInstance(options.previous.machine, options, seeds[0] as number);
   const counts = new Map(
     operationNamesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
   );
   const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
   const upgradeTotals = { upgrades: 0, rollbacks: 0, refused: 0 };
   const faults: Record<string, number> = {};
-  const warnings = new Set<string>();
   for (const seed of seeds) {
     const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
     const source = new CommandSource(checker);
@@ -68,7 +65,6 @@ export async function simulateMachine(
     }
     for (const [kind, count] of Object.entries(report.faults))
       faults[kind] = (faults[kind] ?? 0) + count;
-    for (const warning of checker.warnings) warnings.add(warning);
     totals.simulatedMs += report.simulatedMs;
     totals.queries += checker.queryCount;
     totals.restores += report.snapshots.loads + report.snapshots.installs;
@@ -77,25 +73,17 @@ export async function simulateMachine(
     upgradeTotals.rollbacks += report.operator.rollbacks ?? 0;
     upgradeTotals.refused += source.refusedCount;
   }
-  return {
-    seeds,
-    ...totals,
-    ...upgradeTotals,
-    commands: Object.fromEntries(counts),
-    faults,
-    warnings: [...warnings],
-  };
+  return { seeds, ...totals, ...upgradeTotals, commands: Object.fromEntries(counts), faults };
 }
 
 /**
  * Creates and closes an instance, whose codec stays usable. Throws SimulationFailedError if the
- * initial state is invalid, and RSL_INVALID_OPTION for `option` if the machine cannot be simulated.
+ * initial state is invalid.
  */
 async function createFirstInstance(
   machine: AnyMachine,
   options: AnyOptions,
   seed: number,
-  option = 'machine',
 ): Promise<MachineInstance> {
   const checker = new MachineChecker(machine, options, new SeededRandom(seed));
   let instance: MachineInstance;
@@ -105,11 +93,7 @@ async function createFirstInstance(
     throw new SimulationFailedError(finding as Finding, seed, []);
   }
   await instance.close?.();
-  if (instance.open === undefined) return instance;
-  const reason =
-    'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +
-    '`open`, whose `state` creates an empty store in memory';
-  throw new InvalidOptionError(option, reason);
+  return instance;
 }
 
 /**
@@ -133,7 +117,6 @@ async function runSeed(
     workload: createWorkload(source),
     remoteWorkload: {
       command: (random, machine) => source.next(random, machine as CheckedMachine),
-      classes: { ...previous?.machine.classes, ...checker.machine.classes },
     },
   });
   try {
@@ -155,13 +138,10 @@ const refusalCodes: readonly string[] = [
 /** Returns a `Finding` if the run failed because a replica refused the user's code. */
 function refusalOf(error: unknown, checker: MachineChecker): Finding | undefined {
   const cause = error instanceof CheckFailedError ? error.cause : undefined;
-  if (!(cause instanceof RslError)) return undefined;
-  // The checker would have noticed a true mismatch first, unless it skipped the slot's state.
-  const isMismatch = cause.code === 'RSL_REPLAY_MISMATCH' && !checker.hasComparedAllStates;
-  if (!isMismatch && !refusalCodes.includes(cause.code)) return undefined;
+  if (!(cause instanceof RslError) || !refusalCodes.includes(cause.code)) return undefined;
   const message = `A replica refused to run the code, with ${cause.code}: ${cause.message}.`;
-  if (checker.options.previous !== undefined) return new Finding('upgrade', message, { cause });
-  return new Finding(isMismatch ? 'nondeterminism' : 'exception', message, { cause });
+  const kind = checker.options.previous === undefined ? 'exception' : 'upgrade';
+  return new Finding(kind, message, { cause });
 }
 
 /** Converts the error of a failed run to a `Finding`. */

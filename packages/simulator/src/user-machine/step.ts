@@ -11,14 +11,8 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
-import {
-  isCompletion,
-  MachineCodec,
-  NondeterminismError,
-  StateChangedError,
-} from '@rsl/machine/internal';
+import { isCompletion, NondeterminismError } from '@rsl/machine/internal';
 import { Finding, show, showCall, showError } from './failure.ts';
-import { PlainObjectClassTable } from './saved-state.ts';
 
 export interface Step {
   readonly context: SlotContext;
@@ -107,8 +101,7 @@ export function runStep(step: Step, instance: MachineInstance): Result[] {
 const refusalCodes: readonly string[] = ['RSL_VERSION_NOT_ACTIVE', 'RSL_EFFECT_BACKLOG_FULL'];
 
 const commandAdvice =
-  'To reject a command, throw an ApplicationError before changing the state. Any other exception ' +
-  'counts as a bug.';
+  'To reject a command, throw an ApplicationError. Any other exception counts as a bug.';
 
 /** Returns the user's exception. The machine wraps those of commands, hooks and `state()`. */
 export function unwrap(error: unknown): unknown {
@@ -123,23 +116,19 @@ export function exceptionFinding(source: string, error: unknown, advice: string)
     return new Finding('nondeterminism', `The machine is not deterministic: ${cause.message}.`, {
       cause,
     });
-  if (cause instanceof StateChangedError)
-    return new Finding('query', `A read-only function changed the state: ${cause.message}.`, {
+  if (isRslError(cause, 'RSL_INVALID_MACHINE') && cause.message.startsWith('cannot change '))
+    return new Finding('query', `${source} tried to change the state: ${cause.message}.`, {
+      cause,
+    });
+  if (isRslError(cause, 'RSL_UNSUPPORTED_VALUE'))
+    return new Finding('exception', `${source} used an unsupported value: ${cause.message}`, {
       cause,
     });
   return new Finding('exception', `${source} threw ${showError(cause)}\n${advice}`, { cause });
 }
 
-const anyClassCodec = new MachineCodec(new PlainObjectClassTable());
-
-/** Decodes a call, even one that holds a class of another release. */
-export function decodeCall({ codec }: MachineInstance, bytes: Uint8Array): Invocation {
-  try {
-    return codec.decodeCommand?.(bytes) as Invocation;
-  } catch {
-    return anyClassCodec.decodeCommand(bytes);
-  }
-}
+export const decodeCall = ({ codec }: MachineInstance, bytes: Uint8Array): Invocation =>
+  codec.decodeCommand?.(bytes) as Invocation;
 
 export const showEncodedCall = (instance: MachineInstance, bytes: Uint8Array): string =>
   showCall(decodeCall(instance, bytes));

@@ -1,22 +1,20 @@
-/** `simulateMachine` with a machine that has side effects and watch keys. */
+/** `simulateMachine` with a machine that has side effects. */
 import { defineMachine, effect } from '@rsl/machine';
 import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 import { failureOf } from '../buggy-machines.ts';
 
-const shopWith = ({ marksChanges = true, addressOf = (item: number) => `buyer ${item}` } = {}) =>
+const shopWith = ({ addressOf = (item: number) => `buyer ${item}` } = {}) =>
   defineMachine({
     state: () => ({ sold: [0, 0, 0] }),
     effects: { confirm: effect<{ to: string }>({ backlogMax: 5 }) },
     commands: {
-      buy({ sold }, item: number, { effects, markChanged }) {
+      buy({ sold }, item: number, { effects }) {
         sold[item] = (sold[item] ?? 0) + 1;
-        if (marksChanges) markChanged(item);
         effects.confirm({ to: addressOf(item) });
       },
     },
     queries: { sold: ({ sold }, item: number) => sold[item] },
-    watchKeys: { sold: (item) => item },
   });
 
 const simulateShop = (machine: ReturnType<typeof shopWith>) =>
@@ -26,17 +24,10 @@ const simulateShop = (machine: ReturnType<typeof shopWith>) =>
     query: (random) => ({ name: 'sold', args: random.nextInt(3) }),
   });
 
-test('a machine with effects and watch keys passes, and its backlog fills and drains', async () => {
-  const { commands, restores, warnings } = await simulateShop(shopWith());
+test('a machine with effects passes, and its backlog fills and drains', async () => {
+  const { commands, restores } = await simulateShop(shopWith());
   expect(commands.buy.succeeded).toBeGreaterThan(20);
   expect(Math.min(commands.buy.rejected, restores)).toBeGreaterThan(0);
-  expect(warnings).toEqual([]);
-});
-
-test('finds a change that marks no key', async () => {
-  const { kind, message } = await failureOf(simulateShop(shopWith({ marksChanges: false })));
-  expect(kind).toBe('watch');
-  expect(message).toMatch(/^The result of sold\((\d)\) changed from \d+ to .* keys \[ \1 \] was/);
 });
 
 test('finds an effect whose payload differs between replicas', async () => {

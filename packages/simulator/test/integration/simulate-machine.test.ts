@@ -2,12 +2,19 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ApplicationError, type SessionId } from '@rsl/core';
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { simulateMachine } from '@rsl/simulator';
 import { bank, bankOptions, failureOf } from '../buggy-machines.ts';
 
 const add = () => ({ name: 'add' }) as const;
+
+/** Lets a plain object stand for an empty store. No command of these tests throws. */
+const store = {
+  open: () => ({ slot: 0, version: 1 }),
+  commit() {},
+  savepoints: { begin() {}, release() {}, rollBack() {}, isStoreFault: () => false },
+};
 
 describe('a correct machine passes', () => {
   test('a bank, on many seeds', async () => {
@@ -137,10 +144,10 @@ describe('a correct machine passes', () => {
     expect(commands.record.succeeded).toBeGreaterThan(0);
   });
 
-  test('a SnapshotMap that is saved in several parts while its values change', async () => {
+  test('a Map that is saved in several parts while its values change', async () => {
     const machine = defineMachine({
       state() {
-        const rows = new SnapshotMap<number, { hits: number; text: string }>();
+        const rows = new Map<number, { hits: number; text: string }>();
         for (let key = 0; key < 100; key += 1) rows.set(key, { hits: 0, text: 'x'.repeat(2_000) });
         return { rows, hits: 0 };
       },
@@ -177,18 +184,38 @@ describe('a correct machine passes', () => {
     expect(faults).toEqual({});
   });
 
-  test('with a warning, if a command changes the state and then rejects', async () => {
+  test('whose commands change the state and then reject', async () => {
     const machine = defineMachine({
       state: () => ({ count: 0 }),
       commands: {
-        add(state) {
-          state.count += 1;
-          throw new ApplicationError('refused', 'refused');
+        add(state, amount: number) {
+          state.count += amount;
+          if (amount === 1) throw new ApplicationError('odd', 'an odd amount');
         },
       },
     });
-    const { warnings } = await simulateMachine(machine, { command: add, seeds: 1 });
-    expect(warnings).toEqual([expect.stringContaining('changed state.count and then threw')]);
+    const { commands } = await simulateMachine(machine, {
+      command: (random) => ({ name: 'add', args: random.pick([1, 2]) }),
+      invariant: ({ count }) => count % 2 === 0,
+      seeds: 1,
+    });
+    expect(Math.min(commands.add.succeeded, commands.add.rejected)).toBeGreaterThan(0);
+  });
+
+  test('whose invariant and generator change their copies of the state', async () => {
+    const machine = defineMachine({
+      state: () => ({ count: 0 }),
+      commands: { add: (state) => (state.count += 2) },
+    });
+    await simulateMachine(machine, {
+      command(_, state) {
+        state.count = 1;
+        return add();
+      },
+      invariant: (state) => state.count++ % 2 === 0,
+      seeds: 1,
+      faults: 'none',
+    });
   });
 });
 
@@ -199,6 +226,7 @@ describe('finds a state that does not survive a snapshot', () => {
     load: (state: Totals, saved: never) => void,
   ) =>
     defineMachine({
+      ...store,
       state: (): Totals => ({ count: 0, total: 0 }),
       commands: { add: (state) => (state.count += 1) + (state.total += 2) },
       save: (state) => [save(state)],
@@ -238,22 +266,6 @@ describe('finds a state that does not survive a snapshot', () => {
     expect(kind).toBe('snapshot');
     expect(cause).toBeInstanceOf(SyntaxError);
   });
-
-  test('because a handler compares an object by identity', async () => {
-    const open = Object.freeze({ name: 'open' });
-    const machine = defineMachine({
-      state: () => ({ status: undefined as object | undefined, count: 0 }),
-      commands: {
-        add(state) {
-          state.status ??= open;
-          state.count += state.status === open ? 1 : 0;
-        },
-      },
-    });
-    const { kind, message } = await failureOf(simulateMachine(machine, { command: add }));
-    expect(message).toMatch(/state\.count is \d+ on replica/);
-    expect(kind).toBe('snapshot');
-  });
 });
 
 describe('finds nondeterminism', () => {
@@ -273,28 +285,31 @@ describe('finds nondeterminism', () => {
       state: () => ({ padding: 'x'.repeat(300_000), count: 0, last: 0 }),
       commands: { add: (state) => void (state.last = (state.count += 1) > 30 ? calls++ : 0) },
     });
-    // Without faults, because a replica that restarts may find the difference first, in its replay.
-    const { message } = await failureOf(simulateMachine(machine, { command: add, faults: 'none' }));
+    const { message } = await failureOf(simulateMachine(machine, { command: add }));
     expect(message).toMatch(/not deterministic.*state\.last is/);
   });
 });
 
-test('rejects a machine whose state is on disk', async () => {
+test('rejects a machine whose store is not empty', async () => {
   const machine = defineMachine({
+    ...store,
     state: () => ({}),
     commands: { add() {} },
-    open: () => ({ slot: 0, version: 1 }),
-    commit() {},
+    open: () => ({ slot: 7, version: 1 }),
     save: () => [],
     async load() {},
   });
-  await expect(simulateMachine(machine, { command: add })).rejects.toThrow(/without `open`/);
+  expect(await failureOf(simulateMachine(machine, { command: add }))).toMatchObject({
+    kind: 'test',
+    message: expect.stringMatching(/returned slot 7.*creates an empty store/),
+  });
 });
 
 describe('a machine that streams its state', () => {
   function streaming(save: (rows: readonly number[]) => Iterable<number> | AsyncIterable<number>) {
     const closeCounts: { closes: number }[] = [];
     const machine = defineMachine({
+      ...store,
       state: () => ({
         rows: [] as number[],
         counts: closeCounts[closeCounts.push({ closes: 0 }) - 1],
@@ -315,6 +330,15 @@ describe('a machine that streams its state', () => {
     const { restores } = await simulateMachine(machine, { command: add, seeds: 1 });
     expect(restores).toBeGreaterThan(0);
     expect(closes()).toEqual(new Set([1]));
+  });
+
+  test('fails if the invariant changes its store', async () => {
+    const { machine } = streaming((rows) => [...rows].values());
+    const run = simulateMachine(machine, { command: add, invariant: ({ rows }) => rows.push(1) });
+    expect(await failureOf(run)).toMatchObject({
+      kind: 'test',
+      message: expect.stringContaining('The invariant changed the state'),
+    });
   });
 
   test('is refused if it saves asynchronously, and is closed all the same', async () => {

@@ -15,15 +15,14 @@ const first = defineMachine({ state, commands: { add } });
 const addRandom = (random: SeededRandom) => ({ name: 'add', args: 1 + random.nextInt(9) }) as const;
 
 describe('a correct upgrade passes', () => {
-  class Note {
-    text = 'note';
+  interface Note {
+    readonly text: string;
   }
 
-  /** Moves the total to another field, fixes a handler, and adds a command and a class. */
+  /** Moves the total to another field, fixes a handler, and adds a command. */
   const second = defineMachine({
     version: 2,
     state: (): { total?: number; sums?: { all: number }; note?: Note } => ({ total: 0 }),
-    classes: { Note },
     migrate: {
       2(counter) {
         counter.sums = { all: counter.total ?? 0 };
@@ -50,7 +49,7 @@ describe('a correct upgrade passes', () => {
       previous: { machine: first },
       command(random, { sums, total }) {
         expect([typeof sums?.all, total]).toEqual(['number', undefined]);
-        return random.chance(30) ? { name: 'annotate', args: new Note() } : addRandom(random);
+        return random.chance(30) ? { name: 'annotate', args: { text: 'note' } } : addRandom(random);
       },
       query: () => ({ name: 'all' }),
       invariant: ({ sums }) => sums !== undefined,
@@ -77,14 +76,14 @@ describe('a correct upgrade passes', () => {
           return addRandom(random);
         },
       },
-      command: () => ({ name: 'annotate', args: new Note() }),
+      command: () => ({ name: 'annotate', args: { text: 'note' } }),
       seed: 2,
     });
     expect(Math.min(previousTotal, commands.annotate.succeeded)).toBeGreaterThan(0);
     const _wrong = () =>
       simulateMachine(second, {
         // @ts-expect-error The previous release has no such command.
-        previous: { machine: first, command: () => ({ name: 'annotate', args: new Note() }) },
+        previous: { machine: first, command: () => ({ name: 'annotate', args: { text: 'note' } }) },
         command: addRandom,
       });
   });

@@ -106,7 +106,7 @@ const optionNames: OptionNames<ReplayOptions> = {
  * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
  *
  * Like a starting replica, it rejects with RSL_REPLAY_MISMATCH if a slot gives other results or
- * another state than the log has recorded. Nothing is verified after a slot that only `skip` lists,
+ * writes than the log has recorded. Nothing is verified after a slot that only `skip` lists,
  * or if the replica has recorded a divergence.
  *
  * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if

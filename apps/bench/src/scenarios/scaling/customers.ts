@@ -1,16 +1,16 @@
 /**
- * The state machine of `rsl-bench scaling state`: customer records in a `SnapshotMap`. Records and
+ * The state machine of `rsl-bench scaling state`: customer records in a `Map`. Records and
  * purchases are derived from their sequence numbers, so the expected state can be recomputed.
  */
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 
 /** The approximate size of a record and its key in a snapshot. */
 export const customerBytes = 500;
 
 interface Purchases {
   balance: number;
-  /** The sequence numbers of the customer's latest purchases. */
-  readonly recent: number[];
+  /** The sequence numbers of the customer's latest purchases. A small entry has none. */
+  readonly recent?: number[];
 }
 
 interface Customer extends Purchases {
@@ -61,25 +61,29 @@ const buyerOf = (purchase: number, size: number): number => (purchase * 7_919) %
 
 function applyPurchase(customer: Purchases, purchase: number): void {
   customer.balance += 1 + (purchase % 100);
-  if (customer.recent.push(purchase) > recentMax) customer.recent.shift();
+  const { recent } = customer;
+  if (recent !== undefined && recent.push(purchase) > recentMax) recent.shift();
 }
 
 const haveEqualPurchases = (a: Purchases, b: Purchases): boolean =>
-  a.balance === b.balance &&
-  a.recent.length === b.recent.length &&
-  a.recent.every((purchase, i) => purchase === b.recent[i]);
+  a.balance === b.balance && a.recent?.join() === b.recent?.join();
 
 export const shop = defineMachine({
-  state: () => ({ purchaseCount: 0, customers: new SnapshotMap<string, Customer>() }),
+  state: () => ({ purchaseCount: 0, isSmall: false, customers: new Map<string, Purchases>() }),
   commands: {
-    addCustomers({ customers }, count: number) {
-      for (let i = 0; i < count; i += 1)
-        customers.set(idOf(customers.size), createCustomer(customers.size));
+    /** With `isSmall`, a record has only a balance. All calls must pass the same value. */
+    addCustomers(state, { count, isSmall }: { count: number; isSmall: boolean }) {
+      const { customers } = state;
+      state.isSmall = isSmall;
+      for (let i = 0; i < count; i += 1) {
+        const n = customers.size;
+        customers.set(idOf(n), isSmall ? { balance: 0 } : createCustomer(n));
+      }
     },
     purchase(state) {
       const { customers, purchaseCount } = state;
       const buyer = customers.get(idOf(buyerOf(purchaseCount, customers.size)));
-      applyPurchase(buyer as Customer, purchaseCount);
+      applyPurchase(buyer as Purchases, purchaseCount);
       state.purchaseCount += 1;
     },
   },
@@ -89,15 +93,19 @@ export const shop = defineMachine({
      * Checks the buyers of a range of purchases. If a snapshot wrongly includes a change that was
      * made after its slot, the log applies that change again, and the record counts as wrong.
      */
-    countWrong({ customers, purchaseCount }, { from, before }: { from: number; before: number }) {
+    countWrong(state, { from, before }: { from: number; before: number }) {
+      const { customers, isSmall, purchaseCount } = state;
       let wrongCount = 0;
       for (let first = from; first < before; first += 1) {
         const n = buyerOf(first, customers.size);
-        const expected: Purchases = { balance: 0, recent: [] };
+        const expected: Purchases = isSmall ? { balance: 0 } : { balance: 0, recent: [] };
         for (let purchase = first; purchase < purchaseCount; purchase += customers.size)
           applyPurchase(expected, purchase);
         const actual = customers.get(idOf(n));
-        const isRight = actual && hasProfileOf(n, actual) && haveEqualPurchases(actual, expected);
+        const isRight =
+          actual &&
+          (isSmall || hasProfileOf(n, actual as Customer)) &&
+          haveEqualPurchases(actual, expected);
         if (isRight !== true) wrongCount += 1;
       }
       return wrongCount;

@@ -5,6 +5,8 @@ export interface Settings {
   readonly small?: boolean;
   /** The sizes of the state, in units of 10^6 bytes of its snapshot. */
   readonly stateMb?: readonly number[];
+  /** If set, the state has this many entries of one number each, and `stateMb` does not apply. */
+  readonly smallEntries?: number;
   /** The directory for the charts. */
   readonly charts?: string;
 }

@@ -83,9 +83,9 @@ export function clientFunctions({ members }: ShopSetup) {
   const pending = new Set<Promise<unknown>>();
   let stopSending = (): void => {};
   return {
-    async addCustomers(count: number): Promise<void> {
+    async addCustomers(count: number, isSmall: boolean): Promise<void> {
       for (let added = 0; added < count; added += customersPerCall)
-        await commands.addCustomers(Math.min(customersPerCall, count - added));
+        await commands.addCustomers({ count: Math.min(customersPerCall, count - added), isSmall });
     },
     async startLoad(perSecond: number, callsPerBurst: number): Promise<void> {
       const schedule = startFixedRate(perSecond / callsPerBurst, (bursts, dueMs) => {

@@ -1,5 +1,5 @@
 /**
- * `rsl-bench scaling state`: fills a group of three nodes with a large `SnapshotMap`. Then, under
+ * `rsl-bench scaling state`: fills a group of three nodes with a large `Map`. Then, under
  * load, two nodes save a snapshot, a fourth node joins, and that node is killed and restarted.
  */
 import { join } from 'node:path';
@@ -20,24 +20,45 @@ const warmUpMs = 1_000;
 const newId = 4;
 /** The speed target: the default timeout of a call. */
 const latencyMsMax = 10_000;
+/** The speed target for small entries: the longest pause of an event loop during a save. */
+const savePauseMsMax = 100;
 /** Live objects may take only 40% of the heap, and they are larger than their snapshot. */
 const heapPerStateByte = 6;
 /** A state up to this size gets Node's default heap limit. */
 const defaultHeapStateMbMax = 100;
 
+/** The approximate size of a small entry in a snapshot. */
+const smallEntryBytes = 25;
+
+interface Fill {
+  readonly customerCount: number;
+  readonly isSmall: boolean;
+}
+
 type Row = Awaited<ReturnType<typeof measureState>>['row'];
 
-export async function compareStates({ small, stateMb }: Settings): Promise<DimensionResult> {
+function fillsOf({ small, smallEntries, stateMb }: Settings): Fill[] {
+  if (smallEntries !== undefined) return [{ customerCount: smallEntries, isSmall: true }];
+  return (stateMb ?? (small ? [1] : [10, 100, 1_000])).map((mb) => ({
+    customerCount: Math.round((1e6 * mb) / customerBytes),
+    isSmall: false,
+  }));
+}
+
+export async function compareStates(settings: Settings): Promise<DimensionResult> {
   // The load does not wait for replies, so with `--small` it must stay far below what a slow
   // machine, or the development build, can execute.
-  const commandsPerSecond = small ? 100 : 5_000;
+  const commandsPerSecond = settings.small ? 100 : 5_000;
   const rows: Row[] = [];
   const problems: string[] = [];
-  for (const mb of stateMb ?? (small ? [1] : [10, 100, 1_000])) {
+  for (const fill of fillsOf(settings)) {
+    const mb = Math.ceil(
+      (fill.customerCount * (fill.isSmall ? smallEntryBytes : customerBytes)) / 1e6,
+    );
     const result = await withTempDir(undefined, async (directory) => {
       const group = new ShopGroup(directory, await findFreeAddresses(newId), mb);
       try {
-        return await measureState(group, Math.round((1e6 * mb) / customerBytes), commandsPerSecond);
+        return await measureState(group, fill, commandsPerSecond);
       } finally {
         await group.kill();
       }
@@ -62,29 +83,36 @@ export async function compareStates({ small, stateMb }: Settings): Promise<Dimen
     bars('Restart', 'restartSeconds', 's'),
     bars('Longest pause', 'pauseMs', 'ms'),
   ];
-  const conditions = `A SnapshotMap under ${formatNumber(commandsPerSecond)} commands/s.`;
-  const slowRows = rows.filter(({ maxMs }) => maxMs > latencyMsMax);
-  for (const { maxMs, snapshotMb } of slowRows) {
-    const target = `the default timeout is ${latencyMsMax} ms`;
-    console.error(`Speed target missed: at ${snapshotMb} MB, a call took ${maxMs} ms; ${target}.`);
-  }
-  return { rows, problems, isFast: slowRows.length === 0, columns, conditions };
+  const conditions = `A Map under ${formatNumber(commandsPerSecond)} commands/s.`;
+  const misses = rows.flatMap((row) => findMissedTargets(row, settings));
+  for (const miss of misses) console.error(`Speed target missed: ${miss}.`);
+  return { rows, problems, isFast: misses.length === 0, columns, conditions };
 }
 
-async function measureState(group: ShopGroup, customerCount: number, commandsPerSecond: number) {
+function findMissedTargets({ maxMs, savePauseMs, snapshotMb }: Row, settings: Settings): string[] {
+  const misses = [];
+  if (maxMs > latencyMsMax)
+    misses.push(`a call took ${maxMs} ms; the default timeout is ${latencyMsMax} ms`);
+  if (settings.smallEntries !== undefined && savePauseMs > savePauseMsMax)
+    misses.push(`a node paused for ${savePauseMs} ms in a save; the limit is ${savePauseMsMax} ms`);
+  return misses.map((miss) => `at ${snapshotMb} MB, ${miss}`);
+}
+
+async function measureState(group: ShopGroup, fill: Fill, commandsPerSecond: number) {
   const { client, nodes } = group;
   await nodes[0]?.rpc.createGroup();
-  await client.rpc.addCustomers(customerCount);
+  await client.rpc.addCustomers(fill.customerCount, fill.isSmall);
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
   const leader = await waitFor('a leader', async () => {
     return nodes[(await group.callAll((rpc) => rpc.isLeader())).indexOf(true)];
   });
-  const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   // A new member prefers a follower's snapshot, which may otherwise hold only part of the state.
   const follower = nodes.find((node) => node !== leader) as ChildRpc<ShopNode>;
   await follower.rpc.counts(); // Waits until the follower has every customer.
+  const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   const [save, followerSave] = await Promise.all([leader.rpc.save(), follower.rpc.save()]);
+  const savePauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
   // The two snapshots are of different slots, and the new member may copy either.
   const savedBytes = Math.min(save.bytes, followerSave.bytes);
   const [, catchUpSeconds] = await timed(async () => {
@@ -111,13 +139,14 @@ async function measureState(group: ShopGroup, customerCount: number, commandsPer
     catchUpSeconds,
     restartSeconds,
     fillPauseMs,
-    pauseMs: Math.max(...pausesMs),
+    savePauseMs,
+    pauseMs: Math.max(savePauseMs, ...pausesMs),
     newMemberPauseMs: Math.max(...newPausesMs),
     p99Ms: Math.round(p99Us / 1_000),
     maxMs: Math.round(maxUs / 1_000),
     elections,
   };
-  const problems = await group.findStateMismatches(customerCount, load.completed);
+  const problems = await group.findStateMismatches(fill.customerCount, load.completed);
   if (copiedBytes < 0.99 * savedBytes)
     problems.push(`the new member copied ${copiedBytes} bytes instead of about ${savedBytes}`);
   if (elections > 0) problems.push(`the group held ${elections} elections`);

@@ -32,7 +32,6 @@ interface Load {
 
 interface Options extends Partial<Load>, Pick<Setup, 'connectTo' | 'queries'> {
   readonly small?: boolean;
-  readonly withoutKeys?: boolean;
   readonly profile?: string;
 }
 
@@ -122,11 +121,11 @@ async function measure(
   return { writes, ...summary, cores, errors: [...errors, ...summary.errors] };
 }
 
-export function run({ small = false, withoutKeys = false, ...given }: Options): Promise<Verdict> {
+export function run({ small = false, ...given }: Options): Promise<Verdict> {
   return withTempDir(undefined, async (folder) => {
     const addresses = await findFreeAddresses(3);
     const members = Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
-    const workload = { ...(small ? smallSize : fullSize), ...given, hasKeys: !withoutKeys };
+    const workload = { ...(small ? smallSize : fullSize), ...given };
     const setup = { ...workload, members };
     const nodes = [1, 2, 3].map((id) => {
       const dataDir = join(folder, `${id}`);

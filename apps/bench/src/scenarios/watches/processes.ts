@@ -11,7 +11,6 @@ export interface Setup {
   readonly connections: number;
   readonly connectTo: 'leader' | 'any';
   readonly queries: 'distinct' | 'equal';
-  readonly hasKeys: boolean;
 }
 
 export const watchesPerCounter = 10;
@@ -23,22 +22,19 @@ interface Query {
   readonly view: number;
 }
 
-const defineCounters = (hasKeys: boolean) =>
-  defineMachine({
-    state: () => new Map<number, number>(),
-    commands: {
-      increment(values, counter: number, { markChanged }) {
-        const value = (values.get(counter) ?? 0) + 1;
-        values.set(counter, value);
-        if (hasKeys) markChanged(counter);
-        return value;
-      },
+const machine = defineMachine({
+  state: () => new Map<number, number>(),
+  commands: {
+    increment(values, counter: number) {
+      const value = (values.get(counter) ?? 0) + 1;
+      values.set(counter, value);
+      return value;
     },
-    queries: { value: (values, { counter }: Query) => values.get(counter) ?? 0 },
-    watchKeys: hasKeys ? { value: ({ counter }: Query) => counter } : {},
-  });
+  },
+  queries: { value: (values, { counter }: Query) => values.get(counter) ?? 0 },
+});
 
-export type Counters = ReturnType<typeof defineCounters>;
+export type Counters = typeof machine;
 
 function usageFunctions() {
   let sample = sampleCpu();
@@ -50,9 +46,9 @@ function usageFunctions() {
 }
 
 export function nodeFunctions(setup: Setup & { readonly id: number; readonly dataDir: string }) {
-  const { dataDir, hasKeys, id, members } = setup;
+  const { dataDir, id, members } = setup;
   // Disable the development checks, whose overhead would distort the results.
-  const node = startNode({ machine: defineCounters(hasKeys), id, members, dataDir, checks: false });
+  const node = startNode({ machine, id, members, dataDir, checks: false });
   return {
     ...usageFunctions(),
     createGroup: async () => (await node).createGroup(),

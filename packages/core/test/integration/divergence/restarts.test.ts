@@ -21,6 +21,7 @@ import {
   restart,
   startGroup,
 } from '../../divergence/fixture.ts';
+import { noSavepoints } from '../../no-savepoints.ts';
 
 const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
 
@@ -149,6 +150,7 @@ async function startPersistent(isFaulty: (id: number) => boolean, options: Group
     return defineMachine({
       state: () => ({ disk: stored }),
       open: ({ disk }) => ({ slot: disk.slot, version: 1 }),
+      savepoints: noSavepoints,
       save: ({ disk }) => [disk.total],
       async load({ disk }, items: AsyncIterable<number>) {
         for await (const total of items) disk.total = total;

@@ -3,7 +3,7 @@ import { ensures } from '@rsl/contracts';
 import { RslError } from '@rsl/core';
 import { ChangeStamp } from '@rsl/core/internal';
 import { hashBits, hashOf, type Key, sortedPositions } from './key-order.ts';
-import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
+import { type FrozenMap, MapView } from './map-view.ts';
 
 export type { FrozenMap } from './map-view.ts';
 
@@ -34,24 +34,9 @@ interface Addition<K> {
 }
 
 /**
- * Like `SnapshotMap.freeze`, but also tells `observer` about each value that is read or stored. A
- * snapshot save can then copy a value before it is changed in place.
- *
- * This function and the next are assigned inside the class, where they can use private fields.
- */
-export let freezeForSave: <K extends Key, V>(
-  map: SnapshotMap<K, V>,
-  observer: ValueObserver,
-) => MapView<K, V>;
-
-/** True for a real `SnapshotMap`, but not for an object that only has its prototype. */
-export let isSnapshotMap: (object: object) => boolean;
-
-/**
  * A map for large replicated state. No call stalls to rehash all entries, and the size is limited
- * only by memory. With `defineMachine`, use it in the state like a `Map`: the library saves it
- * gradually, and values may be changed in place. If you implement `save()` yourself, call `freeze`
- * to get a point-in-time view.
+ * only by memory. It is for a byte-level `StateMachine`, whose `save()` calls `freeze` to get a
+ * point-in-time view. A machine from `defineMachine` uses a plain `Map`.
  *
  * It differs from a `Map` in two ways. Keys must be strings or numbers. Iteration is in order of
  * the keys' hashes, so equal maps iterate identically regardless of their history.
@@ -78,11 +63,6 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   #lastAddition: Addition<K> | undefined;
   #iteratorCount = 0;
 
-  static {
-    freezeForSave = (map, observer) => map.#openView(observer);
-    isSnapshotMap = (object) => #size in object;
-  }
-
   /** Creates a map with these entries. Throws RSL_UNSUPPORTED_VALUE for an invalid key. */
   constructor(entries?: Iterable<readonly [K, V]> | null) {
     for (const [key, value] of entries ?? []) this.set(key, value);
@@ -95,9 +75,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
 
   /** Returns the current value of the key, regardless of open views. */
   get(key: K): V | undefined {
-    const value = this.#shardOf(key).entries.get(key);
-    if (this.#views.length > 0) this.#onRead(value);
-    return value;
+    return this.#shardOf(key).entries.get(key);
   }
 
   /** Returns whether the key is currently present. */
@@ -112,10 +90,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     if (typeof key !== 'string' && typeof key !== 'number') throw unsupportedKeyError(key);
     const shard = this.#shardOf(key);
     const { entries } = shard;
-    for (const view of this.#views) {
-      view.preserve(entries, key);
-      view.observer?.onStored(value);
-    }
+    for (const view of this.#views) view.preserve(entries, key);
     const sizeBefore = entries.size;
     entries.set(key, value);
     this.#stamp.recordChange();
@@ -221,22 +196,11 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
    */
   freeze(): FrozenMap<K, V> {
     this.#stamp.checkUnchangedSinceSaveBegan();
-    return this.#openView(undefined);
-  }
-
-  #openView(observer: ValueObserver | undefined): MapView<K, V> {
     const shards = this.#directory.map(({ entries }) => entries);
-    const view: MapView<K, V> = new MapView(this.#size, shards, {
-      observer,
-      beforeYield: (value) => this.#onRead(value),
-      onClosed: () => void (this.#views = this.#views.filter((other) => other !== view)),
-    });
+    const onClosed = () => void (this.#views = this.#views.filter((other) => other !== view));
+    const view: MapView<K, V> = new MapView(this.#size, shards, onClosed);
     this.#views = [...this.#views, view];
     return view;
-  }
-
-  #onRead(value: unknown): void {
-    for (const { observer } of this.#views) observer?.onRead(value);
   }
 
   #shardOf(key: K): Shard<K, V> {
@@ -308,7 +272,7 @@ function inspectMap(
   inspect: Inspect,
 ): unknown {
   const { name } = this.constructor;
-  if (!isSnapshotMap(this)) return `${name} {}`;
+  if (this === SnapshotMap.prototype) return `${name} {}`;
   if ((depth ?? 0) < 0) return `[${name}]`;
   if (inspectedMaps.has(this)) return '[Circular]';
   inspectedMaps.add(this);

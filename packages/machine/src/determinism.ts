@@ -1,26 +1,40 @@
-/** Makes the global clocks and random sources throw while a state machine's code runs. */
+/** Intercepts the global clocks and random sources while a state machine's code runs. */
 import nodeCrypto from 'node:crypto';
 import { RslError } from '@rsl/core';
-import { type Patch, withPatches } from './patch.ts';
 
-/**
- * The name of the state machine function that is running, if any. The patched globals throw only
- * while it is set.
- */
-let runningName: string | undefined;
+type Patch = readonly [owner: object, key: string, replacement: unknown];
+type Listener = (call: string, advice: string) => void;
+
+/** Is told about each use of a patched global. Undefined unless a machine's code is running. */
+let listener: Listener | undefined;
 
 const clockAdvice = 'use `now` or `timeMs` from the context of a command or hook';
 const randomAdvice = 'use `random()` from the context of a command or hook, or pass the value in';
 
 /** Calls `run` with clocks and random sources disabled. `name` identifies `run` in errors. */
-export function runDeterministically<T>(name: string, run: () => T): T {
-  const outerName = runningName;
-  runningName = name;
+export const runDeterministically = <T>(name: string, run: () => T): T =>
+  runNotingClocks(run, (call, advice) => {
+    throw new NondeterminismError(
+      `${name} called ${call}, which differs between replicas; ${advice}`,
+    );
+  });
+
+/**
+ * Calls `run`, and `onUse` before each use of a clock or a random source. Globals that are
+ * read-only, for example under `--frozen-intrinsics`, are not intercepted.
+ */
+export function runNotingClocks<T>(run: () => T, onUse: Listener): T {
+  const outer = listener;
+  // In a nested call, the globals are already patched.
+  const patches = outer === undefined ? currentPatches() : [];
+  const originals = patches.map(([owner, key]): unknown => Reflect.get(owner, key));
+  for (const [owner, key, replacement] of patches) Reflect.set(owner, key, replacement);
+  listener = onUse;
   try {
-    // In a nested call, the globals are already patched.
-    return outerName === undefined ? withPatches(currentPatches(), run) : run();
+    return run();
   } finally {
-    runningName = outerName;
+    listener = outer;
+    patches.forEach(([owner, key], i) => Reflect.set(owner, key, originals[i]));
   }
 }
 
@@ -29,13 +43,6 @@ export class NondeterminismError extends RslError {
   constructor(message: string) {
     super('RSL_INVALID_MACHINE', message);
   }
-}
-
-function throwIfInMachine(call: string, advice: string): void {
-  if (runningName === undefined) return;
-  throw new NondeterminismError(
-    `${runningName} called ${call}, which differs between replicas; ${advice}`,
-  );
 }
 
 /**
@@ -82,23 +89,23 @@ function replacementOf<T extends object>(original: T, create: (original: T) => o
 const guard = (original: object, call: string, advice: string): object =>
   new Proxy(original as () => unknown, {
     apply(target, self, args): unknown {
-      throwIfInMachine(call, advice);
+      listener?.(call, advice);
       return Reflect.apply(target, self, args);
     },
   });
 
 /**
- * Returns a proxy for `Date` that refuses to read the clock. The proxy shares `Date.prototype` and
- * constructs real dates, so `instanceof` still works.
+ * Returns a proxy for `Date` that reports each reading of the clock. The proxy shares
+ * `Date.prototype` and constructs real dates, so `instanceof` still works.
  */
 function guardDate(original: DateConstructor): object {
   const proxy: DateConstructor = new Proxy(original, {
     apply(target) {
-      throwIfInMachine('Date()', clockAdvice);
+      listener?.('Date()', clockAdvice);
       return target();
     },
     construct(target, args, newTarget) {
-      if (args.length === 0) throwIfInMachine('new Date()', clockAdvice);
+      if (args.length === 0) listener?.('new Date()', clockAdvice);
       return Reflect.construct(target, args, newTarget === proxy ? target : newTarget) as object;
     },
     get(target, key): unknown {

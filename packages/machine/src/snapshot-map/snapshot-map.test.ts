@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { hashOf } from './key-order.ts';
-import { freezeForSave, type FrozenMap, SnapshotMap } from './snapshot-map.ts';
+import { MapView } from './map-view.ts';
+import { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
 
 /** Enough keys for several shards, but few enough that keys are reused. */
 const keysMax = 25_000;
@@ -62,11 +63,17 @@ test('keys with equal hashes are iterated in the order of the keys', () => {
     expect([...new SnapshotMap(keys.map((key) => [key, 1])).keys()]).toEqual(pair);
 });
 
+/** An open view is given the shard of each key that is set. */
 function largestShardOf(map: SnapshotMap<string | number, unknown>): number {
-  const view = freezeForSave(map, { onRead() {}, onStored() {} });
   let largest = 0;
-  for (let items = view.takeItems(); items !== undefined; items = view.takeItems())
-    largest = Math.max(largest, items.length / 2);
+  const preserve = vi.spyOn(MapView.prototype, 'preserve').mockImplementation(({ size }) => {
+    largest = Math.max(largest, size);
+  });
+  const view = map.freeze();
+  for (const [key, value] of map) map.set(key, value);
+  view.close();
+  preserve.mockRestore();
+  assert(largest > 0);
   return largest;
 }
 

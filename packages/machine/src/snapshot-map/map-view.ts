@@ -14,28 +14,12 @@ export interface FrozenMap<K, V> extends Iterable<[K, V]> {
   close(): void;
 }
 
-/** Observes each value that is read from or stored in a map while the map is being saved. */
-export interface ValueObserver {
-  /** Called before the map returns `value` to a caller, which may then change it in place. */
-  onRead(value: unknown): void;
-  onStored(value: unknown): void;
-}
-
-export interface ViewHooks {
-  /** Present if the view is used to save a state machine created by `defineMachine`. */
-  readonly observer: ValueObserver | undefined;
-  /** Called before the view's iterator yields `value`, so that the map can notify its observers. */
-  readonly beforeYield: (value: unknown) => void;
-  readonly onClosed: () => void;
-}
-
 /** A view stores this as the old value of a key that was added after the view was created. */
 const wasAbsent = Symbol('was absent');
 
 export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   readonly size: number;
-  readonly observer: ValueObserver | undefined;
-  readonly #hooks: ViewHooks;
+  readonly #onClosed: () => void;
   /** The unvisited shards in hash order, each with the old values of keys that have changed. */
   readonly #shards = new Map<ReadonlyMap<K, V>, Map<K, V | typeof wasAbsent> | undefined>();
   #takenCount = 0;
@@ -43,11 +27,10 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   #isClosed = false;
 
   /** `shards` must be in hash order. */
-  constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, hooks: ViewHooks) {
+  constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, onClosed: () => void) {
     this.size = size;
     for (const shard of shards) this.#shards.set(shard, undefined);
-    this.#hooks = hooks;
-    this.observer = hooks.observer;
+    this.#onClosed = onClosed;
   }
 
   /**
@@ -67,11 +50,8 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
       throw new RslError('RSL_INVALID_MACHINE', 'a frozen map can be iterated only once');
     this.#hasBeenIterated = true;
     try {
-      for (let items = this.takeItems(); items !== undefined; items = this.takeItems()) {
-        for (let i = 0; i < items.length; i += 2) {
-          this.#hooks.beforeYield(items[i + 1]);
-          yield [items[i] as K, items[i + 1] as V];
-        }
+      for (let items = this.#takeItems(); items !== undefined; items = this.#takeItems()) {
+        for (let i = 0; i < items.length; i += 2) yield [items[i] as K, items[i + 1] as V];
       }
     } finally {
       this.close();
@@ -82,7 +62,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
    * Returns the next shard's entries as of the freeze, in hash order, as
    * `[key, value, key, value, …]`. If no shard is left, closes the view and returns undefined.
    */
-  takeItems(): unknown[] | undefined {
+  #takeItems(): unknown[] | undefined {
     const [next] = this.#shards;
     if (next === undefined) {
       ensures(
@@ -120,6 +100,6 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   close(): void {
     this.#isClosed = true;
     this.#shards.clear();
-    this.#hooks.onClosed();
+    this.#onClosed();
   }
 }

@@ -1,0 +1,99 @@
+/** The state machine for `rsl-bench --api typed --load transfers`, and its callers. */
+import { type Commands, defineMachine, type Queries } from '@rsl/machine';
+import type { Measurement } from '../workload.ts';
+import { type Callers, measureCallers } from './callers.ts';
+
+interface Account {
+  readonly id: string;
+  /** May be negative, so that the final balances do not depend on the order of the transfers. */
+  balance: number;
+}
+
+const accountCount = 100_000;
+const accountsPerQuery = 10_000;
+const amountMax = 997;
+
+const idOf = (n: number): string => `account-${n}`;
+const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
+
+function createAccounts(): Map<string, Account> {
+  const ids = Array.from({ length: accountCount }, (_, n) => idOf(n));
+  return new Map(ids.map((id) => [id, { id, balance: 0 }]));
+}
+
+export const bank = defineMachine({
+  state: () => ({ accounts: createAccounts() }),
+  commands: {
+    transfer({ accounts }, { from, to, amount }: { from: string; to: string; amount: number }) {
+      const payer = accounts.get(from) as Account;
+      const payee = accounts.get(to) as Account;
+      payer.balance -= amount;
+      payee.balance += amount;
+      return payer.balance;
+    },
+  },
+  queries: {
+    balance: ({ accounts }, id: string) => accounts.get(id)?.balance ?? 0,
+    balancesFrom: ({ accounts }, first: number) =>
+      Array.from({ length: accountsPerQuery }, (_, i) => accounts.get(idOf(first + i))?.balance),
+  },
+});
+
+/** The bank's API, as provided by a node or a remote client. */
+export interface BankCalls {
+  readonly commands: Commands<typeof bank>;
+  readonly queries: Queries<typeof bank>;
+}
+
+/** Reads the balance of every account. */
+export async function readBalances({ queries }: BankCalls): Promise<Map<string, number>> {
+  const balances = new Map<string, number>();
+  for (let first = 0; first < accountCount; first += accountsPerQuery) {
+    const page = await queries.balancesFrom(first);
+    for (const [i, balance] of page.entries()) balances.set(idOf(first + i), balance ?? NaN);
+  }
+  return balances;
+}
+
+/** Runs concurrent callers. They share the accounts, so only the final balances can be checked. */
+export class BankCallers implements Callers {
+  readonly #targets: readonly BankCalls[];
+  readonly #ids = Array.from({ length: accountCount }, (_, n) => idOf(n));
+  /** By account, the sum of the transfers that were sent. */
+  readonly #balances = new Float64Array(accountCount);
+
+  /** Spreads `count` callers evenly over `targets`. */
+  constructor(targets: readonly BankCalls[], count: number) {
+    this.#targets = Array.from(
+      { length: count },
+      (_, i) => targets[i % targets.length] as BankCalls,
+    );
+  }
+
+  get balances(): [string, number][] {
+    return this.#ids.map((id, n) => [id, this.#balances[n] as number]);
+  }
+
+  measureWrites(ms: number): Promise<Measurement> {
+    return measureCallers(this.#targets, ms, ({ commands }) => {
+      const payer = randomBelow(accountCount);
+      const payee = (payer + 1 + randomBelow(accountCount - 1)) % accountCount;
+      const amount = 1 + randomBelow(amountMax);
+      const from = this.#addToBalance(payer, -amount);
+      const to = this.#addToBalance(payee, amount);
+      return commands.transfer({ from, to, amount });
+    });
+  }
+
+  measureQueries(ms: number): Promise<Measurement> {
+    return measureCallers(this.#targets, ms, ({ queries }) =>
+      queries.balance(this.#ids[randomBelow(accountCount)] as string),
+    );
+  }
+
+  /** Returns the ID of the account. */
+  #addToBalance(n: number, amount: number): string {
+    this.#balances[n] = (this.#balances[n] as number) + amount;
+    return this.#ids[n] as string;
+  }
+}

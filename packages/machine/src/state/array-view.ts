@@ -1,0 +1,269 @@
+/**
+ * The view of an array in the state. Every method of `Array` would work through the traps, one
+ * element at a time. The common ones, and those that move elements, work on the cell directly.
+ */
+import { type Contents, hole, holesMax, viewKey } from '../values/contents.ts';
+import { Cell } from './cell.ts';
+import { createTarget, ProxyView } from './object-view.ts';
+import { allKeys, ViewIterator, viewOf, type ViewOwner } from './view.ts';
+
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+type Move = { readonly start: number; readonly added: number; removed: number };
+
+const arrayTarget = createTarget([]);
+const nativeMethods = Array.prototype as unknown as Record<string | symbol, Method>;
+/** A call can take only so many arguments. */
+const spreadItemsMax = 1_024;
+
+/** Returns the index that `key` names, or -1. */
+function indexOf(key: string): number {
+  const index = Number(key) >>> 0;
+  return String(index) === key && index < 2 ** 32 - 1 ? index : -1;
+}
+
+const toInteger = (value: unknown): number => Math.trunc(Number(value)) || 0;
+
+/** Like `splice`, but takes any number of items, and keeps their holes. */
+function replaceRange(data: unknown[], start: number, count: number, items: unknown[]): unknown[] {
+  if (items.length <= spreadItemsMax && !items.includes(undefined))
+    return data.splice(start, count, ...items);
+  const tail = data.splice(start + count);
+  const removed = data.splice(start);
+  for (const part of [items, tail]) {
+    const offset = data.length;
+    part.forEach((item, i) => (data[offset + i] = item));
+    data.length = offset + part.length;
+  }
+  return removed;
+}
+
+export class ArrayView extends ProxyView {
+  /** The splices of this call that have moved elements, oldest first. */
+  #moves: Move[] | undefined;
+
+  constructor(owner: ViewOwner, cell: Cell) {
+    super(owner, cell, arrayTarget);
+  }
+
+  /** Any read counts as a read of the whole array. */
+  get data(): unknown[] {
+    this.owner.onRead(this, allKeys);
+    return this.cell.data as unknown[];
+  }
+
+  override onReached(): void {
+    this.#moves = undefined;
+  }
+
+  override originalKeyOf(key: unknown): unknown {
+    const moves = this.#moves;
+    if (moves === undefined) return key;
+    let at = key as number;
+    for (let i = moves.length - 1; i >= 0; i -= 1) {
+      const { added, removed, start } = moves[i] as Move;
+      if (at >= start) at += removed - added;
+    }
+    return at;
+  }
+
+  reach(item: unknown, index: number): unknown {
+    return item instanceof Cell ? this.owner.reach(this, index, item) : item;
+  }
+
+  get(_: object, key: string | symbol): unknown {
+    if (key === viewKey) return this;
+    const item: unknown = Reflect.get(this.data, key);
+    if (typeof item === 'function') return methods.get(item) ?? item;
+    return item instanceof Cell ? this.owner.reach(this, Number(key), item) : item;
+  }
+
+  hasOwn(key: string): boolean {
+    return Object.hasOwn(this.data, key);
+  }
+
+  ownKeys(): (string | symbol)[] {
+    return Reflect.ownKeys(this.data);
+  }
+
+  override getOwnPropertyDescriptor(target: object, key: string | symbol) {
+    if (key === 'length') return Reflect.getOwnPropertyDescriptor(this.data, key);
+    return super.getOwnPropertyDescriptor(target, key);
+  }
+
+  override readInto({ items }: Contents): void {
+    const { data } = this;
+    for (let i = 0; i < data.length; i += 1) items.push(i in data ? this.reach(data[i], i) : hole);
+  }
+
+  assign(key: string, value: unknown): void {
+    if (key === 'length') return this.#setLength(value);
+    const { data, owner } = this;
+    const index = indexOf(key);
+    if (index < 0) this.refuse(' is an extra property of the Array; store it elsewhere', key);
+    if (index > data.length) this.#setLength(index);
+    const item = owner.prepare(this, index, value);
+    this.#beginElementWrite(index);
+    owner.addToChecksum(item);
+    data[index] = item;
+  }
+
+  deleteProperty(_: object, key: string | symbol): boolean {
+    if (typeof key === 'symbol' || !this.hasOwn(key)) return true;
+    if (key === 'length') return false;
+    this.#checkMayHaveHoles(this.data.length);
+    this.#beginElementWrite(Number(key));
+    this.owner.addToChecksum(hole);
+    return Reflect.deleteProperty(this.data, key);
+  }
+
+  #beginElementWrite(index: number): void {
+    const { data, owner } = this;
+    const { length } = data;
+    const old = data[index];
+    owner.beginWrite(this, allKeys);
+    owner.addToChecksum(index);
+    if (index >= length) owner.undoSteps.push(() => void (data.length = length));
+    else if (index in data) owner.undoSteps.push(() => void (data[index] = old));
+    else owner.undoSteps.push(() => void Reflect.deleteProperty(data, index));
+  }
+
+  /** Holes are saved one by one, but take no memory, so a client could otherwise add billions. */
+  #checkMayHaveHoles(length: number): void {
+    if (length > holesMax)
+      this.refuse(` would have holes and more than ${holesMax} elements; use a Map`);
+  }
+
+  #setLength(value: unknown): void {
+    const { data, owner } = this;
+    const { length } = data;
+    const next = Number(value);
+    if (next >>> 0 !== next) throw new RangeError('Invalid array length');
+    if (next <= length) return void this.replace(next, length - next, [], /* isWanted */ false);
+    this.#checkMayHaveHoles(next);
+    this.#beginElementWrite(length);
+    owner.addToChecksum(`length ${next}`);
+    data.length = next;
+  }
+
+  /** Does the work of `splice`. If `isWanted`, returns the removed elements. */
+  replace(start: number, count: number, values: unknown[], isWanted = true): unknown[] {
+    const { data, owner } = this;
+    if (count === 0 && values.length === 0) return [];
+    const items = values.map((value, i) => owner.prepare(this, start + i, value));
+    owner.beginWrite(this, allKeys);
+    owner.addToChecksum(~start);
+    owner.addToChecksum(count);
+    for (const item of items) owner.addToChecksum(item);
+    const end = start + count;
+    const movesElements = end < data.length && count !== items.length;
+    let removed: unknown[];
+    // V8 has faster ways to change the ends of an array than `splice`.
+    if (count === 0 && end === data.length && items.length === 1) {
+      removed = [];
+      data.push(items[0]);
+    } else if (
+      count === 1 &&
+      items.length === 0 &&
+      start in data &&
+      (start === 0 || !movesElements)
+    )
+      removed = [start === 0 ? data.shift() : data.pop()];
+    else removed = replaceRange(data, start, count, items);
+    owner.undoSteps.push(() => void replaceRange(data, start, items.length, removed));
+    const result = isWanted ? removed.map((item, i) => this.reach(item, start + i)) : [];
+    if (movesElements) this.#addMove(start, count, items.length);
+    return result;
+  }
+
+  #addMove(start: number, removed: number, added: number): void {
+    const last = this.#moves?.at(-1);
+    if (last?.start === start && last.added + added === 0) last.removed += removed;
+    else (this.#moves ??= []).push({ start, removed, added });
+  }
+
+  /** Runs `sort` or `reverse` on a copy, and then puts the elements in the copy's order. */
+  reorder(method: Method, args: unknown[]): object {
+    const { data, owner } = this;
+    const copy = data.map((item, i) => this.reach(item, i));
+    method.apply(copy, args);
+    // A query learns that it cannot sort the state even if the elements are in order.
+    owner.beginWrite(this, allKeys);
+    const items = copy.map((value) => owner.lookUp(value));
+    for (let i = 0; i < items.length; i += 1) owner.addToChecksum(i in items ? items[i] : hole);
+    const count = Math.min(items.length, data.length); // The comparison may have removed some.
+    const removed = replaceRange(data, 0, count, items);
+    owner.undoSteps.push(() => void replaceRange(data, 0, items.length, removed));
+    return this.value;
+  }
+}
+
+/** Unlike a generator, and like the iterator of an array, it stays open when a loop leaves it. */
+class ElementIterator extends ViewIterator {
+  readonly #view: ArrayView;
+  readonly #data: unknown[];
+  #index = 0;
+
+  constructor(view: ArrayView) {
+    super();
+    this.#view = view;
+    this.#data = view.data;
+  }
+
+  next(): IteratorResult<unknown> {
+    const index = this.#index;
+    const done = index >= this.#data.length;
+    this.#index = done ? Infinity : index + 1;
+    return { value: done ? undefined : this.#view.reach(this.#data[index], index), done };
+  }
+}
+
+/** Maps a method of `Array` to its replacement. */
+const methods = new Map<unknown, Method>();
+
+function define(names: string, run: (view: ArrayView, args: unknown[], native: Method) => unknown) {
+  for (const name of names.split(' ')) {
+    const native = nativeMethods[name] as Method;
+    methods.set(native, function (...args) {
+      const view = typeof this === 'object' && this !== null ? viewOf(this) : undefined;
+      return view instanceof ArrayView ? run(view, args, native) : native.apply(this, args);
+    });
+  }
+}
+
+define('values', (view) => new ElementIterator(view));
+define('push', (view, args) => (view.replace(view.data.length, 0, args), view.data.length));
+define('unshift', (view, args) => (view.replace(0, 0, args), view.data.length));
+define('shift', (view) => view.replace(0, Math.min(1, view.data.length), [])[0]);
+define('pop', (view) => view.replace(view.data.length - 1, Math.min(1, view.data.length), [])[0]);
+define('sort reverse', (view, args, native) => view.reorder(native, args));
+
+define('splice', (view, args) => {
+  const { length } = view.data;
+  const from = toInteger(args[0]);
+  const start = from < 0 ? Math.max(0, length + from) : Math.min(from, length);
+  const count = args.length === 1 ? length : Math.max(0, toInteger(args[1]));
+  return view.replace(start, Math.min(count, length - start), args.slice(2));
+});
+
+define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], native) => {
+  let item = owner.lookUp(value);
+  // A query may have received the frozen data of a cell in place of a view.
+  if (item === value && typeof value === 'object' && value !== null && Object.isFrozen(value))
+    item = data.find((other) => other instanceof Cell && other.data === value) ?? value;
+  return native.call(data, item, ...rest);
+});
+
+const visitors = 'forEach map flatMap some every findIndex findLastIndex find findLast filter';
+define(visitors, (view, [visit, self], native) => {
+  if (typeof visit !== 'function') return native.call(view.value, visit);
+  const selects = /^(find|findLast|filter)$/.test(native.name);
+  const selected: unknown[] = [];
+  const result = native.call(view.data, (item: unknown, i: number) => {
+    const value = view.reach(item, i);
+    const outcome: unknown = visit.call(self, value, i, view.value);
+    if (selects && outcome) selected.push(value);
+    return outcome;
+  });
+  if (!selects) return result;
+  return native.name === 'filter' ? selected : selected[0];
+});

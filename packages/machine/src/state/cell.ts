@@ -1,0 +1,79 @@
+/**
+ * The stored form of a state. Each object of the state is a *cell*, which holds primitives and
+ * other cells. Handlers never see a cell, but only a view of it; see tracker.ts.
+ */
+import { tags } from '../values/tokens.ts';
+import { Table } from './table.ts';
+
+export type Fields = Record<string, unknown>;
+
+const tagMask = 0x1f;
+export const cellFlags = {
+  /** More than one place may refer to the cell. The flag stays when a reference is removed. */
+  shared: 0x20,
+  /** `data` is frozen, because a query has received it. */
+  frozen: 0x40,
+  /** Queries cannot receive `data` itself, for example because it has held a cell. */
+  neverFrozen: 0x80,
+} as const;
+const generationShift = 8;
+/** Generations wrap around at this number, so that `bits` stays a small integer. */
+export const generationCount = 2 ** 22;
+
+export class Cell {
+  /**
+   * The fields of an object, the elements of an array, the `Table` of a map or a set, the time of a
+   * date, or a binary value that is replaced but never changed.
+   */
+  data: unknown;
+  /** The view through which calls currently reach the cell, if any. */
+  view: unknown;
+  /** Holds the tag, the flags and the generation in one field, because there are many cells. */
+  bits: number;
+
+  constructor(tag: number, data: unknown) {
+    this.data = data;
+    this.view = undefined;
+    this.bits = tag;
+  }
+
+  /** One of the `tags` of the encoding. */
+  get tag(): number {
+    return this.bits & tagMask;
+  }
+
+  /** No save that began in this generation or earlier needs a copy of the cell. */
+  get generation(): number {
+    return this.bits >> generationShift;
+  }
+
+  set generation(generation: number) {
+    this.bits = (this.bits & ((1 << generationShift) - 1)) | (generation << generationShift);
+  }
+
+  has(flag: number): boolean {
+    return (this.bits & flag) !== 0;
+  }
+
+  /** Returns a copy of the elements, or of the alternating keys and values, or else `[data]`. */
+  copyItems(): unknown[] {
+    const { data, tag } = this;
+    if (tag === tags.array) return (data as unknown[]).slice();
+    if (data instanceof Table) return data.copyItems();
+    if (tag < tags.array) return [data];
+    const items: unknown[] = [];
+    for (const key of Object.keys(data as Fields)) items.push(key, (data as Fields)[key]);
+    return items;
+  }
+}
+
+export const createTable = (tag: number): Table => new Table(tag === tags.set ? 1 : 2);
+
+/**
+ * Prepares a key for a `Table`. A query that had received the data of a key's cell could not look
+ * it up, because nothing leads from the data back to its cell.
+ */
+export function toKey(key: unknown): unknown {
+  if (key instanceof Cell) key.bits |= cellFlags.neverFrozen;
+  return key;
+}

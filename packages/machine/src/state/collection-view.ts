@@ -1,0 +1,221 @@
+/**
+ * The view of a map or a set in the state. It is a real `Map` or `Set`, so that `instanceof` and
+ * `assert.deepEqual` accept it, but it has methods of its own, which use the cell's `Table`.
+ */
+import { type Contents, viewKey } from '../values/contents.ts';
+import { tags } from '../values/tokens.ts';
+import { Cell, createTable, toKey } from './cell.ts';
+import { mix } from './checksum.ts';
+import type { Table } from './table.ts';
+import {
+  allKeys,
+  EntryKey,
+  inspectKey,
+  inspectView,
+  View,
+  ViewIterator,
+  type ViewOwner,
+} from './view.ts';
+
+type Part = 'keys' | 'values' | 'entries';
+
+/** The only native entry of a view. It makes `structuredClone` fail instead of copying nothing. */
+const uncloneable = Symbol('a part of the state; copy it with copyOf');
+const storedKey = new EntryKey('keys', 0);
+
+export class CollectionView extends View {
+  /** The deletions of this call, each of which changes what an iteration finds at some step. */
+  deletionCount = 0;
+
+  constructor(owner: ViewOwner, cell: Cell) {
+    const isMap = cell.tag === tags.map;
+    super(owner, cell, isMap ? new Map().set(uncloneable, 0) : new Set().add(uncloneable));
+    for (const [name, descriptor] of isMap ? mapProperties : setProperties)
+      Object.defineProperty(this.value, name, descriptor);
+    Object.preventExtensions(Object.defineProperty(this.value, viewKey, { value: this }));
+  }
+
+  override get isCopy(): boolean {
+    return false;
+  }
+
+  override onReached(): void {
+    this.deletionCount = 0;
+  }
+
+  get table(): Table {
+    return this.cell.data as Table;
+  }
+
+  get size(): number {
+    this.owner.onRead(this, allKeys);
+    return this.table.size;
+  }
+
+  find(key: unknown): number {
+    const item = this.owner.lookUp(key);
+    this.owner.onRead(this, item);
+    return this.table.find(item);
+  }
+
+  valueAt(position: number): unknown {
+    const { items } = this.table;
+    const value = items[position + 1];
+    return value instanceof Cell ? this.owner.reach(this, placeOf(items[position]), value) : value;
+  }
+
+  put(key: unknown, value: unknown): object {
+    const { owner, table } = this;
+    const keyItem = toKey(owner.prepare(this, storedKey, key === 0 ? 0 : key));
+    const item = owner.prepare(this, placeOf(keyItem), value);
+    const position = table.find(keyItem);
+    if (position >= 0 && table.width === 1) return this.value;
+    owner.beginWrite(this, keyItem);
+    owner.addToChecksum(item);
+    const old = position < 0 ? undefined : table.items[position + 1];
+    table.put(position < 0 ? table.items.length : position, keyItem, item);
+    owner.undoSteps.push(() =>
+      position < 0 ? table.deleteLast() : table.put(position, keyItem, old),
+    );
+    return this.value;
+  }
+
+  delete(key: unknown): boolean {
+    const { owner, table } = this;
+    const position = this.find(key);
+    if (position < 0) return false;
+    const keyItem = table.items[position];
+    const old = table.items[position + table.width - 1];
+    owner.beginWrite(this, keyItem);
+    owner.addToChecksum(uncloneable);
+    table.delete(position);
+    this.deletionCount += 1;
+    owner.undoSteps.push(() => table.put(position, keyItem, old));
+    owner.commitSteps.push(() => table.completeDeletion(keyItem));
+    return true;
+  }
+
+  clear(): void {
+    const { cell, owner, table } = this;
+    owner.beginWrite(this, allKeys);
+    cell.data = createTable(cell.tag);
+    owner.undoSteps.push(() => void (cell.data = table));
+  }
+
+  override readInto({ items }: Contents): void {
+    const isMap = this.cell.tag === tags.map;
+    for (const entry of new TableIterator(this, isMap ? 'entries' : 'keys')) {
+      if (isMap) items.push((entry as unknown[])[0], (entry as unknown[])[1]);
+      else items.push(entry);
+    }
+  }
+}
+
+const placeOf = (key: unknown): unknown =>
+  key instanceof Cell ? new EntryKey('values', (key.view as View | undefined)?.id ?? 0) : key;
+
+/** Like the iterators of a `Map`, it sees the changes that are made while it is open. */
+class TableIterator extends ViewIterator {
+  readonly #view: CollectionView;
+  readonly #part: Part;
+  /** Undefined once the iterator has ended. */
+  #table: Table | undefined;
+  readonly #deletionCount: number;
+  #position = 0;
+  #count = 0;
+
+  constructor(view: CollectionView, part: Part) {
+    super();
+    view.owner.onRead(view, allKeys);
+    this.#view = view;
+    this.#part = part;
+    this.#table = view.table;
+    this.#deletionCount = view.deletionCount;
+  }
+
+  next(): IteratorResult<unknown> {
+    const view = this.#view;
+    const { table } = view;
+    if (this.#table !== table) this.#position = 0; // The collection was cleared.
+    const position = this.#table === undefined ? -1 : table.next(this.#position);
+    this.#table = position < 0 ? undefined : table;
+    if (position < 0) return { value: undefined, done: true };
+    this.#position = position + table.width;
+    this.#count += 1;
+    let key = table.items[position];
+    if (key instanceof Cell) {
+      const number = mix(mix(this.#count, this.#deletionCount), view.deletionCount);
+      key = view.owner.reach(view, new EntryKey('keys', number), key);
+    }
+    const part = this.#part;
+    const value = part === 'keys' || table.width === 1 ? key : view.valueAt(position);
+    return { value: part === 'entries' ? [key, value] : value, done: false };
+  }
+}
+
+type Operation = (view: CollectionView, first: unknown, second: unknown) => unknown;
+
+const iterate =
+  (part: Part): Operation =>
+  (view) =>
+    new TableIterator(view, part);
+
+function get(view: CollectionView, key: unknown): unknown {
+  const position = view.find(key);
+  return position < 0 ? undefined : view.valueAt(position);
+}
+
+const operations: Readonly<Record<string, Operation>> = {
+  get,
+  has: (view, key) => view.find(key) >= 0,
+  set: (view, key, value) => view.put(key, value),
+  add: (view, key) => view.put(key, undefined),
+  delete: (view, key) => view.delete(key),
+  clear: (view) => view.clear(),
+  keys: iterate('keys'),
+  values: iterate('values'),
+  entries: iterate('entries'),
+  forEach(view, visit, self) {
+    if (typeof visit !== 'function') throw new TypeError('forEach needs a function');
+    for (const [key, value] of new TableIterator(view, 'entries') as Iterable<unknown[]>)
+      visit.call(self, value, key, view.value);
+  },
+  getOrInsert(view, key, value) {
+    if (view.find(key) < 0) view.put(key, value);
+    return get(view, key);
+  },
+  getOrInsertComputed(view, key, compute) {
+    if (view.find(key) < 0) view.put(key, (compute as (key: unknown) => unknown)(key));
+    return get(view, key);
+  },
+};
+
+/** These methods of a set only read it, so they can run on a copy. */
+const setAlgebra = /^(union|intersection|difference|symmetricDifference|is[A-Z]\w*)$/;
+
+/** Returns a replacement for every method that this runtime has, because none would work. */
+function propertiesOf(prototype: object, iteratedPart: Part) {
+  const toMethod = (operation: Operation): PropertyDescriptor => ({
+    value(this: { [viewKey]: CollectionView }, first: unknown, second: unknown) {
+      return operation(this[viewKey], first, second);
+    },
+  });
+  const fallbackFor =
+    (name: string): Operation =>
+    (view, other) =>
+      setAlgebra.test(name)
+        ? Reflect.apply(Reflect.get(prototype, name), new Set(view.value as Set<unknown>), [other])
+        : view.refuse(` is part of the state, which does not support ${name}`);
+  const names = Object.getOwnPropertyNames(prototype).filter(
+    (n) => !/^(size|constructor)$/.test(n),
+  );
+  return new Map<string | symbol, PropertyDescriptor>([
+    ...names.map((name) => [name, toMethod(operations[name] ?? fallbackFor(name))] as const),
+    [Symbol.iterator, toMethod(iterate(iteratedPart))],
+    ['size', { get: toMethod((view) => view.size).value as () => number }],
+    [inspectKey, { value: inspectView }],
+  ]);
+}
+
+const mapProperties = propertiesOf(Map.prototype, 'entries');
+const setProperties = propertiesOf(Set.prototype, 'values');

@@ -1,0 +1,165 @@
+/** The view of a plain object in the state: a proxy, whose handler is the view itself. */
+import { type Contents, viewKey } from '../values/contents.ts';
+import { setProperty } from '../values/value-reader.ts';
+import { Cell, cellFlags, type Fields } from './cell.ts';
+import { allKeys, inspectKey, inspectView, View, type ViewOwner } from './view.ts';
+
+/** Holds the place of a deleted property until the commit, so that an undo restores the order. */
+const deleted = Symbol('deleted');
+
+/** A proxy has no data in its target, but `console.log` looks there for a way to show it. */
+export const createTarget = <T extends object>(target: T): T =>
+  Object.defineProperty(target, inspectKey, { value: inspectView, configurable: true });
+
+const objectTarget = createTarget({});
+
+/** The traps that objects and arrays share. Each name of a trap is reserved in this class. */
+export abstract class ProxyView extends View implements ProxyHandler<object> {
+  constructor(owner: ViewOwner, cell: Cell, target: object) {
+    super(owner, cell, target);
+    this.value = new Proxy(target, this);
+  }
+
+  override get isCopy(): boolean {
+    return false;
+  }
+
+  abstract get(target: object, key: string | symbol): unknown;
+  abstract hasOwn(key: string): boolean;
+  abstract assign(key: string, value: unknown): void;
+
+  set(_: object, key: string | symbol, value: unknown, receiver: object): boolean {
+    // An object that inherits from the view gets the property itself.
+    if (receiver !== this.value) return Reflect.set({}, key, value, receiver);
+    if (typeof key === 'symbol') this.refuse(' has a symbol as its key', key);
+    const setsPrototype = key === '__proto__' && this.getPrototypeOf() !== null;
+    if (!setsPrototype || this.hasOwn(key)) this.assign(key, value);
+    else if (typeof value === 'object' || typeof value === 'function') this.setPrototypeOf();
+    return true;
+  }
+
+  defineProperty(_: object, key: string | symbol, descriptor: PropertyDescriptor): boolean {
+    if (typeof key === 'symbol') this.refuse(' has a symbol as its key', key);
+    if ('get' in descriptor || 'set' in descriptor) this.refuse(' is a getter or setter', key);
+    const exists = this.hasOwn(key);
+    const { configurable = exists, enumerable = exists, writable = exists } = descriptor;
+    if (!(configurable && enumerable && writable))
+      this.refuse(' is non-enumerable or read-only; use an ordinary property', key);
+    if ('value' in descriptor || !exists) this.assign(key, descriptor.value);
+    return true;
+  }
+
+  getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    if (typeof key === 'symbol' || !this.hasOwn(key)) return undefined;
+    return { value: this.get(target, key), writable: true, enumerable: true, configurable: true };
+  }
+
+  has(_: object, key: string | symbol): boolean {
+    return (typeof key === 'string' && this.hasOwn(key)) || key in (this.getPrototypeOf() ?? none);
+  }
+
+  getPrototypeOf(): object | null {
+    return Reflect.getPrototypeOf(this.cell.data as object);
+  }
+
+  setPrototypeOf(): boolean {
+    return this.refuse(' cannot get another prototype; use a Map for keys such as __proto__');
+  }
+
+  preventExtensions(): boolean {
+    return this.refuse(' is part of the state, which cannot be frozen or sealed');
+  }
+}
+
+const none = Object.create(null) as object;
+
+export class ObjectView extends ProxyView {
+  /** The keys that were added since a deleted key was added again. The commit moves them last. */
+  #lateKeys: Set<string> | undefined;
+
+  constructor(owner: ViewOwner, cell: Cell) {
+    super(owner, cell, objectTarget);
+  }
+
+  get(_: object, key: string | symbol): unknown {
+    if (key === viewKey) return this;
+    this.owner.onRead(this, key);
+    const item = (this.cell.data as Fields)[key as string];
+    if (item instanceof Cell) return this.owner.reach(this, key, item);
+    return item === deleted ? Reflect.get(this.getPrototypeOf() ?? none, key, this.value) : item;
+  }
+
+  hasOwn(key: string): boolean {
+    const data = this.cell.data as Fields;
+    this.owner.onRead(this, key);
+    return Object.hasOwn(data, key) && data[key] !== deleted;
+  }
+
+  ownKeys(): string[] {
+    const data = this.cell.data as Fields;
+    const late = this.#lateKeys;
+    this.owner.onRead(this, allKeys);
+    const keys = Object.keys(data).filter((key) => data[key] !== deleted);
+    if (late === undefined) return keys;
+    // Let an object order the keys, because those that are integers stay first.
+    const all = [...keys.filter((key) => !late.has(key)), ...late];
+    return Object.keys(Object.fromEntries(all.map((key) => [key, 0])));
+  }
+
+  override readInto({ items }: Contents): void {
+    for (const key of this.ownKeys()) items.push(key, this.get(objectTarget, key));
+  }
+
+  assign(key: string, value: unknown): void {
+    const { owner } = this;
+    const item = owner.prepare(this, key, value);
+    const data = this.#beginWrite(key);
+    owner.addToChecksum(item);
+    const exists = Object.hasOwn(data, key);
+    const old = exists ? data[key] : deleted;
+    if (exists) {
+      data[key] = item;
+      owner.undoSteps.push(() => void (data[key] = old));
+    } else {
+      setProperty(data, key, item);
+      owner.undoSteps.push(() => void delete data[key]);
+    }
+    if (old === deleted && (exists || this.#lateKeys !== undefined)) this.#addLateKey(data, key);
+  }
+
+  #addLateKey(data: Fields, key: string): void {
+    if (this.#lateKeys !== undefined) return void this.#lateKeys.add(key);
+    const keys = (this.#lateKeys = new Set([key]));
+    this.owner.undoSteps.push(() => (this.#lateKeys = undefined));
+    this.owner.commitSteps.push(() => {
+      this.#lateKeys = undefined;
+      for (const late of keys) {
+        const item = data[late];
+        delete data[late];
+        setProperty(data, late, item);
+      }
+    });
+  }
+
+  deleteProperty(_: object, key: string | symbol): boolean {
+    if (typeof key === 'symbol' || !this.hasOwn(key)) return true;
+    const data = this.#beginWrite(key);
+    const old = data[key];
+    this.owner.addToChecksum(deleted);
+    data[key] = deleted;
+    this.#lateKeys?.delete(key);
+    this.owner.undoSteps.push(() => void (data[key] = old));
+    this.owner.commitSteps.push(() => void (data[key] === deleted && delete data[key]));
+    return true;
+  }
+
+  #beginWrite(key: string): Fields {
+    const { cell, owner } = this;
+    owner.beginWrite(this, key);
+    if (cell.has(cellFlags.frozen)) {
+      cell.data = { ...(cell.data as Fields) };
+      cell.bits &= ~cellFlags.frozen;
+    }
+    return cell.data as Fields;
+  }
+}

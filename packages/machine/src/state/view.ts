@@ -1,0 +1,152 @@
+/** The base class of the *views*, through which handlers read and change the cells of a state. */
+import { RslError } from '@rsl/core';
+import { type Contents, propertyPath, type ReadableView, viewKey } from '../values/contents.ts';
+import { tags } from '../values/tokens.ts';
+import { copyValue } from '../values/value-codec.ts';
+import { formatPath, keyStepOf } from '../values/value-writer.ts';
+import type { Cell } from './cell.ts';
+
+/** In place of a key: all of a cell's contents. */
+export const allKeys = Symbol('all keys');
+
+/** Locates an object that is the key of a map or the element of a set, or the value of that key. */
+export class EntryKey {
+  /** Stands for the step of an iteration, or is the key's `View.id`. */
+  readonly number: number;
+  readonly part: 'keys' | 'values';
+
+  constructor(part: 'keys' | 'values', number: number) {
+    this.part = part;
+    this.number = number;
+  }
+}
+
+/** What views need from the tracker of their state. */
+export interface ViewOwner {
+  /** Returns what a handler gets for `item`, which the cell of `parent` holds at `key`. */
+  reach(parent: View, key: unknown, item: unknown): unknown;
+  /** Returns the primitive or the cell that stands for `value`, or `value` if there is none. */
+  lookUp(value: unknown): unknown;
+  /** Like `lookUp`, for a value that is about to be stored at `key`. Throws if it cannot be. */
+  prepare(parent: View, key: unknown, value: unknown): unknown;
+  onRead(view: View, key: unknown): void;
+  /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
+  beginWrite(view: View, key: unknown): void;
+  /** Adds a primitive or a cell that describes the change to the checksum. */
+  addToChecksum(item: unknown): void;
+  /** The steps that undo the changes of the transaction, and those that complete them. */
+  readonly undoSteps: (() => void)[];
+  readonly commitSteps: (() => void)[];
+  /** Runs `read`, which gives none of the views that it reaches to a handler. */
+  peek<T>(read: () => T): T;
+}
+
+/** A value cannot be stored in the state. The message is the same on all replicas. */
+export class UnsupportedValueError extends RslError {
+  constructor(message: string) {
+    super('RSL_UNSUPPORTED_VALUE', message);
+  }
+}
+
+export class View implements ReadableView {
+  readonly owner: ViewOwner;
+  readonly cell: Cell;
+  /** What handlers see. */
+  value: object;
+  /** The call in which a handler last reached the view. The next four fields say how it did. */
+  call = 0;
+  parent: View | undefined = undefined;
+  key: unknown = undefined;
+  /** A hash of the path, by which the checksum says which object was written. */
+  id = 0;
+  /** The field of the root under which the cell is, or `allKeys` if it may be under others too. */
+  field: unknown = allKeys;
+
+  constructor(owner: ViewOwner, cell: Cell, value: object) {
+    this.owner = owner;
+    this.cell = cell;
+    this.value = value;
+  }
+
+  /** True if `value` is an ordinary object, whose changes reach the cell only at the commit. */
+  get isCopy(): boolean {
+    return true;
+  }
+
+  /** Called when a call first reaches the view. */
+  onReached(): void {}
+
+  /** Returns the key at which the item that is now at `key` was when the call began. */
+  originalKeyOf(key: unknown): unknown {
+    return key;
+  }
+
+  /** Fills `contents` for the encoder. A copy is never asked to. */
+  readInto(_contents: Contents): void {}
+
+  /** Returns an expression such as `state.accounts.get("alice")`, for the item at `keys[0]`. */
+  pathOf(...keys: [] | [unknown]): string {
+    const steps = keys.map((key) => stepOf(this.cell.tag, key));
+    for (let { key, parent } = this; parent !== undefined; { key, parent } = parent)
+      steps.push(stepOf(parent.cell.tag, key));
+    return formatPath('state', steps.reverse());
+  }
+
+  /** `problem` follows the path in the message. */
+  refuse(problem: string, ...keys: [] | [unknown]): never {
+    throw new UnsupportedValueError(this.pathOf(...keys) + problem);
+  }
+}
+
+export abstract class ViewIterator implements IterableIterator<unknown> {
+  abstract next(): IteratorResult<unknown>;
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+}
+
+// Inherit the helpers of iterators, such as `map`, where the runtime has them.
+Object.setPrototypeOf(
+  ViewIterator.prototype,
+  Object.getPrototypeOf(Object.getPrototypeOf(new Map().keys())) as object,
+);
+
+function stepOf(tag: number, key: unknown): string {
+  if (key instanceof EntryKey) return `.${tag === tags.set ? 'values' : key.part}()[…]`;
+  if (tag === tags.array && typeof key === 'number') return `[${key}]`;
+  if (tag === tags.map) return keyStepOf(key);
+  return typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
+}
+
+/** Returns the view whose value is `object`, unless that view is a copy. */
+export function viewOf(object: object): View | undefined {
+  try {
+    const view = (object as { [viewKey]?: View })[viewKey];
+    return view?.value === object ? view : undefined;
+  } catch {
+    return undefined; // A proxy of the application has thrown.
+  }
+}
+
+/**
+ * Returns a deep copy of `value` that consists of ordinary objects. Use it in place of
+ * `structuredClone`, which cannot copy a part of the state. Throws RSL_UNSUPPORTED_VALUE for a
+ * value that the state could not hold either.
+ */
+export function copyOf<T>(value: T): T {
+  const copy = () => copyValue(value, 'value') as T;
+  const view = typeof value === 'object' && value !== null ? viewOf(value) : undefined;
+  return view === undefined ? copy() : view.owner.peek(copy);
+}
+
+export const inspectKey = Symbol.for('nodejs.util.inspect.custom');
+
+/** Lets `console.log` show the contents of a view. */
+export function inspectView(this: object): unknown {
+  try {
+    return copyOf(this);
+  } catch (error) {
+    return `[${(error as Error).message}]`;
+  }
+}
