@@ -123,6 +123,12 @@ export function createProgram(actions: CliActions): Command {
       const { overhead: overheadSamplePairs, json = false, trace: traceFile } = flags;
       return explain(toRunOptions(flags, command), { overheadSamplePairs, json, traceFile });
     });
+  addCompareCommand(bench, compare);
+  addScenarios(bench, runScenario);
+  return bench;
+}
+
+function addCompareCommand(bench: Command, compare: CliActions['compare']): void {
   addWorkloadOptions(bench.command('compare'))
     .description('Measures a group and another benchmark program in turn, and compares them.')
     .argument('<program...>', 'command that prints a JSON line with ops_per_s, p50_us and p99_us')
@@ -132,8 +138,6 @@ export function createProgram(actions: CliActions): Command {
       const { directory, workload } = toRunOptions(flags, command);
       return compare({ directory, program, rounds: flags.rounds, workload }, flags.json === true);
     });
-  addScenarios(bench, runScenario);
-  return bench;
 }
 
 const tlsOption = (): Option =>

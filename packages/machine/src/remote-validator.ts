@@ -13,7 +13,7 @@ import {
   refusedLabel,
 } from './multicalls/multicall-format.ts';
 import { ValueListWriter } from './multicalls/value-lists.ts';
-import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
+import type { ActiveFeatures } from './release/active-features.ts';
 import { applySchemaWithinLimits } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';

@@ -6,7 +6,10 @@ import { appendFileSync } from 'node:fs';
 import { defineMachine, startHost, startNode } from '../src/index.ts';
 
 const [kind, sync, dataDir, port] = process.argv.slice(2) as [string, 'thread', string, string];
-const machine = defineMachine({ state: () => ({}), commands: { note: (_, __: string) => {} } });
+const machine = defineMachine({
+  state: () => ({}),
+  commands: { note: (_state, _text: string) => {} },
+});
 // The commands fill several segments.
 const log = { sync, segmentBytes: 64 * 1024 };
 const options = { id: 1, members: { 1: `127.0.0.1:${port}` }, dataDir, log };

@@ -104,7 +104,7 @@ export class ExternalClients {
   }
 
   #run(index: number, host: Host, random: SeededRandom): void {
-    const { faultContext, hasWatches, isSoak, onFailure, quiesceAfterMs, workload } = this.#options;
+    const { faultContext, hasWatches, isSoak, onFailure, quiesceAfterMs } = this.#options;
     const process = host.spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
     const connectTo = (addresses: readonly string[]): Client =>

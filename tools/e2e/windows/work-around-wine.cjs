@@ -3,7 +3,7 @@ const fs = require('node:fs');
 const { Socket } = require('node:net');
 
 // Wine fails a connection if keep-alive is set before it is established.
-const { setKeepAlive } = Socket.prototype;
+const setKeepAlive = Reflect.get(Socket.prototype, 'setKeepAlive');
 Socket.prototype.setKeepAlive = function (...args) {
   if (!this.connecting) return setKeepAlive.apply(this, args);
   return this.once('connect', () => setKeepAlive.apply(this, args));

@@ -11,17 +11,7 @@ import {
   createConnectedFixture,
   sendFailure,
 } from '../../../client/test/request-dispatcher-fixture.ts';
-import {
-  at,
-  codeOf,
-  conditionsOf,
-  pass,
-  reach,
-  restart,
-  run,
-  startGroup,
-  stateless,
-} from './fixture.ts';
+import { at, codeOf, conditionsOf, pass, restart, run, startGroup, stateless } from './fixture.ts';
 
 const echo = () => stateless((args) => args);
 const adder = () => stateless((args) => (args as { add: number }).add + 1);

@@ -59,7 +59,10 @@ function read(object: object, contents: Contents): string | undefined {
   contents.tag = tag;
   contents.name = name;
   const view = (object as { [viewKey]?: ReadableView })[viewKey];
-  if (view?.value === object) return void view.readInto(contents);
+  if (view?.value === object) {
+    view.readInto(contents);
+    return undefined;
+  }
   if (tag >= tags.object) return readProperties(object, contents);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
