@@ -280,10 +280,10 @@ function storedValueOf(record: LogRecord): StoredValue | undefined {
   return { slot: record.slot, ballot: undefined, value: record.value };
 }
 
-/** The record has its last slot at offset 4, a text with its length at 20, and 4 bytes per slot. */
+/** The record has its last slot at offset 4, a text with its length at 12, and 4 bytes per slot. */
 function slotsOf({ bytes }: OutcomesRecord): Slot[] {
   const last = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(4, true));
-  return Array.from({ length: (bytes.length - 21 - (bytes[20] ?? 0)) / 4 }, (_, i) => last - i);
+  return Array.from({ length: (bytes.length - 13 - (bytes[12] ?? 0)) / 4 }, (_, i) => last - i);
 }
 
 function withValue(record: LogRecord, value: StoredValue['value']): LogRecord {
