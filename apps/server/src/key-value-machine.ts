@@ -110,7 +110,10 @@ export class KeyValueMachine implements StateMachine {
     const { keyspace } = this;
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
+    const keysBefore = keyspace.size;
     keyspace.advanceTime(batch.timeMs);
+    // Expired keys are the only work that a slot can leave for the next one.
+    if (keyspace.size < keysBefore) batch.reportProgress?.();
     keyspace.waiters.updateReadiness();
     keyspace.random.beginSlot(batch.slot, batch.timeMs);
     this.#executor.beginSlot(batch);

@@ -105,8 +105,9 @@ test('expired keys beyond the per-batch limit are hidden at once and deleted lat
   database.advanceTime(100);
   expect(database.machine.keyspace.size).toBe(500);
   expect(database.machine.keyspace.find('key-10499')).toBeUndefined();
-  expect(database.machine.wakeAtMs()).toBe(database.replica.timeMs + 1);
-  database.advanceTime(1);
+  expect(database.machine.wakeAtMs()).toBe(database.replica.timeMs);
+  expect(database.replica.progressReports).toBe(1);
+  database.advanceTime(0);
   expect(database.machine.keyspace.size).toBe(0);
 });
 
@@ -143,7 +144,7 @@ test('setting time back revives no key, even one that has expired but is not yet
   database.replica.timeMs += yearMs;
   database.replica.setTimeBack(nowMs);
   expect(database.machine.keyspace.size).toBeGreaterThan(0);
-  expect(database.machine.wakeAtMs()).toBe(nowMs + 1);
+  expect(database.machine.wakeAtMs()).toBe(nowMs + 100 - yearMs);
   expect(database.run('EXISTS', ...keys)).toBe(0);
 });
 

@@ -50,6 +50,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   session: SessionId | undefined;
   readonly summaries: number[] = [];
   slowExecutionWarnings = 0;
+  progressReports = 0;
   /** The signal of each call of `propose`. */
   readonly signals: (AbortSignal | undefined)[] = [];
   /** The arguments of every `recordError` call. */
@@ -270,6 +271,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       pendingCommands: this.#pending.length,
       pendingBytes: 0,
       effects: [],
+      timers: [],
       log: { mode: 'none', bytesUsed: 0, bytesFree: 0 },
       counters: {},
     };
@@ -334,6 +336,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         live: true,
         requestSnapshot: () => {},
         warnOfSlowExecution: () => void this.slowExecutionWarnings++,
+        reportProgress: () => void this.progressReports++,
         count: commands.length,
         bytes: Buffer.concat(commands),
         start: (i) => ends[i - 1] ?? 0,

@@ -20,6 +20,7 @@ function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a
     state: 'follower',
     atMs: 0,
     effects: [],
+    timers: [],
     health: healthOf('healthy'),
     timeouts: { electionMs: 300, voteMs: 400, roundTripMs: 1, writeMs: 99 },
     leader: 1,

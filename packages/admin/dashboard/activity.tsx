@@ -39,7 +39,8 @@ interface Task {
 }
 
 export function Progress({ overview }: { overview: GroupOverview }) {
-  const items = [...overview.members.flatMap(listTasks), ...listEffects(overview)].map(
+  const work = [listSetAside, listEffects, listTimers].flatMap((list) => list(overview));
+  const items = [...overview.members.flatMap(listTasks), ...work].map(
     ({ title, detail, fraction }) => (
       <li key={title}>
         <span>{title}</span>
@@ -66,6 +67,31 @@ function listEffects({ atMs, effects }: GroupOverview): Task[] {
       detail:
         `${formatInteger(pending)} of at most ${formatInteger(backlogMax)}, ` +
         `the oldest for ${formatAge(atMs - oldestAtMs)}`,
+      fraction: undefined,
+    }));
+}
+
+function listTimers({ atMs, timers }: GroupOverview): Task[] {
+  return timers
+    .filter(({ pending }) => pending > 0)
+    .map(({ dueAtMs = atMs, name, pending }) => ({
+      title: `The command ${name} is scheduled`,
+      detail:
+        `${formatCount(pending, 'timer')}, the first ` +
+        `${dueAtMs < atMs ? 'overdue by' : 'due in'} ${formatAge(Math.abs(dueAtMs - atMs))}`,
+      fraction: undefined,
+    }));
+}
+
+function listSetAside({ effects, timers }: GroupOverview): Task[] {
+  return [
+    ...effects.map(({ name, setAside }) => ({ work: `the effect ${name}`, setAside })),
+    ...timers.map(({ name, setAside }) => ({ work: name, setAside })),
+  ]
+    .filter(({ setAside }) => setAside > 0)
+    .map(({ setAside, work }) => ({
+      title: `Calls of ${work} are set aside`,
+      detail: `${formatInteger(setAside)} to retry or drop`,
       fraction: undefined,
     }));
 }

@@ -38,16 +38,30 @@ export interface GroupOverview {
   readonly members: readonly MemberOverview[];
   /** The machine's side effects, as far as `self` has executed the log. */
   readonly effects: readonly EffectOverview[];
+  /** The machine's timers, likewise. */
+  readonly timers: readonly TimerOverview[];
 }
 
 /** The pending side effects of one kind. */
 export interface EffectOverview {
   readonly name: string;
   readonly pending: number;
-  /** The number of pending effects at which commands are refused. */
+  /** The effects that wait for an operator to retry or drop them. Not counted in `pending`. */
+  readonly setAside: number;
+  /** The number of pending effects at which a command that records another one fails. */
   readonly backlogMax: number;
   /** When the oldest pending effect was recorded. */
   readonly oldestAtMs?: number | undefined;
+}
+
+/** The timers of one command, or the failed calls of the `sessionEnded` hook. */
+export interface TimerOverview {
+  readonly name: string;
+  readonly pending: number;
+  /** The timers that wait for an operator to retry or drop them. Not counted in `pending`. */
+  readonly setAside: number;
+  /** When the first pending timer is or was due. */
+  readonly dueAtMs?: number | undefined;
 }
 
 /** One replica of the group. */

@@ -55,6 +55,7 @@ class ScriptedReplica extends EventEmitter {
     health: this.health,
     timeouts: { voteMs: 300 },
     effects: [],
+    timers: [],
     firstSlot: 1,
     executedThrough: this.executedThrough,
     dispatchedThrough: this.executedThrough,

@@ -60,13 +60,61 @@ test('the metrics and the status show the backlog of each effect', async () => {
     'rsl_effects_oldest_age_seconds{effect="idle"} 0',
     'rsl_effects_failures_total{effect="send"} 1',
     'rsl_effects_failures_total{effect="idle"} 0',
+    'rsl_effects_set_aside{effect="send"} 0',
+    'rsl_effects_set_aside{effect="idle"} 0',
   ]);
   const { body } = await (await serve(handler)).get('/status');
   expect(JSON.parse(body).effects).toEqual([
-    { name: 'send', pending: 1, backlogMax: 7, oldestAtMs },
-    { name: 'idle', pending: 0, backlogMax: 10_000 },
+    { name: 'send', pending: 1, setAside: 0, backlogMax: 7, oldestAtMs },
+    { name: 'idle', pending: 0, setAside: 0, backlogMax: 10_000 },
   ]);
 });
+
+test('the metrics and the status show timers, and work that is set aside', async () => {
+  const { replica } = await startSingleNode();
+  const handler = adminHandler({ replica });
+  const timers = [
+    { name: 'late', pending: 3, setAside: 2, dueAtMs: 10_000 },
+    { name: 'early', pending: 1, setAside: 0, dueAtMs: 200_000 },
+    { name: 'idle', pending: 0, setAside: 0, dueAtMs: undefined },
+  ];
+  const send = { name: 'send', pending: 0, setAside: 4, backlogMax: 7, failures: 0 };
+  const effects = [{ ...send, oldestTimeMs: undefined }];
+  vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), effects, timers });
+  const now = vi.spyOn(Date, 'now').mockReturnValue(100_000);
+  const text = handler.registry.metrics(); // Reads the metrics synchronously.
+  now.mockRestore();
+  const lines = (await text).split('\n').filter((line) => /^rsl_(timers|effects_set)/.test(line));
+  expect(lines.map((line) => line.replace(`${labels},`, ''))).toEqual([
+    'rsl_effects_set_aside{effect="send"} 4',
+    'rsl_timers_pending{command="late"} 3',
+    'rsl_timers_pending{command="early"} 1',
+    'rsl_timers_pending{command="idle"} 0',
+    'rsl_timers_overdue_seconds{command="late"} 90',
+    'rsl_timers_overdue_seconds{command="early"} 0',
+    'rsl_timers_overdue_seconds{command="idle"} 0',
+    'rsl_timers_set_aside{command="late"} 2',
+    'rsl_timers_set_aside{command="early"} 0',
+    'rsl_timers_set_aside{command="idle"} 0',
+  ]);
+  const overview = JSON.parse((await (await serve(handler)).get('/status')).body);
+  expect(overview.timers).toEqual(timers);
+  expect(overview.effects).toMatchObject([{ setAside: 4 }]);
+});
+
+test.each(['work-set-aside', 'backlog-full', 'timers-behind'] as const)(
+  'the alarm %s degrades the group, but fails no probe',
+  async (kind) => {
+    const { replica } = await startSingleNode();
+    const status = replica.status.bind(replica);
+    const alarms = [{ kind, member: 1, message: 'look at it' }];
+    vi.spyOn(replica, 'status').mockImplementation(() => ({ ...status(), alarms }));
+    const { get } = await serve(adminHandler({ replica }));
+    expect(JSON.parse((await get('/status')).body).health.kind).toBe('degraded');
+    expect((await get('/metrics')).body).toContain(`rsl_alarms{${labels},kind="${kind}"} 1`);
+    for (const path of ['/livez', '/readyz']) expect((await get(path)).status).toBe(200);
+  },
+);
 
 test('histograms are cumulative and in seconds', async () => {
   const node = await startSingleNode();

@@ -210,6 +210,7 @@ export interface Engine {
 export type EngineStatus = Omit<
   ReplicaStatus,
   | 'effects'
+  | 'timers'
   | 'executedThrough'
   | 'group'
   | 'pendingBytes'

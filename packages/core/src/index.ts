@@ -86,6 +86,7 @@ export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
 export type { RehearsalContext, Release } from './ports/release.ts';
 export type {
+  Backlogs,
   Batch,
   CommandCodec,
   BatchResults,
@@ -94,6 +95,7 @@ export type {
   SlotContext,
   StoredPosition,
   StateMachine,
+  TimerBacklog,
 } from './ports/state-machine.ts';
 export type { PeerAddress } from './ports/transport.ts';
 export {

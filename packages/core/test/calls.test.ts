@@ -102,8 +102,8 @@ test.each([
     warn() {},
     error: (_, message) => errors.push(message),
   };
-  const machine = (id: number) =>
-    defineMachine({
+  const machine = (id: number) => {
+    const instance = defineMachine({
       state: () => ({ last: 0 }),
       commands: {
         echo(state, n: number) {
@@ -111,10 +111,14 @@ test.each([
           return (state.last = n);
         },
       },
-      endSlot({ last }) {
-        if (id === 1 && last === 13) throw new Error('unlucky');
-      },
     }).create();
+    const endSlot = instance.endSlot?.bind(instance);
+    instance.endSlot = (context) => {
+      endSlot?.(context);
+      if (id === 1 && instance.state.last === 13) throw new Error('unlucky');
+    };
+    return instance;
+  };
   cluster = await new Cluster({ machine, logger }).bootstrap();
   const healthy = cluster.replica(2) as unknown as Replica<Invocation, number>;
   let isStopped = false;

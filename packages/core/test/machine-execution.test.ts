@@ -1,6 +1,7 @@
-/** Tests how a defined machine executes slots: application errors, slot hooks and persistence. */
+/** Tests how a defined machine executes slots: application errors, contexts and persistence. */
 import { ApplicationError, type Replica, type StateMachine } from '@rsl/core';
 import { defineMachine, type Invocation, type MachineInstance } from '@rsl/machine';
+import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Cluster, clusterMode, until } from './cluster.ts';
 import { noSavepoints } from './no-savepoints.ts';
@@ -73,39 +74,42 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
   return results;
 }
 
-/** Records the calls to its hooks, and each successful command. */
-const hookRecorder = defineMachine({
-  state: (): string[] => [],
-  beginSlot: (calls, { slot }) => void calls.push(`begin ${slot}`),
-  endSlot: (calls, { slot }) => void calls.push(`end ${slot}`),
-  commands: {
-    record: (calls, text: string, { slot, offset }) => calls.push(`${text} ${slot}.${offset}`),
-    reject() {
-      throw new ApplicationError('rejected', 'the command was rejected');
+test('a command gets its slot and its offset, in which failed commands count', async () => {
+  const machine = defineMachine({
+    state: () => ({}),
+    commands: {
+      locate: (_, __: undefined, { slot, offset }) => `${slot}.${offset}`,
+      reject() {
+        throw new ApplicationError('rejected', 'the command was rejected');
+      },
     },
-  },
+  });
+  cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+  const call = (name: string) =>
+    replicaOf(1)
+      .propose({ name })
+      .catch(() => 'failed');
+  await call('locate');
+  const slot = replicaOf(1).executedThrough + 1;
+  const results = await Promise.all(['locate', 'reject', 'locate'].map(call));
+  expect(results).toEqual([`${slot}.0`, 'failed', `${slot}.2`]);
 });
 
-/** The calls that `hookRecorder` has recorded from the start of `slot` on. */
-function callsFrom(slot: number): string[] {
-  const calls = (cluster?.machines.get(1) as MachineInstance<string[]> | undefined)?.state ?? [];
-  return calls.slice(calls.indexOf(`begin ${slot}`));
-}
-
-test('calls beginSlot and endSlot around every slot, even an empty one', async () => {
-  cluster = await new Cluster({ replicas: 1, machine: () => hookRecorder.create() }).bootstrap();
-  const call = (name: string, args?: string) => replicaOf(1).propose({ name, args });
-  await call('record', 'first');
-  const slot = replicaOf(1).executedThrough + 1;
-  await Promise.allSettled([call('record', 'a'), call('reject'), call('record', 'b')]);
+test('calls execute and endSlot for every slot, even an empty one', async () => {
+  const calls: string[] = [];
+  const machine: StateMachine = new DigestMachine(({ commands, slot }) =>
+    calls.push(`execute ${slot}: ${commands.length}`),
+  );
+  machine.endSlot = ({ slot }) => void calls.push(`end ${slot}`);
+  cluster = await new Cluster({ replicas: 1, machine: () => machine }).bootstrap();
+  await cluster.replica(1).propose(Uint8Array.of(1));
+  const slot = replicaOf(1).executedThrough;
   // The slot that opens a session has no commands for the machine.
   const session = await replicaOf(1).openSession();
-  expect(callsFrom(slot)).toEqual([
-    `begin ${slot}`,
-    `a ${slot}.0`,
-    `b ${slot}.2`,
+  expect(calls.slice(-4)).toEqual([
+    `execute ${slot}: 1`,
     `end ${slot}`,
-    `begin ${slot + 1}`,
+    `execute ${slot + 1}: 0`,
     `end ${slot + 1}`,
   ]);
   await session.close();
@@ -144,16 +148,6 @@ test.each(['inline', 'thread'])(
   },
 );
 
-test('beginSlot gets the time of the slot', () => {
-  const machine = defineMachine({
-    state: () => ({ timeMs: 0 }),
-    beginSlot: (state, { timeMs }) => void (state.timeMs = timeMs),
-    commands: {},
-  }).create();
-  executeSlot(machine, 1);
-  expect(machine.state).toEqual({ timeMs: 5 });
-});
-
 test('distinguishes a result from an identical-looking error, and omits unwanted results', () => {
   const fields = { code: 'code', message: 'message', data: undefined };
   const machine = defineMachine({
@@ -174,31 +168,6 @@ test('distinguishes a result from an identical-looking error, and omits unwanted
   expect(() => codec.decodeResult(error as Uint8Array)).toThrowError(
     expect.objectContaining({ name: 'ApplicationError', ...fields }) as Error,
   );
-});
-
-test('an exception in a hook stops every replica that executes it', async () => {
-  const machine = defineMachine({
-    state: () => ({ isBroken: false }),
-    commands: { fault: (state) => void (state.isBroken = true) },
-    endSlot({ isBroken }) {
-      if (isBroken) throw new Error('injected bug');
-    },
-  });
-  const group = (cluster = await new Cluster({ machine: () => machine.create() }).bootstrap());
-  // The third replica may never learn the decision, because the quorum is gone.
-  const call = replicaOf(1).propose({ name: 'fault' });
-  const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
-  const stopped = (): number[] =>
-    group.ids.filter((id) => replicaOf(id).status().state === 'stopped');
-  await until('a majority to stop', () => stopped().length >= 2);
-  for (const id of stopped()) {
-    expect(replicaOf(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
-    expect(replicaOf(id).status().reason?.message).toMatch(
-      /slot \d+, in the hook endSlot: injected bug.*skip: \[/,
-    );
-  }
-  await group.close();
-  await rejection;
 });
 
 test('a persistent machine reports its slot in open, so nothing executes twice', async () => {

@@ -1,10 +1,9 @@
 /** A due timer fires without the help of commands. A stuck timer gets a backoff and an alarm. */
-import type { Replica, StateMachine } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import type { Batch, BatchResults, Replica } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { TimerMonitor } from '../src/application/timer-monitor.ts';
 import { bytesOf, clock, Cluster, type ClusterOptions, until } from './cluster.ts';
-import { MachineGroup } from '../../machine/test/fixture.ts';
 
 const alarmsOf = (replica: Replica): string[] => replica.status().alarms.map(({ kind }) => kind);
 
@@ -18,38 +17,47 @@ async function startCluster(options: ClusterOptions): Promise<Cluster> {
   return cluster.bootstrap();
 }
 
-/** Removes at most 100 expired holds per slot. It never removes a hold that is pinned. */
-const holds = defineMachine({
-  state: () => ({ deadlines: [] as number[], pinnedAtMs: undefined as number | undefined }),
-  commands: {
-    hold({ deadlines }, { count, ms }: { count: number; ms: number }, { timeMs }) {
-      for (let i = 0; i < count; i += 1) deadlines.push(timeMs + ms);
-    },
-    pin: (state, atMs: number | undefined) => void (state.pinnedAtMs = atMs),
-  },
-  wakeAtMs: ({ deadlines, pinnedAtMs }) => pinnedAtMs ?? deadlines.at(-1),
-  beginSlot({ deadlines }, { timeMs }) {
-    for (let i = 0; i < 100 && (deadlines.at(-1) ?? Infinity) <= timeMs; i += 1) deadlines.pop();
-  },
-});
+/**
+ * Has holds that expire together, and removes at most 100 per slot. A command sets their number and
+ * their lifetime, or pins the timer at a time that no slot removes.
+ */
+class HoldsMachine extends DigestMachine {
+  count: number;
+  #atMs: number;
+  #pinnedAtMs: number | undefined;
 
-async function startHolds() {
-  const group = await new MachineGroup(holds, { checks: false }).bootstrap();
-  const { cluster } = group;
-  // Do not poll `state`, which copies all of it. Without a pin, a timer is set while holds remain.
-  const isDrained = (): boolean => isDone(cluster);
-  return { group, cluster, leader: await cluster.leader(), isDrained };
+  constructor(count = 0, atMs = 0) {
+    super();
+    this.count = count;
+    this.#atMs = atMs;
+  }
+
+  override execute(batch: Batch, results: BatchResults): void {
+    if (this.count > 0 && this.#atMs <= batch.timeMs) {
+      this.count = Math.max(0, this.count - 100);
+      batch.reportProgress?.();
+    }
+    for (let i = 0; i < batch.count; i += 1) {
+      const text = Buffer.from(batch.bytes.subarray(batch.start(i), batch.end(i))).toString();
+      const [name, first, second] = text.split(' ');
+      if (name === 'hold')
+        [this.count, this.#atMs] = [Number(first), batch.timeMs + Number(second)];
+      else this.#pinnedAtMs = name === 'pin' ? Number(first) : undefined;
+    }
+    super.execute(batch, results);
+  }
+
+  wakeAtMs(): number | undefined {
+    return this.#pinnedAtMs ?? (this.count > 0 ? this.#atMs : undefined);
+  }
 }
 
-/** A raw machine with `count` items that are due at `atMs`. Each slot removes one. */
-function countdown(count: number, atMs: number): StateMachine & { left: number } {
-  const machine = Object.assign(
-    new DigestMachine(({ timeMs }) => {
-      if (timeMs >= atMs && machine.left > 0) machine.left -= 1;
-    }),
-    { left: count, wakeAtMs: (): number | undefined => (machine.left > 0 ? atMs : undefined) },
-  );
-  return machine;
+const hold = (replica: Replica, { count, ms }: { count: number; ms: number }): Promise<unknown> =>
+  replica.propose(bytesOf(`hold ${count} ${ms}`));
+
+async function startHolds() {
+  const cluster = await startCluster({ machine: () => new HoldsMachine() });
+  return { cluster, leader: await cluster.leader(), isDrained: () => isDone(cluster) };
 }
 
 const isDone = ({ machines, replicas }: Cluster): boolean =>
@@ -63,8 +71,8 @@ describe('a due timer fires', () => {
     { count: 500, ms: 200 },
     { count: 100_000, ms: 200 },
   ])('for $count holds that expire after $ms ms', async (args) => {
-    const { group, leader, isDrained } = await startHolds();
-    await group.commands(leader.id).hold(args);
+    const { leader, isDrained } = await startHolds();
+    await hold(leader, args);
     const firstSlot = leader.executedThrough;
     await until('the holds to expire', () => {
       expect(alarmsOf(leader)).toEqual([]);
@@ -75,16 +83,16 @@ describe('a due timer fires', () => {
   });
 
   test.each([0, -1, -Infinity])('in a new group, if it is set to %d', async (atMs) => {
-    const cluster = await startCluster({ machine: () => countdown(50, atMs) });
+    const cluster = await startCluster({ machine: () => new HoldsMachine(5_000, atMs) });
     await until('the timers to fire', () => isDone(cluster));
     expect(alarmsOf(await cluster.leader())).toEqual([]);
   });
 
   test('under a new leader', async () => {
-    const { group, cluster, leader, isDrained } = await startHolds();
-    await group.commands(leader.id).hold({ count: 2_000, ms: 100 });
+    const { cluster, leader, isDrained } = await startHolds();
+    await hold(leader, { count: 2_000, ms: 100 });
     await until('all replicas to have the holds', () =>
-      cluster.ids.every((id) => group.machine(id).wakeAtMs?.() !== undefined),
+      cluster.ids.every((id) => cluster.machines.get(id)?.wakeAtMs?.() !== undefined),
     );
     await cluster.stop(leader.id);
     expect(isDrained()).toBe(false);
@@ -92,8 +100,8 @@ describe('a due timer fires', () => {
   });
 
   test('if it became due while all replicas were down', async () => {
-    const { group, cluster, leader, isDrained } = await startHolds();
-    await group.commands(leader.id).hold({ count: 2_000, ms: 1_000 });
+    const { cluster, leader, isDrained } = await startHolds();
+    await hold(leader, { count: 2_000, ms: 1_000 });
     for (const id of cluster.ids) await cluster.stop(id);
     await advance(2_000);
     for (const id of cluster.ids) await cluster.start(id);
@@ -104,14 +112,14 @@ describe('a due timer fires', () => {
   test('in a group that quiesces', async () => {
     const atMs = clock.wallMs() + 5_000;
     const timings = { quiesceAfterMs: 500 };
-    const cluster = await startCluster({ timings, machine: () => countdown(50, atMs) });
+    const cluster = await startCluster({ timings, machine: () => new HoldsMachine(5_000, atMs) });
     await until('the timers to fire', () => isDone(cluster));
     expect((await cluster.leader()).status().timeMs).toBeGreaterThanOrEqual(atMs);
   });
 
   test('once full disks have space again', async () => {
-    const { group, cluster, leader, isDrained } = await startHolds();
-    await group.commands(leader.id).hold({ count: 500, ms: 1_000 });
+    const { cluster, leader, isDrained } = await startHolds();
+    await hold(leader, { count: 500, ms: 1_000 });
     for (const disk of cluster.disks.values()) disk.capacityBytes = disk.bytes;
     await advance(3_000);
     expect(isDrained()).toBe(false);
@@ -134,32 +142,64 @@ test.each([Infinity, 2 ** 53, clock.wallMs() + 2 ** 32, null as never])(
 );
 
 test.each([1, Number.NaN])('a timer stuck at %d gets a backoff and an alarm', async (atMs) => {
-  const { group, cluster, leader } = await startHolds();
-  const commands = group.commands(leader.id);
+  const { cluster, leader } = await startHolds();
   const replicas = [...cluster.replicas.values()];
-  await commands.pin(atMs);
+  await leader.propose(bytesOf(`pin ${atMs}`));
   await until('the alarm', () => replicas.every((r) => alarmsOf(r).includes('timer-stuck')));
   expect(leader.status().alarms[0]?.message).toContain(`wakeAtMs returns ${atMs}`);
   await advance(5_000);
   expect(leader.executedThrough).toBeLessThan(50);
 
   // The stuck timer hides this later one, which must still fire.
-  await commands.hold({ count: 1, ms: 1_000 });
+  await hold(leader, { count: 1, ms: 1_000 });
   await until('the later timer to fire', () =>
-    cluster.ids.every((id) => group.machine(id).state.deadlines.length === 0),
+    cluster.ids.every((id) => (cluster.machines.get(id) as HoldsMachine).count === 0),
   );
-  await advance(100);
-  expect(alarmsOf(leader)).toEqual(['timer-stuck']);
+  // That was progress, which ends the alarm for two seconds.
+  expect(alarmsOf(leader)).toEqual([]);
+  await until('the alarm', () => replicas.every((r) => alarmsOf(r).includes('timer-stuck')));
 
-  await commands.pin(undefined);
+  await leader.propose(bytesOf('unpin'));
   await until('the alarm to end', () => replicas.every((r) => alarmsOf(r).length === 0));
 });
 
+describe('the backoff', () => {
+  const empty = { count: 0, live: true, timeMs: 1_000 };
+
+  test('doubles with each empty slot that leaves a timer due, even one that advances', () => {
+    let atMs = 0;
+    const monitor = new TimerMonitor({ wakeAtMs: () => (atMs += 1) });
+    const delays: number[] = [];
+    for (monitor.onExecuted(empty); !monitor.isStuck; monitor.onExecuted(empty))
+      delays.push(monitor.backoffMs);
+    expect(delays).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 500, 500, 500]);
+  });
+
+  test.each([
+    { ...empty, count: 1 },
+    { ...empty, live: false },
+  ])('neither grows nor ends with the slot %o', (slot) => {
+    const monitor = new TimerMonitor({ wakeAtMs: () => 1_000 });
+    monitor.onExecuted(slot);
+    expect(monitor.backoffMs).toBe(0);
+    monitor.onExecuted(empty);
+    monitor.onExecuted(slot);
+    expect(monitor.backoffMs).toBe(1);
+  });
+
+  test.each([0, 1])('ends with progress in a slot of %d commands, for that slot only', (count) => {
+    const monitor = new TimerMonitor({ wakeAtMs: () => 1_000 });
+    monitor.onExecuted(empty);
+    monitor.reportProgress();
+    monitor.onExecuted({ ...empty, count });
+    expect(monitor.backoffMs).toBe(0);
+    monitor.onExecuted(empty);
+    expect(monitor.backoffMs).toBe(1);
+  });
+});
+
 test('a leader that is busy with timers can hand over and close', async () => {
-  const machine = () => {
-    const endless = countdown(Number.MAX_SAFE_INTEGER, 1);
-    return Object.assign(endless, { backlog: () => [endless.left] });
-  };
+  const machine = () => new HoldsMachine(Number.MAX_SAFE_INTEGER, 1);
   const cluster = await startCluster({ machine });
   const leader = await cluster.leader();
   await leader.propose(bytesOf('x'));

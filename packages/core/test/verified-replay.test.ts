@@ -3,20 +3,18 @@ import type { Replica } from '@rsl/core';
 import type { ApplicationLayerContext } from '@rsl/core/protocol';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import type { MemoryDisk } from '@rsl/testing';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { messageKinds } from '../src/codec/message-codec.ts';
-import { clock, type Cluster, clusterMode, until, wait } from './cluster.ts';
+import { type Cluster, clusterMode, until, wait } from './cluster.ts';
 import { at, type GroupOptions, startGroup } from './divergence/fixture.ts';
 import { createGossipLayer, GossipApplicationLayer } from './gossip-layer.ts';
 
-/** What the command `add` multiplies by, and what it adds to a field that no result shows. */
-const original = { factor: 1, hiddenStep: 1, editedHook: '' };
+/** What the command `add` multiplies by, and what it and the hook add to a hidden field. */
+const original = { factor: 1, hiddenStep: 1, hookStep: 1 };
 let code = original;
 
 const machineOf = () => {
-  const { editedHook, factor, hiddenStep } = code;
-  const hook = (name: string) => (state: { hidden: number }) =>
-    void (state.hidden += name === editedHook ? 2 : 1);
+  const { factor, hiddenStep, hookStep } = code;
   return defineMachine({
     state: () => ({ total: 0, hidden: 0 }),
     commands: {
@@ -25,10 +23,7 @@ const machineOf = () => {
         return (state.total += factor * amount);
       },
     },
-    beginSlot: hook('beginSlot'),
-    endSlot: hook('endSlot'),
-    sessionEnded: hook('sessionEnded'),
-    timeReset: hook('timeReset'),
+    sessionEnded: (state) => void (state.hidden += hookStep),
   });
 };
 
@@ -74,29 +69,23 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
     expect(await at(cluster, 1).propose(add(1))).toBe(6);
   });
 
-  test.each(['beginSlot', 'endSlot', 'sessionEnded', 'timeReset'])(
-    'refuses an edit of %s, although no slot has a command',
-    async (editedHook) => {
-      const cluster = await start();
-      const replica = cluster.replica(1);
-      const wallMs = vi.spyOn(clock, 'wallMs').mockReturnValue(clock.wallMs() + 3_600_000);
-      await (await replica.openSession()).close();
-      wallMs.mockRestore();
-      await replica.resetTime();
-      await replica.close();
-      await expect(restart(cluster, 1, { editedHook })).rejects.toMatchObject({
-        code: 'RSL_REPLAY_MISMATCH',
-        message: expect.stringContaining(`hook ${editedHook}`),
-      });
-      await restart(cluster, 1);
-    },
-  );
+  test('refuses an edit of sessionEnded, although no slot has a command', async () => {
+    const cluster = await start();
+    const replica = cluster.replica(1);
+    await (await replica.openSession()).close();
+    await replica.close();
+    await expect(restart(cluster, 1, { hookStep: 2 })).rejects.toMatchObject({
+      code: 'RSL_REPLAY_MISMATCH',
+      message: expect.stringContaining('hook sessionEnded'),
+    });
+    await restart(cluster, 1);
+  });
 
   test('a replica whose writes differ from those of its peers stops', async () => {
     const cluster = await start({ replicas: 3 });
     const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
     await cluster.stop(id);
-    const faulty = await restart(cluster, id, { editedHook: 'sessionEnded' });
+    const faulty = await restart(cluster, id, { hookStep: 2 });
     await (await leader.openSession()).close();
     await until('the verdict', () => faulty.status().reason?.code === 'RSL_DIVERGED');
   });

@@ -283,13 +283,10 @@ export class Keyspace {
     this.waiters.onCleared();
   }
 
-  /**
-   * The replicated time at which the next key expires. If expired keys still await removal, this is
-   * one millisecond from now.
-   */
+  /** The replicated time of the earliest expiry. It is past while expired keys await removal. */
   get nextExpiryMs(): number | undefined {
     const first = this.expiries.first;
-    return first && Math.max(first.expireAtMs, this.timeMs + 1) - this.timeOffsetMs;
+    return first && first.expireAtMs - this.timeOffsetMs;
   }
 
   /**

@@ -91,10 +91,11 @@ export class GroupMonitor {
     const { members, status } = await this.#refresh(verdict);
     const { configuration, group, leader, self, state, timeouts } = status;
     const [atMs, health] = [Date.now(), worsenHealth(status, members, readError)];
-    const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending }) => {
-      return { name, pending, backlogMax, oldestAtMs: oldestTimeMs };
+    const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending, setAside }) => {
+      return { name, pending, setAside, backlogMax, oldestAtMs: oldestTimeMs };
     });
-    return { group, self, state, atMs, health, timeouts, leader, configuration, members, effects };
+    const work = { effects, timers: status.timers };
+    return { group, self, state, atMs, health, timeouts, leader, configuration, members, ...work };
   }
 
   async #sample(): Promise<void> {

@@ -1,5 +1,11 @@
 /** The `rsl_*` metrics. A test compares this list with docs/reference/metrics.md. */
-import type { Alarm, EffectBacklog, ReplicaHistograms, ReplicaStatus } from '@rsl/core';
+import type {
+  Alarm,
+  EffectBacklog,
+  ReplicaHistograms,
+  ReplicaStatus,
+  TimerBacklog,
+} from '@rsl/core';
 import type { AdminTarget } from '../api.ts';
 import { replicaStates } from '../monitor/announcement.ts';
 import type { GroupMonitor } from '../monitor/group-monitor.ts';
@@ -38,6 +44,9 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'snapshot-large': 0,
   'snapshot-space': 0,
   'timer-stuck': 0,
+  'work-set-aside': 0,
+  'backlog-full': 0,
+  'timers-behind': 0,
 };
 
 const secondsOf = (date: Date | undefined): Value => date && date.getTime() / 1_000;
@@ -47,6 +56,12 @@ const perEffect = (help: string, read: (backlog: EffectBacklog) => Value): Scala
   help,
   label: 'effect',
   read: ({ effects }) => effects.map((backlog) => [backlog.name, read(backlog)]),
+});
+
+const perTimer = (help: string, read: (backlog: TimerBacklog) => Value): ScalarDefinition => ({
+  help,
+  label: 'command',
+  read: ({ timers }) => timers.map((backlog) => [backlog.name, read(backlog)]),
 });
 
 export const scalars: Readonly<Record<string, ScalarDefinition>> = {
@@ -170,7 +185,7 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     ({ pending }) => pending,
   ),
   rsl_effects_pending_max: perEffect(
-    'The number of pending effects at which commands are refused.',
+    'The number of pending effects at which a command that records another one fails.',
     ({ backlogMax }) => backlogMax,
   ),
   rsl_effects_oldest_age_seconds: perEffect(
@@ -180,6 +195,22 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_effects_failures_total: perEffect(
     'Attempts at an effect that have failed or timed out on this replica.',
     ({ failures }) => failures,
+  ),
+  rsl_effects_set_aside: perEffect(
+    'Side effects that wait for an operator to retry or drop them.',
+    ({ setAside }) => setAside,
+  ),
+  rsl_timers_pending: perTimer(
+    'Timers that have been scheduled, and have not run.',
+    ({ pending }) => pending,
+  ),
+  rsl_timers_overdue_seconds: perTimer(
+    'The time since the first pending timer became due, or 0.',
+    ({ dueAtMs = Infinity }) => Math.max(0, Date.now() - dueAtMs) / 1_000,
+  ),
+  rsl_timers_set_aside: perTimer(
+    'Timers that wait for an operator to retry or drop them.',
+    ({ setAside }) => setAside,
   ),
   rsl_snapshot_slot: {
     help: 'The slot of the newest snapshot, or 0.',

@@ -26,10 +26,14 @@ test('a leader that is busy with due timers can be removed, and the timers conti
   const group = new Group();
   onTestFinished(() => group.close());
   for (const id of [1, 2, 3]) {
-    let left = Number.MAX_SAFE_INTEGER;
-    const machine = new DigestMachine(() => void (left -= 1));
-    const timers = { wakeAtMs: () => 1, backlog: () => [left] };
-    group.overrides.set(id, { stateMachine: Object.assign(machine, timers) });
+    const stateMachine = new (class extends DigestMachine {
+      readonly wakeAtMs = () => 1;
+      override execute(...[batch, results]: Parameters<DigestMachine['execute']>): void {
+        super.execute(batch, results);
+        batch.reportProgress?.();
+      }
+    })();
+    group.overrides.set(id, { stateMachine });
   }
   await group.bootstrap([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);

@@ -23,7 +23,11 @@ export interface Alarm {
    * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
-   * - `timer-stuck`: the state machine's `wakeAtMs` stays in the past, and slots make no progress.
+   * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
+   * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
+   *   operator to retry or drop them.
+   * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.
+   * - `timers-behind`: timers run long after they were due.
    */
   readonly kind:
     | 'diverged'
@@ -40,7 +44,10 @@ export interface Alarm {
     | 'heap-full'
     | 'snapshot-large'
     | 'snapshot-space'
-    | 'timer-stuck';
+    | 'timer-stuck'
+    | 'work-set-aside'
+    | 'backlog-full'
+    | 'timers-behind';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;

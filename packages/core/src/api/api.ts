@@ -16,7 +16,12 @@ import type { Layer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
-import type { CommandCodec, EffectBacklog, StateMachine } from '../ports/state-machine.ts';
+import type {
+  CommandCodec,
+  EffectBacklog,
+  StateMachine,
+  TimerBacklog,
+} from '../ports/state-machine.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict, TimeoutStatus } from './health.ts';
@@ -291,6 +296,7 @@ export interface ReplicaStatus {
   readonly pendingCommands: number;
   readonly pendingBytes: number;
   readonly effects: readonly EffectBacklog[]; // One for each of the machine's side effects.
+  readonly timers: readonly TimerBacklog[]; // One for each command that can be scheduled.
   readonly log: {
     readonly mode: string; // How the log writes, such as `file, O_DSYNC, writer thread`.
     readonly bytesUsed: number;

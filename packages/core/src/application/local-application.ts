@@ -109,7 +109,10 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   readonly #exceptionLogLimit = new ExceptionLogLimit();
-  #timerAlarm: Alarm | undefined;
+  /** The state machine's own alarms and `timer-stuck`, and the inputs that they were made from. */
+  #machineAlarms: readonly Alarm[] = [];
+  #alarmsLastRead: StateMachine['alarms'];
+  #wasTimerStuck = false;
   #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
@@ -370,8 +373,7 @@ export class LocalApplication implements Application, ProposalSink {
       others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
     );
     const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
-    if (this.#timerAlarm !== undefined) otherAlarms.push(this.#timerAlarm);
-    otherAlarms.push(...(this.#heapGuard?.alarms ?? []));
+    otherAlarms.push(...this.#machineAlarms, ...(this.#heapGuard?.alarms ?? []));
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
@@ -415,20 +417,29 @@ export class LocalApplication implements Application, ProposalSink {
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
     this.#heapGuard?.afterSlot(value.bytes.length);
-    this.#updateTimerAlarm();
+    this.#updateMachineAlarms();
     if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
   }
 
-  #updateTimerAlarm(): void {
-    const { timers } = this.#runner;
-    if (timers.isStuck === (this.#timerAlarm !== undefined)) return;
-    const { logger, self: member } = this.#options;
-    const kind = 'timer-stuck';
-    const message = timers.isStuck ? timers.describeProblem() : undefined;
-    this.#timerAlarm = message === undefined ? undefined : { kind, member, message };
-    if (message === undefined) logger.info({ alarm: kind, member }, 'alarm ended');
-    else logger.warn({ alarm: kind, member }, message);
+  #updateMachineAlarms(): void {
+    const { isReplaying, timers } = this.#runner;
+    // A replay passes through old states, whose alarms may have ended long ago.
+    if (isReplaying || this.isLoading) return;
+    const { logger, self: member, stateMachine } = this.#options;
+    const own = stateMachine.alarms;
+    if (own === this.#alarmsLastRead && timers.isStuck === this.#wasTimerStuck) return;
+    this.#alarmsLastRead = own;
+    this.#wasTimerStuck = timers.isStuck;
+    const previous = this.#machineAlarms;
+    const alarms = (own ?? []).map((alarm): Alarm => ({ ...alarm, member }));
+    if (timers.isStuck)
+      alarms.push({ kind: 'timer-stuck', member, message: timers.describeProblem() });
+    this.#machineAlarms = alarms;
+    for (const { kind, message } of withoutKindsOf(alarms, previous))
+      logger.warn({ alarm: kind, member }, message);
+    for (const { kind } of withoutKindsOf(previous, alarms))
+      logger.info({ alarm: kind, member }, 'alarm ended');
     this.#reportAlarms();
   }
 
@@ -449,6 +460,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (!this.isLoading)
       await stateMachine.release?.rehearseUpgrade({ slot, timeMs, heap, logger });
     this.#runner.isVerifyingReplay = false;
+    this.#updateMachineAlarms();
     if (slot > 0 || this.isLoading) this.onMemberRestarted();
   }
 
@@ -501,7 +513,7 @@ export class LocalApplication implements Application, ProposalSink {
       () => this.#runner.executedThrough >= slot,
       'application-1: a snapshot is loaded before the engine continues after it (R8)',
     );
-    this.#updateTimerAlarm();
+    this.#updateMachineAlarms();
     this.#barriers.resolveThrough(this.#runner.executedThrough);
   }
 
@@ -554,6 +566,9 @@ export class LocalApplication implements Application, ProposalSink {
     return Object.assign({}, this.#counts, batchCounts);
   }
 }
+
+const withoutKindsOf = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
+  alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));
 
 function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;

@@ -43,7 +43,9 @@ type Decoder = Pick<
   CommandCodec<unknown, unknown>,
   'callErrorsOf' | 'countCalls' | 'decodeCommand' | 'validateCommand'
 >;
-type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decoder | undefined };
+type RelayMachine = Pick<StateMachine, 'commandRole' | 'sessionRefusal'> & {
+  readonly codec?: Decoder | undefined;
+};
 
 /** What the relay needs to know of its replica. */
 interface RelayHost extends Pick<SessionRelay, 'lookUp'> {
@@ -94,6 +96,8 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('ttlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
     if (owner !== undefined && !isValidOwner(owner))
       throw new InvalidOptionError('owner', 'expected 1 to 64 visible ASCII characters');
+    const refusal = this.#machine.sessionRefusal?.();
+    if (refusal !== undefined) throw refusal;
     const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
     return this.#proposeControl({ kind: 'open', ttlMs, owner }, decode, options);
   }

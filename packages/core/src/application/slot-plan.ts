@@ -83,6 +83,7 @@ export class SlotPlan implements Batch {
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
   warnOfSlowExecution: (() => void) | undefined;
+  reportProgress: (() => void) | undefined;
   /** The last slot in which the state machine called `requestSnapshot`. */
   snapshotRequestedAt: Slot | undefined;
   readonly requestSnapshot = (): void => {

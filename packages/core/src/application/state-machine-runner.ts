@@ -37,11 +37,11 @@ export interface SnapshotExecutionState {
 /** The part of `StateMachine` that is needed to execute slots. */
 export type ExecutingMachine = Pick<
   StateMachine,
-  | 'backlog'
   | 'endSlot'
   | 'execute'
   | 'release'
   | 'sessionEnded'
+  | 'slotSkipped'
   | 'timeReset'
   | 'version'
   | 'wakeAtMs'
@@ -106,6 +106,7 @@ export class StateMachineRunner {
     this.#slotsToSkip = skip;
     this.executedSlots = new ExecutedSlots(limits);
     this.timers = new TimerMonitor(machine);
+    this.#plan.reportProgress = this.timers.reportProgress;
   }
 
   /** The total time spent executing slots that a restart would have to execute again. */
@@ -168,6 +169,11 @@ export class StateMachineRunner {
   get isSnapshotRequested(): boolean {
     const isRequested = this.#plan.snapshotRequestedAt === this.executedThrough;
     return isRequested && !this.isMachineAheadOfExecution;
+  }
+
+  /** True until the slots that were decided before the restart have executed. */
+  get isReplaying(): boolean {
+    return this.isVerifyingReplay || this.executedThrough < this.#replayThrough;
   }
 
   get isAwaitingSnapshot(): boolean {
@@ -346,11 +352,14 @@ export class StateMachineRunner {
     const isApplied = slot <= this.stored.appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
-    if (!isApplied && !isSkipped) return this.#executeAndMonitor(slot, live, previousTimeMs);
-    // Bypass the state machine, but still update sessions as every other replica does.
-    if (!isApplied) this.skippedBatches += 1;
+    if (!isApplied && !isSkipped) return this.#executeBatch(slot);
+    // Execute no commands, but still update sessions as every other replica does.
     this.#plan.finish(/* didMachineRun */ false);
-    this.sessions.expire();
+    const expired = this.sessions.expire();
+    if (isApplied) return;
+    this.skippedBatches += 1;
+    const endedSessions = [...this.#plan.closedSessions, ...expired].map(({ id }) => id);
+    this.#machine.slotSkipped?.(endedSessions, this.#copyContext());
   }
 
   #resetTime(isApplied: boolean): void {
@@ -367,15 +376,6 @@ export class StateMachineRunner {
     return { slot, timeMs, version, history, live, requestSnapshot };
   }
 
-  #executeAndMonitor(slot: Slot, live: boolean, previousTimeMs: number): void {
-    if (live && this.#plan.count === 0) {
-      this.timers.observeEmptySlot(previousTimeMs, this.timeMs, () => this.#executeBatch(slot));
-      return;
-    }
-    this.#executeBatch(slot);
-    this.timers.onCommandsExecuted(this.timeMs);
-  }
-
   #executeBatch(slot: Slot): void {
     const plan = this.#plan;
     this.#machine.execute(plan, this.#dispatcher);
@@ -389,6 +389,7 @@ export class StateMachineRunner {
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());
     this.#machine.endSlot?.(this.#copyContext());
+    this.timers.onExecuted(plan);
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {

@@ -338,6 +338,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
     const { commands, bytes } = application.pending;
+    const { effects = [], timers = [] } = this.#options.stateMachine.backlogs?.() ?? {};
     const status = engine.status();
     return {
       group: this.#options.group,
@@ -354,7 +355,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,
-      effects: this.#options.stateMachine.effectBacklogs?.() ?? [],
+      effects,
+      timers,
       counters: this.#combineCounters(status.counters),
     };
   }

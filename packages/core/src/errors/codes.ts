@@ -51,11 +51,16 @@ const descriptions = {
   },
   RSL_EFFECT_BACKLOG_FULL: {
     outcome: 'not-executed',
-    meaning: 'Too many side effects are pending, so the commands that record them are refused.',
+    meaning: 'The command recorded a side effect whose backlog was full, and was undone.',
     action:
       "Retry with backoff. Look in the leader's log for why the effects fail, or raise the " +
       "effect's `concurrencyMax` or `backlogMax`. In an effect's function, use the `commands` of " +
       'its context, which a full backlog admits.',
+  },
+  RSL_TIMER_BACKLOG_FULL: {
+    outcome: 'not-executed',
+    meaning: 'The command scheduled a timer while too many were pending, and was undone.',
+    action: 'Retry later, or drop timers that have been set aside.',
   },
   RSL_HEAP_FULL: {
     outcome: 'not-executed',

@@ -220,7 +220,7 @@ export class QueryFailedError extends RslError {
 export class StateMachineFailedError extends RslError {
   override readonly name = 'StateMachineFailedError';
   readonly slot: number;
-  /** `source` names the part that failed, as in `the hook endSlot`. */
+  /** `source` names the part that failed, as in `the hook commit`. */
   constructor(slot: number, cause: unknown, source?: string) {
     const where = source === undefined ? `slot ${slot}` : `slot ${slot}, in ${source}`;
     const message =

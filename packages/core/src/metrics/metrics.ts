@@ -278,8 +278,8 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
     return this.#machine.wakeAtMs?.();
   }
 
-  backlog(): readonly number[] | undefined {
-    return this.#machine.backlog?.();
+  slotSkipped(endedSessions: readonly SessionId[], context: SlotContext): void {
+    this.#machine.slotSkipped?.(endedSessions, context);
   }
 
   sessionEnded(session: SessionId, context: SlotContext): void {

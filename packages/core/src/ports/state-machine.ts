@@ -1,4 +1,5 @@
 /** The interfaces that users implement: the state machine and the encoding of its commands. */
+import type { Alarm } from '../api/alarm.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
@@ -60,6 +61,11 @@ export interface Batch extends SlotContext {
    * not need it, and is absent in offline tools.
    */
   readonly warnOfSlowExecution?: (() => void) | undefined;
+  /**
+   * Call this in a slot that has done some of the work that was due; see `StateMachine.wakeAtMs`.
+   * It may be called until `endSlot` returns, and may be absent in offline tools.
+   */
+  readonly reportProgress?: (() => void) | undefined;
 }
 
 /**
@@ -100,12 +106,31 @@ export interface BatchResults {
 export interface EffectBacklog {
   readonly name: string;
   readonly pending: number;
-  /** The number of pending effects at which commands are refused. */
+  /** The effects that wait for an operator to retry or drop them. Not counted in `pending`. */
+  readonly setAside: number;
+  /** The number of pending effects at which a command that records another one fails. */
   readonly backlogMax: number;
   /** The replicated time at which the oldest pending effect was recorded, in Unix milliseconds. */
   readonly oldestTimeMs: number | undefined;
   /** The attempts that have failed on this replica since it started. */
   readonly failures: number;
+}
+
+/** The timers that have been scheduled for one command, and have not run successfully. */
+export interface TimerBacklog {
+  /** The name of the command. Failed calls of the `sessionEnded` hook appear under that name. */
+  readonly name: string;
+  readonly pending: number;
+  /** The timers that wait for an operator to retry or drop them. Not counted in `pending`. */
+  readonly setAside: number;
+  /** The replicated time at which the first pending timer is or was due, in Unix milliseconds. */
+  readonly dueAtMs: number | undefined;
+}
+
+/** The work that a state machine has recorded, and has not completed. */
+export interface Backlogs {
+  readonly effects: readonly EffectBacklog[];
+  readonly timers: readonly TimerBacklog[];
 }
 
 /**
@@ -141,6 +166,12 @@ export interface StateMachine {
    * false.
    */
   readonly hasWaitingClients?: boolean;
+  /**
+   * The machine's own alarms: at most one of each kind, without `member`. The replica reads them
+   * after a log replay, a `load` and each live slot, and logs and reports them like its other
+   * alarms. Never modify the array: replace it when something in it changes, and only then.
+   */
+  readonly alarms?: readonly Alarm[];
   /**
    * Returns the application version that introduced a command, or undefined if this code does not
    * know the command. Called on the replica that proposes it. The command fails with
@@ -212,20 +243,14 @@ export interface StateMachine {
    * time the leader proposes an empty batch, so that replicated time advances without commands.
    *
    * While the time is in the past, the leader proposes one empty batch after another, so work can
-   * be spread over many slots. If the time does not advance and `backlog` does not fall, the leader
-   * backs off to two slots per second after at most 2,048 slots, and the replicas raise the alarm
-   * `timer-stuck`. NaN counts as a time in the past, and Infinity as no event.
+   * be spread over many slots. Each of them must call `Batch.reportProgress`, unless it leaves
+   * nothing due. Otherwise the leader backs off to two slots per second, and the replicas raise the
+   * alarm `timer-stuck` after about two seconds. NaN counts as a time in the past, and Infinity as
+   * no event.
    */
   wakeAtMs?(): number | undefined;
-  /**
-   * Returns the number of items left in each queue that timers work through, always in the same
-   * order, or undefined if that is unknown. A count that falls shows progress. Define it if
-   * `wakeAtMs` can stay at one time in the past for more than 2,048 slots. It is called rarely, and
-   * must not modify the state.
-   */
-  backlog?(): readonly number[] | undefined;
-  /** Describes the machine's pending side effects, for `ReplicaStatus.effects`. */
-  effectBacklogs?(): readonly EffectBacklog[];
+  /** Describes the machine's pending work, for `ReplicaStatus.effects` and `.timers`. */
+  backlogs?(): Backlogs;
   /**
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.
@@ -237,8 +262,19 @@ export interface StateMachine {
    * the commands of the slot, in the same order on every replica.
    */
   sessionEnded?(session: SessionId, context: SlotContext): void;
+  /**
+   * Returns an error while no new session may be opened. The replica that serves the caller then
+   * fails the request with that error, before it enters the log. Open sessions are not affected.
+   */
+  sessionRefusal?(): RslError | undefined;
   /** Called last in each slot for which `execute` was called, after any `sessionEnded`. */
   endSlot?(context: SlotContext): void;
+  /**
+   * Called in place of `execute`, `sessionEnded` and `endSlot` for a slot that an operator has
+   * listed in the `skip` option, after any `timeReset`. `endedSessions` are the sessions that the
+   * slot has ended. Use it to keep due work that crashed or hung from running in the next slot.
+   */
+  slotSkipped?(endedSessions: readonly SessionId[], context: SlotContext): void;
   /**
    * Called when `Replica.resetTime` has moved replicated time back from `previousTimeMs` to
    * `context.timeMs`, before the commands of that slot. Shift stored deadlines here.

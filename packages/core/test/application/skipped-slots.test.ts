@@ -1,12 +1,15 @@
 /** Tests how StateMachineRunner handles the slots listed in the `skip` option. */
 import { expect, test } from 'vitest';
+import type { StateMachine } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
+import { OfflineState } from '../../src/application/offline-state.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
+import { sessionIdOf } from '../../src/sessions/session-key.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { trustedThrough } from '../stored-state-fixture.ts';
 
@@ -18,6 +21,14 @@ function createFixture(skip: readonly number[]) {
   const machine = new DigestMachine(({ slot, commands }) =>
     executed.push([slot, ...commands].join(' ')),
   );
+  const hooks: string[] = [];
+  Object.assign(machine, {
+    sessionEnded: (session) => void hooks.push(`sessionEnded ${session}`),
+    endSlot: ({ slot }) => void hooks.push(`endSlot ${slot}`),
+    timeReset: (_, { slot }) => void hooks.push(`timeReset ${slot}`),
+    slotSkipped: (sessions, { slot, timeMs }) =>
+      void hooks.push(`slotSkipped ${slot} at ${timeMs}: ${sessions.join(' ')}`),
+  } satisfies Partial<StateMachine>);
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(machine, 1, proposals, new Set(skip));
   const listener = {
@@ -25,7 +36,7 @@ function createFixture(skip: readonly number[]) {
     error: (i: number, { code, outcome }: { code: string; outcome: string }) =>
       outcomes.push(`${i} ${code} ${outcome}`),
   };
-  return { executed, runner, proposals, listener, outcomes };
+  return { executed, hooks, machine, runner, proposals, listener, outcomes };
 }
 
 const remoteSubBatch = (text: string): Uint8Array =>
@@ -76,9 +87,36 @@ test('reports an unknown outcome for a resent session command from a skipped slo
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown']);
 });
 
+test.each(['a replica', 'an offline tool'])(
+  '%s calls slotSkipped with the sessions that ended, in place of the other hooks',
+  async (host) => {
+    const { hooks, machine, runner } = createFixture([2]);
+    const offline = await OfflineState.open(machine, 'tested', { skip: new Set([2]) });
+    const executor = host === 'a replica' ? runner : offline;
+    const header = { origin: 2, runId: 3, firstSequence: 1, isControl: true };
+    const controls = (...list: Parameters<typeof encodeControl>[0][]) => [
+      encodeSubBatch(header, list.map(encodeControl)),
+    ];
+    const [expiring, closing] = [
+      { slot: 1, offset: 0 },
+      { slot: 1, offset: 1 },
+    ];
+    const opens = controls({ kind: 'open', ttlMs: 1_000 }, { kind: 'open', ttlMs: 60_000 });
+    executor.execute(1, sealBatch(90, ballot(1, 2), opens), true);
+    const ends = controls({ kind: 'close', key: closing }, { kind: 'reset-time' });
+    executor.execute(2, sealBatch(50, ballot(1, 2), ends, /* leaderTimeMs */ 5_000), true);
+    expect(hooks).toEqual([
+      'endSlot 1',
+      'timeReset 2',
+      `slotSkipped 2 at 50: ${sessionIdOf(closing)} ${sessionIdOf(expiring)}`,
+    ]);
+  },
+);
+
 test('does not count a slot as skipped if the state machine has already applied it', () => {
-  const { runner } = createFixture([1]);
+  const { hooks, runner } = createFixture([1]);
   runner.stored = trustedThrough(1);
   runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSubBatch('a')]), false);
   expect(runner.skippedBatches).toBe(0);
+  expect(hooks).toEqual([]);
 });

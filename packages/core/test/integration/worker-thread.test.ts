@@ -143,13 +143,12 @@ test('detects that the engine thread exited while the calling thread was blocked
 });
 
 test('a state machine failure stops the replica and its engine', async () => {
-  const stateMachine = defineMachine({
-    state: () => ({ total: 0 }),
-    commands: { add: (state, n: number) => (state.total += n) },
-    endSlot({ total }) {
-      if (total > 0) throw new Error('broken');
-    },
-  }).create();
+  const stateMachine = createCounter();
+  const execute = stateMachine.execute.bind(stateMachine);
+  stateMachine.execute = (batch, results) => {
+    if (batch.count > 0) throw new Error('broken');
+    execute(batch, results);
+  };
   const replica = await start('none', { stateMachine });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
   await replica.bootstrap(members);

@@ -19,7 +19,7 @@ export interface StateMachineUnderTest {
 export type StateMachineFactory = () => StateMachineUnderTest;
 
 const startMs = 1_700_000_000_000;
-/** More slots than a stuck timer needs to raise its alarm. */
+/** Ends the case for a machine whose timers never run out. */
 const timerSlotsMax = 3_000;
 
 class ResultCollector implements BatchResults {
@@ -177,7 +177,7 @@ const cases: readonly ConformanceCase<() => Promise<StateMachineUnderTest>>[] = 
     },
   },
   {
-    name: 'timers that are due make progress',
+    name: 'timers that stay due report progress',
     async run(open) {
       const { machine, commands } = await open();
       executeAll(machine, commands, commandsPerSlot);
@@ -187,12 +187,11 @@ const cases: readonly ConformanceCase<() => Promise<StateMachineUnderTest>>[] = 
       for (let slot = commands.length + 1; slot <= commands.length + timerSlotsMax; slot += 1) {
         const { wakeAtMs } = timers;
         if (wakeAtMs === undefined) return;
-        const previousTimeMs = timeMs;
         timeMs = Math.max(wakeAtMs, timeMs + 1);
-        const batch = batchOf(machine, slot, timeMs, []);
-        timers.observeEmptySlot(previousTimeMs, timeMs, () =>
-          executeSlot(machine, batch, new ResultCollector()),
-        );
+        const { reportProgress } = timers;
+        const batch = { ...batchOf(machine, slot, timeMs, []), reportProgress };
+        executeSlot(machine, batch, new ResultCollector());
+        timers.onExecuted(batch);
         if (timers.isStuck) assert.fail(timers.describeProblem());
       }
     },
